@@ -95,7 +95,7 @@ def own_ceiling_exceeded(component: Component, analyses: Analyses) -> Iterator[F
 
 
 _UNITS = {"bytes": "B", "rate": "/s", "duration": "s", "throughput": "B/s", "fraction": "fraction"}
-_EFFECTS_AT_CEILING = {"crash": "it crashes", "isolate": "it is isolated from the others", "reject": "it refuses work"}
+_EFFECTS_AT_CEILING = {"crash": "crashes", "isolate": "is cut off from its peers", "reject": "rejects requests"}
 
 
 def _unit_of(ceiling: Any) -> str:
@@ -127,12 +127,12 @@ def growing_ceilings(component: Component, analyses: Analyses, horizon: float) -
             at=component,
             field=f"ceilings[{index}].max",
             message=(
-                f"{component.label} uses {show(used, unit)} of {show(maximum, unit)} ({ceiling.name}); its "
-                f"{ceiling.grows_with} grows by {rate} a month, and in {month} it reaches the ceiling"
+                f"'{component.label}' uses {show(used, unit)} of {show(maximum, unit)} ({ceiling.name}). With "
+                f"{ceiling.grows_with} growing by {rate} per month, it will reach the limit in {month}"
             ),
             summary=fitting(
-                f"{component.label} reaches its {ceiling.name} limit in {month}",
-                f"{component.label} reaches a limit in {month}",
+                f"'{component.label}' will hit its {ceiling.name} limit in {month}",
+                f"'{component.label}' will hit a limit in {month}",
             ),
             exposure=used_later / maximum,
             evidence=(Evidence("growth a month", growth.rate, "fraction"), Evidence("months until reached", months)),
@@ -144,9 +144,7 @@ def growing_ceilings(component: Component, analyses: Analyses, horizon: float) -
 
 def _advise_higher_ceiling(index: int, name: str, used: float, unit: str) -> Remedy:
     return (
-        f"Raise the limit for {name} to "
-        + edit(f"ceilings[{index}].max", round_up(used / NEAR, unit).text)
-        + " (`max`)"
+        f"Raise the '{name}' limit to " + edit(f"ceilings[{index}].max", round_up(used / NEAR, unit).text) + " (`max`)"
     )
 
 
@@ -161,27 +159,27 @@ def _growth_in_a_year(component: Component, ceiling: Any, analyses: Analyses) ->
 
 def _ceiling_finding(component: Component, index: int, ceiling: Any, use: Use, analyses: Analyses) -> Finding:
     maximum, name, unit = float(ceiling.max), component.label, _unit_of(ceiling)
-    resource = f"({ceiling.name})" if unit else ceiling.name
-    figures = f"{show(use.at_most, unit)} of {show(maximum, unit)} {resource}"
+    figures = f"{show(use.at_most, unit)} of {show(maximum, unit)}"
     is_scaled_up = use.factor != 1
-    effect = (
-        f"; beyond {show(maximum, unit)} {_EFFECTS_AT_CEILING[ceiling.on_reach]}"
-        if ceiling.on_reach in _EFFECTS_AT_CEILING
-        else ""
+    message = f"The '{ceiling.name}' limit on '{name}' is {show(maximum, unit)}, and usage "
+    message += (
+        f"reaches {show(use.at_most, unit)} at maximum scale" if is_scaled_up else f"is {show(use.at_most, unit)}"
     )
     if not exceeds(use.at_most, maximum):
-        effect = f", which is above {NEAR:.0%}{effect}"
+        message += f" (over {NEAR:.0%} of the limit)"
+    if ceiling.on_reach in _EFFECTS_AT_CEILING:
+        message += f". Above {show(maximum, unit)}, '{name}' {_EFFECTS_AT_CEILING[ceiling.on_reach]}"
+    resource = f"({ceiling.name})" if unit else ceiling.name
+    summary = f"'{name}' {'can reach' if is_scaled_up else 'uses'} {figures}"
     scale = f"`{instances_field(component)}`" if (ceiling.grows_with or "").lower() in INSTANCES else "the load"
-    use_less = f"cap {scale}" if is_scaled_up else "use less (`use`)"
+    use_less = f"cap {scale}" if is_scaled_up else "reduce usage (`use`)"
     in_a_year = use.at_most * _growth_in_a_year(component, ceiling, analyses)
     return Finding(
         at=component,
         field=f"ceilings[{index}].max",
         severity=ERROR if exceeds(use.at_most, maximum) else WARNING,
-        message=f"{name} reaches {figures} at its largest scale{effect}"
-        if is_scaled_up
-        else f"{name} uses {figures}{effect}",
-        summary=f"{name} reaches {figures}" if is_scaled_up else f"{name} uses {figures}",
+        message=message,
+        summary=fitting(f"{summary} {resource}", f"{summary} allowed"),
         exposure=use.at_most / maximum if maximum else None,
         evidence=(
             Evidence("in use", use.today, unit),
@@ -191,7 +189,7 @@ def _ceiling_finding(component: Component, index: int, ceiling: Any, use: Use, a
         ),
         formula=""
         if not is_scaled_up
-        else "in use x (largest scale / measured scale)" + ("^2" if ceiling.scale == "quadratic" else ""),
-        remedy=_advise_higher_ceiling(index, ceiling.name, in_a_year, unit) + f". If that is not possible, {use_less}.",
+        else "usage x (maximum scale / measured scale)" + ("^2" if ceiling.scale == "quadratic" else ""),
+        remedy=_advise_higher_ceiling(index, ceiling.name, in_a_year, unit) + f". If you can't, {use_less}.",
         key=ceiling.name,
     )

@@ -30,8 +30,8 @@ def configured_value_finding(breach: Breach) -> Finding:
         message=f"{use(breach)}, but {allowed(breach)}, so the value is rejected or never reached",
         source=source_of(breach.bound),
         summary=fitting(
-            f"{owner.name} sets {name} above {figure_of(breach, breach.bound.amount)}",
-            f"{owner.name} has a setting above its limit",
+            f"'{owner.name}' sets {name} above the {figure_of(breach, breach.bound.amount)} limit",
+            f"'{owner.name}' has a setting above its limit",
         ),
         exposure=breach.exposure,
         evidence=tuple(evidence_of(breach)),

@@ -10,6 +10,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.counters import CounterRange, counts_only_signed, range_of, returns_by_vacuum
 from archlint.analysis.limits.growth import after, figures_date
 from archlint.checks.harms import OUTAGE
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -102,7 +103,7 @@ def counter_exhaustion(store: Datastore, analyses: Analyses, options: Times) -> 
             from_zero = range_of(store, counter, now_if_unknown=0.0)
             if not isinstance(from_zero, Unknown):
                 findings = finding_of(store, index, from_zero, analyses, options)
-                yield from (replace(finding, assumes="it is at 0, as no `now` is stated") for finding in findings)
+                yield from (replace(finding, assumes="the counter is at 0 (`now` is not set)") for finding in findings)
         elif counter_range.months is None and not exceeds(counter_range.used, NEAR):
             missing.add("counters.rate")
         else:
@@ -132,13 +133,16 @@ def finding_of(
         severity=ERROR if is_soon else WARNING,
         when=None if is_soon else 0,
         message=_exhaustion_message(store, counter, date, show(options.lead, "months") if is_soon else ""),
-        summary=f"{counter.name} in {store.label} has used {min(counter.used, 1):.0%} of its range",
+        summary=fitting(
+            f"'{counter.name}' in '{store.label}' has used {min(counter.used, 1):.0%} of its range",
+            f"'{counter.name}' has used {min(counter.used, 1):.0%} of its range",
+        ),
         exposure=max(counter.used, options.months / max(months_left, _DAY_IN_MONTHS)),
         evidence=tuple(_counter_evidence(counter, date, months_left, options)),
         formula="(last - now) / rate",
         clears=tuple(_bit_width_clears(store, index, needed_range)),
         remedy=(
-            f"Widen {counter.name} to 64 bits, with all columns that refer to it ("
+            f"Migrate '{counter.name}' and every column that references it to 64 bits ("
             + quoted_edit("bits: 64", under=f"counters[{index}]")
             + ")."
         ),
@@ -148,15 +152,17 @@ def finding_of(
 
 
 def _exhaustion_message(store: Datastore, counter: CounterRange, date: str, lead: str) -> str:
-    name, last = f"{counter.name} in {store.label}", show(counter.last)
+    name, last = f"'{counter.name}' in '{store.label}'", show(counter.last)
     if counter.left == 0:
-        return f"{name} is past its last value, {last}; inserts fail"
+        return f"{name} has run out of values (maximum {last}), so inserts fail"
     used = f"{name} has used {counter.used:.0%} of its {last} values"
     if not lead and exceeds(counter.used, NEAR):
-        used += f" (above {NEAR:.0%})"
+        used += f" (flagged above {NEAR:.0%})"
     if not date:
         return used
-    return f"{used}; inserts fail from {date} on" + (f", and widening it takes {lead}" if lead else "")
+    return f"{used}. Inserts will start failing on {date}" + (
+        f", and migrating to a wider type takes {lead}" if lead else ""
+    )
 
 
 def _counter_evidence(counter: CounterRange, date: str, months_left: float, options: Times) -> Iterator[Evidence]:

@@ -9,6 +9,7 @@ from archlint.analysis.limits.quotas import Quota, let_through, mean_requests, q
 from archlint.analysis.timing.retry_policy import gets_rare, retried_on
 from archlint.analysis.values import Known
 from archlint.checks.purposes import WITHIN_LIMIT
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -120,7 +121,7 @@ def external_rate_limit_below_demand(external: External, analyses: Analyses) -> 
             quota.counts_mean or not _is_sent_later(edge, analyses, drains=drains) for edge in required_edges
         )
         finding = _rate_limit_finding(external, rate, quota, is_partial=bool(missing), fails_requests=fails_requests)
-        yield replace(finding, remedy=finding.remedy + f" If it refuses, {_send_less(external, quota, analyses)}.")
+        yield replace(finding, remedy=finding.remedy + f" Otherwise, {_send_less(external, quota, analyses)}.")
     elif missing:
         raise Unknown(*missing)
 
@@ -132,10 +133,10 @@ def _send_less(external: External, quota: Quota, analyses: Analyses) -> str:
     # A queue only evens out a peak. With more than the limit on average, it grows forever.
     can_wait = can_wait and not exceeds(analyses.load.mean_at_least(external), NEAR * quota.rate)
     if not can_wait or quota.counts_mean or quota.rate < 1 or external.system.drafted:
-        return "cache or batch the calls, and state the `share` of requests that still make one"
+        return "cache or batch the calls, and set `share` to the fraction of requests that still make the call"
     limiter = f"limiter: {{kind: proxy, nodes: 2, rate_limit: {round_down(quota.rate * NEAR, '/s').text}}}"
     return (
-        "and the peak is short, slow the calls down and let the messages wait in their queue: "
+        "if the peak is short, throttle the calls so messages wait in the queue. To do that, "
         f"add `{limiter}` under `networks`, and `through: [limiter]` on the call"
     )
 
@@ -171,21 +172,22 @@ def _rate_limit_finding(
     is_exceeded = exceeds(rate, quota.rate)
     needed_quota = _quota_for_rate(rate / NEAR, quota)
     when, limit = "on average" if quota.counts_mean else "at peak", _format_rate(quota.rate, quota)
-    load_text = f"{external.label} gets {'at least ' if is_partial else ''}{_format_rate(rate, quota)}"
-    load_when = f"{load_text} {when}"
-    near_message = (
-        "" if is_exceeded else f"{load_when}, {rate / quota.rate:.0%} of the {limit} that it allows (above {NEAR:.0%})"
-    )
-    refused_message = f"{load_when} but allows only {limit}; it refuses the rest"
+    load = f"{'at least ' if is_partial else ''}{_format_rate(rate, quota)}"
+    message = f"Requests to '{external.label}' reach {load} {when}"
+    if is_exceeded:
+        message += f", but its rate limit is {limit}, so the excess is rejected"
+    else:
+        message += f", which is {rate / quota.rate:.0%} of its {limit} rate limit (flagged above {NEAR:.0%})"
+    problem = f"'{external.label}' is {'over' if is_exceeded else 'near'} its rate limit"
     return Finding(
         at=external,
         field=quota.field,
         severity=ERROR if is_exceeded and fails_requests else WARNING,
-        message=refused_message if is_exceeded else near_message,
-        summary=f"{load_text if quota.counts_mean else load_when}, allows {limit}",
+        message=message,
+        summary=fitting(f"{problem} ({load} of {limit})", f"{problem} of {limit}", problem),
         exposure=rate / quota.rate if quota.rate else None,
         evidence=(Evidence(f"requests {when}", rate, "/s"), Evidence("allowed", quota.rate, "/s")),
-        formula="sum of rate x share x per_request over callers, against what is allowed",
+        formula="sum of rate x share x per_request over callers, compared with the rate limit",
         clears=() if is_partial else (Clear(quota.field, needed_quota.value, needed_quota.text, WARNING),),
         remedy=(
             f"Ask the provider for a higher limit, then set `{quota.field}` to "

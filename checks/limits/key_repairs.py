@@ -82,8 +82,8 @@ def repair_hot_key(spot: HotSpot) -> Remedy:
     if isinstance(component, Topic):
         return _repair_key_of_topic(spot, component)
     if spot.of_reads:
-        in_readers = "Keep it in its readers for a second" if isinstance(component, Cache) else ""
-        return either(_split(spot) + ". Write its data to all of them, and let each reader pick one", in_readers)
+        in_readers = "Cache the value in each client for a second" if isinstance(component, Cache) else ""
+        return either(_split(spot) + ". Write the value to every sub-key, and read from any one", in_readers)
     if spot.busiest.unit == "row":
         return _repair_hot_record(spot)
     if spot.key.is_in_order and given(spot.busiest.key).stated_by == "grows":
@@ -91,8 +91,8 @@ def repair_hot_key(spot: HotSpot) -> Remedy:
     if spot.key.is_of_index:
         return _repair_key_of_index(spot)
     if behaves(component, "asks-all-shards"):
-        return either(spread_routing(component, spot.relief), "Route by the ID of each document" + _without_key(spot))
-    split = _split(spot) + ", and let readers combine them"
+        return either(spread_routing(component, spot.relief), "Route by document ID" + _without_key(spot))
+    split = _split(spot) + ". Reads must then merge the sub-keys"
     is_wrong_key = spot.busiest.of_key > _SHARE_OF_A_BAD_KEY and not spot.key.rises
     return either(finer_key(spot), split) if is_wrong_key else either(split, finer_key(spot))
 
@@ -105,14 +105,16 @@ def _statement_of_guess(spot: HotSpot) -> Remedy:
     key = spot.key
     if may_be_hashed(key):
         statement = quoted_edit("hashed: true", spot.component, under=key.field)
-        return "If the key is a hash, state that (" + statement + f" in `{key.field}`). Otherwise, hash the key"
+        return (
+            "If the key is already hashed, declare that (" + statement + f" in `{key.field}`). Otherwise, hash the key"
+        )
     part = unproven_part(key)
     if part is None or part.kind == "salt":  # the figure of a salt is a split
         return ""
     share = round_down(min(spot.relief.share * hot.parts, _share_that_a_partition_holds(spot)), "fraction").text
     statement = quoted_edit(f"hottest: {share}", spot.component, under=key.field)
-    advice = f"State the share of the writes that the busiest {part.name} gets; up to {share} fits ("
-    return advice + statement + f" in `{key.field}`)" + spot.with_more_units + ". If it gets more, use a finer key"
+    advice = f"Declare the share of writes that go to the busiest '{part.name}' value, if it is at most {share} ("
+    return advice + statement + f" in `{key.field}`)" + spot.with_more_units + ". Otherwise, use a more granular key"
 
 
 def finer_key(spot: HotSpot) -> Remedy:
@@ -122,13 +124,11 @@ def finer_key(spot: HotSpot) -> Remedy:
     share_of_data = 1.0 if key.is_of_index else _share_that_a_partition_holds(spot)
     share = _share_of_new_key(min(max_share, share_of_data))
     whole = (
-        "data (more is too large for one partition)"
-        if share_of_data < min(max_share, _MAX_SHARE_OF_NEW_KEY)
-        else "load"
+        "data (more won't fit in one partition)" if share_of_data < min(max_share, _MAX_SHARE_OF_NEW_KEY) else "load"
     )
     change, name = _new_key(key)
     new_key = replace_key(spot.component, f"hottest: {share}", name=name, key=key)
-    return f"{change}, so that no value gets over {share} of the {whole}. " + new_key + spot.with_more_units
+    return f"{change}, so no value gets more than {share} of the {whole}. " + new_key + spot.with_more_units
 
 
 def spread_routing(index: Component, relief: Relief) -> Remedy:
@@ -141,18 +141,19 @@ def spread_routing(index: Component, relief: Relief) -> Remedy:
     if stated(index.spec, "partition_key.split") is not None:
         setting += implied_edit("partition_key.split", str(parts), index)
     more = raise_count(index, needed) if needed > shards else ""
-    return f"Reindex, with each {key.name or 'routing value'} spread over {parts} shards (" + setting + ")" + more
+    routing = f"'{key.name}'" if key.name else "routing"
+    return f"Reindex so each {routing} value is spread across {parts} shards (" + setting + ")" + more
 
 
 def _new_key(key: Key) -> tuple[str, str]:
     """Return in words how the key changes, and the name of the new one."""
     if not key.rises:
-        return "Key the index by an ID" if key.is_of_index else f"Use {finer_key_than(key)}", "NEW_KEY"
+        return "Use an ID as the index key" if key.is_of_index else f"Use {finer_key_than(key)}", "NEW_KEY"
     later = sorted((part for part in key.parts[1:] if not part.is_time), key=lambda part: part.kind != "salt")
     if not later or not key.is_in_order or not key.begins_with_rising_part:
         return "Start the key with an ID or a hash", "NEW_KEY"
     reordered = [later[0], *(part for part in key.parts if part is not later[0])]
-    return f"Start the key with {later[0].name}", " + ".join(part.name for part in reordered)
+    return f"Start the key with '{later[0].name}'", " + ".join(part.name for part in reordered)
 
 
 def _without_key(spot: HotSpot) -> Remedy:
@@ -167,34 +168,30 @@ def _split_statement(spot: HotSpot) -> tuple[int, Remedy]:
     if key.values and relief.count:  # few keys do not fill the units evenly
         parts = max(parts, math.ceil(keys_for_even_partitions(relief.count) / key.values))
     if key.is_of_index:
-        return parts, quoted_edit(
-            f"split: {parts}", spot.component, under=key.field
-        ) + " in its entry of `indexes.keys`"
+        return parts, quoted_edit(f"split: {parts}", spot.component, under=key.field) + " in its `indexes.keys` entry"
     return parts, quoted_edit(f"partition_key.split: {parts}", spot.component)
 
 
 def _split(spot: HotSpot) -> Remedy:
     parts, statement = _split_statement(spot)
-    return f"Split the hottest key into {parts} keys with a suffix (" + statement + ")" + spot.with_more_units
+    return f"Split the hottest key into {parts} sub-keys by adding a suffix (" + statement + ")" + spot.with_more_units
 
 
 def _repair_key_of_topic(spot: HotSpot, topic: Topic) -> Remedy:
     if topic.spec.ordering in ("per-key", "total"):  # a split gives up the order of the key's messages
-        return finer_key(spot) + ". Messages then keep their order only within each new value."
-    return either(finer_key(spot), _split(spot) + ", if its messages need no order")
+        return finer_key(spot) + ". Messages are then only ordered within each new key value."
+    return either(finer_key(spot), _split(spot) + ", if message order doesn't matter")
 
 
 def _repair_hot_record(spot: HotSpot) -> Remedy:
     parts, statement = _split_statement(spot)
     if not keeps_objects(spot.component):
-        slots = (
-            f"Spread the record over {parts} slots: write to any one, and add them up on reading (" + statement + ")"
-        )
-        return either(slots, "Collect its changes, and write them as one")
-    several = f"Use {parts} objects in place of the one, and let each request pick one (" + statement + ")"
+        slots = f"Shard the record into {parts} rows, write to one at random and sum them on read (" + statement + ")"
+        return either(slots, "Batch the updates into a single write")
+    several = f"Use {parts} objects instead of one, and spread requests across them (" + statement + ")"
     name = f"{spot.key.name or 'key'} prefix"
     as_prefix = quoted_edit(f"partition_key.name: {quoted_name(name)}", spot.component)
-    return either(several, "If each value has many objects, call it a prefix (" + as_prefix + ")")
+    return either(several, "If each key value covers many objects, declare the key as a prefix (" + as_prefix + ")")
 
 
 def _repair_rising_key(spot: HotSpot) -> Remedy:
@@ -203,15 +200,15 @@ def _repair_rising_key(spot: HotSpot) -> Remedy:
     has_hot_value = key.hottest is not None and key.hottest.figure > spot.relief.share
     if key.grows == "each-write" and behaves(spot.component, "can-hash-keys") and not has_hot_value:
         hashed = quoted_edit("hashed: true", spot.component, under=key.field)
-        advice = "Hash the key (" + hashed + f" in `{key.field}`); a read of a range then asks all shards"
+        advice = "Hash the key (" + hashed + f" in `{key.field}`). Range reads must then query every shard"
         return either(advice, finer_key(spot))
     parts, statement = _split_statement(spot)
     if key.has_salt_after_rising_part:
         parts = max(parts, int(key.split.figure))
         change, name = _new_key(key)
         salted = replace_key(spot.component, f"grows: {key.grows}, split: {parts}", name=name, key=key)
-        return either(f"{change}, with {parts} values. " + salted + spot.with_more_units)
-    salt = f"Put one of {parts} salts before the key, and read from all (" + statement + ")" + spot.with_more_units
+        return either(f"{change}, using {parts} distinct values. " + salted + spot.with_more_units)
+    salt = f"Salt the key with {parts} prefixes, and query them all on read (" + statement + ")" + spot.with_more_units
     # An index of a time is there to be read by that time.
     prefers_salt = key.is_of_index or any(part.kind == "salt" for part in key.parts)
     return either(salt, finer_key(spot)) if prefers_salt else either(finer_key(spot), salt)
@@ -219,14 +216,14 @@ def _repair_rising_key(spot: HotSpot) -> Remedy:
 
 def _repair_key_of_index(spot: HotSpot) -> Remedy:
     key = spot.key
-    split = _split(spot) + ", and let readers combine them"
+    split = _split(spot) + ". Reads must then merge the sub-keys"
     if key.rises:
         return either(split, finer_key(spot))
     reached = key.share_of_writes or 1.0
     share = round_down(reached * spot.relief.share / spot.busiest.of_key, "fraction").text
     statement = quoted_edit(f"share: {share}", spot.component, under=key.field)
     sparse = (
-        f"Index only the items that need it, with at most {share} of the writes: a sparse index (" + statement + ")"
+        f"Use a sparse index of only the items you query, so it gets at most {share} of the writes (" + statement + ")"
     )
     return either(sparse, split) if key.may_be_sparse else either(split, sparse)
 
@@ -238,8 +235,10 @@ def _spread_over_prefixes(spot: HotSpot) -> Remedy:
     statement = quoted_edit(f"partition_key: {{name: hash prefix, cardinality: {prefixes}}}", bucket, replaces=True)
     if stated(bucket.spec, "shards") is not None:
         statement += ", without `shards`" + implied_edit("shards", "", bucket)
-    spread = f"Start each name with a hash, so that the objects spread over {prefixes:,} prefixes (" + statement + ")"
-    return either(spread, "Put a cache before it" if spot.of_reads else "Write fewer, larger objects")
+    spread = (
+        f"Start each object name with a hash to spread the objects across {prefixes:,} prefixes (" + statement + ")"
+    )
+    return either(spread, "Put a cache in front of the bucket" if spot.of_reads else "Write fewer, larger objects")
 
 
 def _share_of_new_key(max_share: float) -> str:

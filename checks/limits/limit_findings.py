@@ -62,25 +62,56 @@ _HOW_TO_LOWER = {
     "size": "Archive or split the data",
     "entry_size": "Split large values into several keys",
     "records": "Archive or split the data",
-    "latency": "Do less work in one request",
-    "capacity.service_time": "Do less work in one request",
-    "processing": "Do less work for one message",
+    "latency": "Do less work per request",
+    "capacity.service_time": "Do less work per request",
+    "processing": "Do less work per message",
 }
 """Advice by field. These fields are measured, so nobody can just set them."""
 
 _ADVICE_BY_MEANING = {
-    "request_time_by_call": "Answer at once with the ID of a job, and let a worker behind a queue make the call",
-    "function_connections": "Connect the functions through a pooler, and add it to `through` of their calls",
+    "request_time_by_call": "Return a job ID immediately, and make the call from a background worker",
+    "function_connections": "Connect the functions through a connection pooler (add it to `through` on their calls)",
 }
 """Advice for figures that no value of a field lowers."""
 
-SEND_A_REFERENCE = "Put the data into object storage and send a reference to it"
+SEND_A_REFERENCE = "Put the payload in object storage and send only a reference"
 
-_SUMMARIES = {
-    "hard": "{0} needs {1}, the limit is {2}",
-    "quota": "{0} needs {1}, the limit is {2}",
-    "beyond": "{0} has {1}, known safe: {2}",
+_QUANTITY_BY_UNIT = {"B": "size", "s": "time", "/s": "rate", "B/s": "throughput", "fraction": "usage"}
+_QUANTITY_BY_MEANING = {
+    "backup_retention": "retention",
+    "batch_processing_time": "batch time",
+    "connection_idle_time": "idle time",
+    "dns_ttl": "TTL",
+    "drain_time": "shutdown time",
+    "duration": "run time",
+    "entry_size": "entry size",
+    "entry_ttl": "TTL",
+    "failover_time": "failover time",
+    "held_per_partition": "partition size",
+    "instance_resources": "instance size",
+    "largest_entry": "entry size",
+    "lease_time": "lock time",
+    "member_round_trip": "latency",
+    "memory_use": "memory",
+    "message_size": "message size",
+    "per_day": "daily",
+    "per_hour": "hourly",
+    "per_minute": "per-minute",
+    "per_month": "monthly",
+    "publish_batch": "batch size",
+    "record_size": "record size",
+    "replication_clients": "replication",
+    "request_size": "request size",
+    "request_time": "response time",
+    "request_time_by_call": "response time",
+    "response_size": "response size",
+    "shutdown_time": "shutdown time",
+    "startup_time": "startup time",
+    "topic_name_length": "name length",
+    "topic_retention": "retention",
+    "write_size": "write size",
 }
+"""What a summary calls the limited quantity, where its unit alone would be too vague."""
 
 
 def finding_of(breach: Breach, today: datetime.date) -> Finding:
@@ -121,17 +152,17 @@ def with_nodes_for_copies(finding: Finding, breach: Breach, compared: Sequence[B
     if not exceeds(growth * max(shares, default=0.0), 1.0):
         return finding
     more_nodes = named_edit("nodes", at_least(nodes * growth).text, store)
-    step = " So that no node holds more data than today, also raise " + more_nodes + "."
+    step = " Also raise " + more_nodes + ", so the data per node doesn't grow."
     return replace(finding, remedy=with_step_in_each(finding.remedy, step))
 
 
 def assumed_default(breach: Breach) -> str:
     """Return the assumed default or quota in words, or "" if the limit is stated or is neither of these."""
-    words = {"default": "the default", "quota": "the default quota"}.get(breach.bound.limit.kind)
+    words = {"default": "the default limit", "quota": "the default quota"}.get(breach.bound.limit.kind)
     if not words or breach.bound.said:
         return ""
-    default = f"{words} of {technology_name(breach)}"
-    return default if is_plain_default(breach) else f"its instance class, by {default}"
+    default = f"{words} for {technology_name(breach)}"
+    return default if is_plain_default(breach) else f"{default} on this instance class"
 
 
 def is_plain_default(breach: Breach) -> bool:
@@ -152,8 +183,10 @@ def _compare_with_limit(breach: Breach, month: str | None) -> str:
     """Return the clause that compares the use with the limit, such as "but Kafka allows at most 1MiB"."""
     limit, figure = breach.bound.limit, figure_of(breach, breach.bound.amount)
     if breach.level == "near":
-        growth = f", and growth reaches that in {month}" if month else ""
-        return f"{breach.exposure:.0%} of the limit (above {breach.share:.0%}): {allowed(breach)}{growth}"
+        growth = f", which will be reached in {month} at the current growth rate" if month else ""
+        return (
+            f"which is {breach.exposure:.0%} of the limit (flagged above {breach.share:.0%}). {allowed(breach)}{growth}"
+        )
     if breach.level != "beyond":
         return f"but {allowed(breach)}"
     if limit.direction == "min":
@@ -168,13 +201,13 @@ def allowed(breach: Breach) -> str:
     bound, limit = breach.bound, breach.bound.limit
     name, figure = technology_name(breach), figure_of(breach, bound.usable)
     if bound.reserved:
-        figure += f" ({show(bound.amount)} less {show(bound.reserved)} reserved)"
+        figure += f" ({show(bound.amount)} minus {show(bound.reserved)} reserved)"
     if limit.shard_counts and bound.amount < limit.amount:
         figure += f" with `shards: {breach.subject.stated_shards}`"
     if bound.said:
         return f"`{bound.said}` allows {figure}"
     if limit.kind == "quota":
-        return f"the quota of {name} is {figure}"
+        return f"{name} has a quota of {figure}"
     return f"{name} allows at most {figure}" if limit.kind == "hard" else f"{name} allows {figure} by default"
 
 
@@ -183,13 +216,13 @@ def technology_name(breach: Breach) -> str:
     technology, condition = breach.subject.technology, breach.bound.limit.condition
     name = technology.name + (f" in {condition.mode} mode" if condition.mode else "")
     if breach.bound.limit.measure == "answer_time":
-        return f"the SDK of {name}"
+        return f"{name}'s SDK"
     if condition.tier not in technology.plans.names:
         return name
-    word = technology.plans.key.replace("_", " ")
+    word = technology.plans.key.removesuffix("_name").replace("_", " ")
     owners = (breach.subject.component, breach.subject.plan_holder)
     is_stated = any(known_tier_in(owner, technology) for owner in owners)
-    return f"{name} ({word} {condition.tier})" if is_stated else f"{name} (any {word})"
+    return f"{name} ({word}: {condition.tier})" if is_stated else f"{name} (any {word})"
 
 
 def advise_larger_plan(breach: Breach) -> Remedy:
@@ -198,9 +231,9 @@ def advise_larger_plan(breach: Breach) -> Remedy:
     if (larger := breach.larger_plan) is not None:
         plan = edit(field, str(larger.condition.tier), holder)
         amount = larger.amount_with(breach.subject.stated_shards)
-        return f"Change `{field}`: " + plan + f" allows {figure_of(breach, amount)}"
+        return f"Change `{field}` to " + plan + f", which allows {figure_of(breach, amount)}"
     if (name := breach.plan_without_the_limit) is not None and "*" not in name:
-        return f"Change `{field}`: " + edit(field, name, holder) + " has no published limit of this kind"
+        return f"Change `{field}` to " + edit(field, name, holder) + ", which has no published limit for this"
     return ""
 
 
@@ -209,7 +242,9 @@ def describe_consequence(breach: Breach) -> str:
     breaks = breach.bound.limit.breaks
     if breaks == "not stated":
         return ""
-    return f"; beyond it, {breaks}" if breach.level == "near" else f": {breaks}"
+    if breach.level == "near":
+        return f". If the limit is exceeded, {breaks}"
+    return f". {breaks[:1].upper()}{breaks[1:]}"
 
 
 def _month_reached(breach: Breach, today: datetime.date) -> str | None:
@@ -224,14 +259,34 @@ def _month_reached(breach: Breach, today: datetime.date) -> str | None:
 
 
 def _summary(breach: Breach) -> str:
-    name, value, amount = breach.subject.component.label, breach.measured.value, breach.bound.usable
+    name, limit = breach.subject.component.label, breach.bound.limit
+    used, amount = bare_figure(breach, breach.measured.value), bare_figure(breach, breach.bound.usable)
+    what = limited_quantity(breach)
     if breach.level == "near":
-        share = f"{name} uses {breach.exposure:.0%} of its limit"
-        return fitting(f"{share} of {figure_of(breach, amount)}", share)
-    text, bare = _SUMMARIES[breach.level], bare_figure(breach, amount)
+        share = f"'{name}' is at {breach.exposure:.0%} of"
+        return fitting(f"{share} its {what} limit ({amount})", f"{share} its {what} limit", f"{share} a limit")
+    if limit.direction == "min":
+        problem = f"'{name}' is below its safe {what} minimum"
+        return fitting(f"{problem} ({used} < {amount})", problem, f"'{name}' is below a safe minimum")
+    kind = "safe " if breach.level == "beyond" else ""
+    problem = f"'{name}' exceeds its {kind}{what} limit"
     return fitting(
-        text.format(name, figure_of(breach, value), bare), text.format(name, bare_figure(breach, value), bare)
+        f"{problem} ({used} > {amount})",
+        f"{problem} of {amount}",
+        problem,
+        f"'{name}' exceeds a {kind}limit",
+        f"{kind}{what} limit exceeded",
     )
+
+
+def limited_quantity(breach: Breach) -> str:
+    """Return the noun that goes before "limit" in a summary, such as "retention" or "connection"."""
+    unit = _unit(breach)
+    return _QUANTITY_BY_MEANING.get(breach.measured.means) or _QUANTITY_BY_UNIT.get(unit) or _singular(unit)
+
+
+def _singular(noun: str) -> str:
+    return _SINGULAR.get(noun, noun.removesuffix("s"))
 
 
 def severity_of(breach: Breach) -> Severity:
@@ -249,9 +304,7 @@ def _unit(breach: Breach) -> str:
 def figure_of(breach: Breach, value: float) -> str:
     """Return the value as text, with the limit's unit or noun."""
     unit = _unit(breach)
-    return show(
-        value, _SINGULAR.get(unit, unit.removesuffix("s")) if value == 1 and unit not in _UNIT_SYMBOLS else unit
-    )
+    return show(value, _singular(unit) if value == 1 and unit not in _UNIT_SYMBOLS else unit)
 
 
 def bare_figure(breach: Breach, value: float) -> str:
@@ -310,7 +363,7 @@ def remedy_of(breach: Breach) -> Remedy:
     relation = breach.measured.relation
     adds_parts = relation is not None and relation.inverse
     if limit.direction == "min" and limit.kind == "recommended" and limit.per_key and not breach.bound.said:
-        return either(use_less) + f" If `{limit.key}` is lower than its default, state it under `settings`."
+        return either(use_less) + f" If you have lowered `{limit.key}` from its default, declare it under `settings`."
     if limit.direction == "min" or (limit.kind == "hard" and adds_parts):
         return either(use_less) + note_on_plan(breach)
     if breach.level == "beyond":
@@ -320,20 +373,23 @@ def remedy_of(breach: Breach) -> Remedy:
     if limit.kind == "hard" and limit.lifted_by is not None:
         return either(use_less, how_to_raise(breach))
     if larger_plan := advise_larger_plan(breach):
-        own_figure = " If yours is higher, state " + _manifest_statement(breach) + "." if limit.raisable else ""
+        own_figure = (
+            " If your limit is already higher, set " + _manifest_statement(breach) + "." if limit.raisable else ""
+        )
         return either(use_less, larger_plan) + own_figure
     note = note_on_plan(breach)
     if limit.kind == "hard" and (note or limit.condition.tier in breach.subject.technology.plans.names):
         return either(use_less) + note  # a contract may allow more
     if limit.kind == "hard":
-        return use_less + ". No setting raises this limit."
+        return use_less + ". This limit isn't configurable."
     if not can_be_raised(breach):
         return use_less + f". {_describe_ceiling(breach)}"
     raise_limit = how_to_raise(breach)
     if breach.advised is not None and limit.measure == "item_size":
         return either(use_less)  # a higher setting accepts the value, and does not make it harmless
     if breach.advised is not None:
-        return either(use_less, raise_limit) + f" At most {figure_of(breach, breach.advised.amount)} is recommended."
+        most = figure_of(breach, breach.advised.amount)
+        return either(use_less, raise_limit) + f" The recommended maximum is {most}."
     if _advise_fewer_connections(breach) or _is_message_size(breach):
         return either(use_less, raise_limit)
     return either(capitalised(raise_limit), use_less if _change_of_field(breach) else "")
@@ -348,12 +404,12 @@ def note_on_plan(breach: Breach) -> Remedy:
     # Where the section decides, such as `jobs`, nobody chooses a plan.
     if limit.condition.tier in (None, subject.component.path[0]):
         return ""
-    word = subject.technology.plans.key.replace("_", " ")
-    note = f" This is the limit of the {word} {limit.condition.tier}"
+    word = subject.technology.plans.key.removesuffix("_name").replace("_", " ")
+    note = f" This limit applies to the {limit.condition.tier} {word}"
     for entry in subject.technology.limits_named(limit.id):
         amount = entry.amount_with(subject.stated_shards)
         if entry.condition.mode == limit.condition.mode and amount >= _needed_limit(breach):
-            return manual_step(f"{note}; {entry.condition.tier} allows up to {figure_of(breach, amount)}.")
+            return manual_step(f"{note}, while {entry.condition.tier} allows up to {figure_of(breach, amount)}.")
     return f"{note}."
 
 
@@ -369,7 +425,7 @@ def _advise_more_shards(breach: Breach) -> Remedy:
     nodes = stated(store.spec, "nodes")
     if isinstance(nodes, int):  # each shard keeps its copies
         copies = math.ceil(nodes / given(breach.subject.stated_shards))
-        advice += ", and " + named_edit("nodes", shards * copies, store)
+        advice += " and " + named_edit("nodes", shards * copies, store)
     return advice
 
 
@@ -381,7 +437,7 @@ def _vendors_advice(breach: Breach, advice: str) -> Remedy:
     if not limit.raisable:
         return remedy if larger_plan else remedy + note_on_plan(breach)
     own_figure = quoted_edit(f"limits: {{{limit.id}: {_advised_limit(breach)}}}", keeper_of(breach))
-    return remedy + " If your limit is higher, state it: " + own_figure + "."
+    return remedy + " If your limit is already higher, set " + own_figure + "."
 
 
 def _remedy_beyond_recommended(breach: Breach, use_less: Remedy) -> Remedy:
@@ -404,7 +460,7 @@ def advise_less_use(breach: Breach) -> Remedy:
         return instruction
     if breach.measured.means == "connection_rate":
         calls = filter(connects_each_time, breach.subject.component.incoming_calls)
-        return "Keep the connections open in a pool (" + quoted_on_each("pool: {size: 10}", calls) + " on the calls)"
+        return "Reuse connections with a pool (" + quoted_on_each("pool: {size: 10}", calls) + " on the calls)"
     if breach.measured.means == "dns_ttl":
         ttl = target_of(breach)
         return f"Lower `operations.dns.ttl` to {ttl}" + implied_edit("operations.dns.ttl", ttl, from_top=True)
@@ -418,12 +474,12 @@ def advise_less_use(breach: Breach) -> Remedy:
     is_lowered = _is_lower_better(breach)
     value = _round_figure(breach, float(change.value), given(breach.measured.relation).unit, down=is_lowered)
     if _is_message_size(breach):
-        return f"{_how_to_shrink(breach)}, to bring " + named_edit(field, value, breach.measured.at) + " or less"
+        return f"{_how_to_shrink(breach)}, reducing " + named_edit(field, value, breach.measured.at) + " or less"
     if method := _HOW_TO_LOWER.get(field) or _HOW_TO_LOWER.get(field.partition(".")[0]):
-        return f"{method}, to bring " + named_edit(field, value, breach.measured.at) + " or less"
+        return f"{method} to reduce " + named_edit(field, value, breach.measured.at) + " or less"
     verb = "Lower" if is_lowered else "Raise"
     if field in ("nodes", "replicas") and isinstance(stated(breach.measured.at.spec, "zones"), dict):
-        return manual_step(f"{verb} `{field}` to {value}, and divide them among its `zones`")
+        return manual_step(f"{verb} `{field}` to {value}, and update the counts in `zones` to match")
     advice = f"{verb} " + named_edit(field, value, breach.measured.at)
     if field == "nodes" and not is_lowered and isinstance(breach.measured.at, Network):
         advice += divide_connections(breach.measured.at, int(quantity(value.replace(",", ""))))
@@ -434,8 +490,8 @@ def _advise_first_shards(breach: Breach) -> Remedy:
     store = breach.measured.at
     shards = math.ceil(breach.exposure / breach.aim)
     if isinstance(store, External):  # it has no `shards`
-        return manual_step(f"Spread the data and its load over {shards} `shards`, and list it under `datastores`")
-    return "Spread the data and its load over " + edit("shards", shards, store) + " `shards`"
+        return manual_step(f"Split the data and load across {shards} `shards`, and move the entry to `datastores`")
+    return "Split the data and load across " + edit("shards", shards, store) + " `shards`"
 
 
 def _how_to_shrink(breach: Breach) -> str:
@@ -443,8 +499,8 @@ def _how_to_shrink(breach: Breach) -> str:
     if not is_search_index(breach.subject.component):
         return SEND_A_REFERENCE
     if breach.bound.limit.measure == "item_size":
-        return "Split long records, and leave out the fields that are not searched"
-    return "Put fewer records into one call"
+        return "Split large records and drop fields that aren't searched"
+    return "Send fewer records per call"
 
 
 def _advise_target_figure(breach: Breach) -> Remedy:
@@ -462,10 +518,10 @@ def _advise_target_figure(breach: Breach) -> Remedy:
 def _words_before_target(breach: Breach) -> str:
     field = breach.measured.field
     if (field or "").partition(".")[0] == "load":  # traffic is no setting
-        return f"{_HOW_TO_LOWER['load']}, so that the figure is"
-    if not _unit_symbol(breach):
-        return f"Change `{field}`, so that it takes" if field else "Use"
-    return f"Change `{field}`, so that the figure is" if field else "Bring the figure to"
+        return f"{_HOW_TO_LOWER['load']} to bring it down to"
+    if field:
+        return f"Change `{field}` to get to"
+    return "Increase this to" if breach.bound.limit.direction == "min" else "Reduce usage to"
 
 
 def _is_message_size(breach: Breach) -> bool:
@@ -503,7 +559,7 @@ def _round_figure(breach: Breach, value: float, unit: str, *, down: bool) -> str
 
 def _describe_ceiling(breach: Breach) -> str:
     """Return the sentence that names the highest value that any setting allows."""
-    return f"No setting allows more than {figure_of(breach, given(breach.ceiling).amount)}."
+    return f"The limit can't be raised above {figure_of(breach, given(breach.ceiling).amount)}."
 
 
 def _needed_limit(breach: Breach) -> float:
@@ -540,25 +596,29 @@ def how_to_raise(breach: Breach) -> Remedy:
     bound, limit = breach.bound, breach.bound.limit
     if limit.lifted_by is not None and not bound.said:
         setting = set_settings(owner_of_setting(breach), {given(limit.key): limit.lifted_by})
-        return "send the first bytes at once, and " + setting if limit.measure == "request_time" else setting
+        return (
+            "start streaming the response immediately, and " + setting if limit.measure == "request_time" else setting
+        )
     owner = _owner_of_quota(breach)
     # The limit of a gateway is reported at the service behind it, and that of a topic at its publisher.
-    of_owner = f" of {owner.label}" if isinstance(owner, Network | Topic) and owner is not breach.measured.at else ""
+    of_owner = f" on '{owner.label}'" if isinstance(owner, Network | Topic) and owner is not breach.measured.at else ""
     figure = _advised_limit(breach)
     if bound.said and not bound.said.startswith("settings"):
         return f"raise `{bound.said}`{of_owner} to " + edit(bound.said, figure, owner) + f"{_how_it_is_raised(breach)}"
     if limit.key is None:
-        return f"ask the provider for a quota of {figure} (" + _manifest_statement(breach) + ")"
+        return f"request a quota increase to {figure} (" + _manifest_statement(breach) + ")"
     key = key_of_setting(breach)
     if not owner.system.drafted:
         value = figure if limit.per_key is None else advised_setting(breach)
         return (
-            f"raise `{key}` of {owner_of_setting(breach).short_label} to {value} (" + _manifest_statement(breach) + ")"
+            f"raise `{key}` on '{owner_of_setting(breach).short_label}' to {value} ("
+            + _manifest_statement(breach)
+            + ")"
         )
     new_limit = edit(setting_field(key), advised_setting(breach), owner_of_setting(breach))
     advice = f"raise `{key}`{of_owner} to " + new_limit + " or more"
     # The default may be replaced in a file that was not read.
-    if_higher = "; if it is already higher, state that as " + _manifest_statement(breach)
+    if_higher = ". If it is already higher, declare that with " + _manifest_statement(breach)
     return advice if bound.said else advice + if_higher
 
 
@@ -573,7 +633,7 @@ def _how_it_is_raised(breach: Breach) -> str:
     """Return the words that say what a field of the manifest means in the running system."""
     limit = breach.bound.limit
     if limit.key is None:
-        return ", after the provider has granted it"
+        return " once the provider approves the increase"
     return "" if limit.key == breach.bound.said else f" (`{limit.key}` in {breach.subject.technology.name})"
 
 

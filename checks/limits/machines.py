@@ -84,7 +84,7 @@ def load_beyond_its_machines(component: Component, analyses: Analyses) -> Iterat
     estimate = estimated_use(component, analyses)
     if estimate is None or not exceeds(estimate.busy, 1.0):
         return
-    unit, kind_text = UNITS[estimate.kind], "" if estimate.kind == "bytes" else f" {estimate.kind}"
+    unit, kind_text = UNITS[estimate.kind], "" if estimate.kind == "bytes" else f" of {estimate.kind}"
     usual, best = (show(float(f"{rate:.2g}"), unit) for rate in (estimate.usual, estimate.best))
     needed_vcpu = float(f"{math.ceil(estimate.nodes * estimate.vcpu * estimate.busy):.3g}")
     size = f"{estimate.nodes} x {estimate.vcpu:g} vCPU"
@@ -92,11 +92,11 @@ def load_beyond_its_machines(component: Component, analyses: Analyses) -> Iterat
         at=component,
         field="nodes",
         severity=WARNING if exceeds(estimate.busy_at_best, 1.0) else INFO,
-        summary=f"{component.label} is too small, by estimate",
+        summary=f"'{component.label}' may be undersized for its load",
         message=(
-            f"{component.label} gets {show(estimate.load, unit)}{kind_text} at peak; "
-            f"{size} usually serve about {usual}, "
-            f"and {best} at best" + (", less what its other requests take" if estimate.load < estimate.usual else "")
+            f"'{component.label}' receives {show(estimate.load, unit)}{kind_text} at peak, but "
+            f"{size} can typically handle about {usual} "
+            f"({best} at best)" + (", and other requests use part of that" if estimate.load < estimate.usual else "")
         ),
         exposure=estimate.busy,
         evidence=(
@@ -104,10 +104,10 @@ def load_beyond_its_machines(component: Component, analyses: Analyses) -> Iterat
             Evidence("usual capacity", estimate.usual, unit),
             Evidence("best published", estimate.best, unit),
         ),
-        formula="sum of load / (processors x published rate)",
+        formula="sum of load / (vCPUs x published rate)",
         remedy=either(
-            f"Run a load test, and state `{_FIELDS.get(estimate.kind, 'capacity.throughput')}`",
-            manual_step(f"Spread the load over more than {needed_vcpu:,.0f} vCPU"),
+            f"Run a load test and put the result in `{_FIELDS.get(estimate.kind, 'capacity.throughput')}`",
+            manual_step(f"Scale to more than {needed_vcpu:,.0f} vCPU in total"),
         ),
-        assumes="an estimate from published tests",
+        assumes="a capacity estimated from published benchmarks",
     )

@@ -7,6 +7,7 @@ import math
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.callers import of_processes, pooler_of
 from archlint.analysis.load.mitigations import limit_in_flight
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     WARNING,
     Call,
@@ -25,6 +26,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_targets
 
 
 @check(
@@ -35,7 +37,7 @@ from archlint.plugin import (
     mentions=("pool.per_thread",),
     harm=3,
     when=4,
-    purpose="So that each thread has a connection",
+    purpose="To give every thread a connection",
 )
 def more_threads_than_connections(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """A process has more threads than its pool has connections.
@@ -83,20 +85,27 @@ def more_threads_than_connections(call: Call, analyses: Analyses) -> Iterator[Fi
     if threads <= size:
         return
     name, wait = call.caller.label, stated(call.spec, "pool.acquire_timeout")
-    outcome = f"wait up to {show(wait, 's')} and fail" if isinstance(wait, float | int) else "wait"
+    outcome = (
+        f"wait up to {show(wait, 's')} for a connection and then fail"
+        if isinstance(wait, float | int)
+        else "wait for a connection"
+    )
     yield Finding(
         at=call,
         field="pool.size",
-        summary=f"{name} has {threads} threads, a pool of {size}",
+        summary=fitting(
+            f"'{name}' has {threads} threads but only {show(size, 'connections')}",
+            f"'{name}' has {threads} threads but a pool of {size}",
+        ),
         message=(
-            f"A process of {name} has {threads} threads and a pool of {show(size, 'connections')} to {call.called}: "
-            f"when all work, the other threads {outcome}"
+            f"Each '{name}' process has {threads} threads but a pool of only {show(size, 'connections')} to "
+            f"{name_targets(call)}. When all threads are busy, the extra ones {outcome}"
         ),
         exposure=threads / max(1, size),
         evidence=(Evidence("threads of a process", threads), Evidence("connections of a process", size)),
         formula="pool size >= concurrency / processes",
         clears=(Clear("pool.size", threads, str(threads), WARNING),),
-        remedy="Give each thread a connection: set `pool.size` to " + edit("pool.size", threads) + ".",
+        remedy="Set `pool.size` to " + edit("pool.size", threads) + ", so every thread has a connection.",
         related=(Related(call.caller, f"{threads} threads", "capacity.concurrency"),),
         mistake=True,
     )
@@ -167,15 +176,15 @@ def unbounded_connections(call: Call, analyses: Analyses) -> Iterator[Finding]:
     yield Finding(
         at=call,
         field="pool.bounded",
-        summary=f"no limit on connections of {caller.label}",
+        summary=f"'{caller.label}' can open unlimited connections",
         message=(
-            f"Nothing limits the connections of {caller.label} to {call.called}: when {call.called} is slow, "
-            "each request opens one more, until it refuses all callers"
+            f"'{caller.label}' can open unlimited connections to {name_targets(call)}. During a slowdown, "
+            f"each request opens another one until {name_targets(call)} rejects all clients"
         ),
         remedy=(
-            "Limit the connections of each instance: write "
+            "Cap the connections per instance by replacing the current pool settings with "
             + quoted_edit("pool: {size: 10}", replaces=True)
-            + " in place of the old `pool`."
+            + "."
         ),
     )
 
@@ -223,19 +232,19 @@ def processes_follow_the_node(service: Service, analyses: Analyses) -> Iterator[
     processors = stated(service.spec, "scheduling.limits.cpu")
     if not memory and not processors:
         return
-    limit = f"{show(memory, 'B')} of memory" if memory else show(processors, "processors")
+    limit = f"{show(memory, 'B')} of memory" if memory else show(processors, "CPUs")
     count = show(need(service, "processes_per_core"), "processes")
     yield Finding(
         at=service,
         field="processes_per_core",
-        summary=f"processes of {service.name} follow the node",
+        summary=f"'{service.name}' process count depends on node size",
         message=(
-            f"{service.name} starts {count} for each processor of the node, whatever its limit of {limit}: "
-            "a larger node runs more of them within the same limit"
+            f"'{service.name}' starts {count} per CPU on the node, even though it is limited to {limit}. "
+            "On a larger node, more processes have to share that limit"
         ),
         remedy=(
-            "Start a fixed number of processes, as `--concurrency` of Celery does. "
-            "State it as `processes`, in place of `processes_per_core`."
+            "Start a fixed number of processes, for example with Celery's `--concurrency`. "
+            "Then set `processes` instead of `processes_per_core`."
         ),
         mistake=True,
     )

@@ -165,6 +165,7 @@ def _growth_finding(breach: Breach, growth: Growth, month: str, months: float, a
         evidence_of,
         field_of,
         figure_of,
+        limited_quantity,
         source_of,
         use,
     )
@@ -177,12 +178,16 @@ def _growth_finding(breach: Breach, growth: Growth, month: str, months: float, a
         at=breach.measured.at,
         field=field_of(breach),
         message=(
-            f"{use(breach)}, growing by {monthly_growth} a month: in {month} it reaches "
+            f"{use(breach)}, growing by {monthly_growth} per month. In {month} it will reach "
             f"{figure_of(breach, breach.bound.amount)}, "
             f"{_describe_limit_kind(breach)}{describe_consequence(breach._replace(level='near'))}"
         ),
         source=source_of(breach.bound),
-        summary=fitting(f"{name} reaches its {limit} limit in {month}", f"{name} reaches a limit in {month}"),
+        summary=fitting(
+            f"'{name}' will hit its {limit} {limited_quantity(breach)} limit in {month}",
+            f"'{name}' will hit its {limited_quantity(breach)} limit in {month}",
+            f"'{name}' will hit a limit in {month}",
+        ),
         exposure=breach.exposure * growth.factor_after(ahead),
         evidence=(
             *evidence_of(breach),
@@ -190,8 +195,8 @@ def _growth_finding(breach: Breach, growth: Growth, month: str, months: float, a
             Evidence("months until reached", months),
             Evidence("reached", month),
         ),
-        formula="months = ln(limit / figure) / ln(1 + growth)" if growth.compound else (
-            "months = (limit / figure - 1) / growth"
+        formula="months = ln(limit / usage) / ln(1 + growth)" if growth.compound else (
+            "months = (limit / usage - 1) / growth"
         ),
         clears=tuple(_growth_clears(breach, growth, ahead)),
         remedy=_growth_remedy(breach, growth.factor_after(ahead), month),
@@ -215,18 +220,23 @@ def _growth_remedy(breach: Breach, growth_factor: float, month: str) -> Remedy:
         return advise_less_use(grown) + f" before {month}."
     name = breach.subject.component.short_label
     field = f" (`{breach.measured.field}`)" if breach.measured.field else ""
-    return f"Before {month}, split {name} in two, each with half of the data and the load{field}."
+    return f"Before {month}, split '{name}' in two, each with half the data and load{field}."
 
 
 def _describe_limit_kind(breach: Breach) -> str:
-    """Return whose limit it is, such as "the hard limit of Kafka" or the value of a stated field."""
+    """Return whose limit it is, such as "the hard limit for Kafka" or the value of a stated field."""
     from archlint.checks.limits.limit_findings import technology_name
 
-    kinds = {"hard": "hard limit", "recommended": "recommended maximum", "tested": "tested maximum"}
+    kinds = {
+        "hard": "hard limit",
+        "default": "default limit",
+        "recommended": "recommended maximum",
+        "tested": "tested maximum",
+    }
     bound = breach.bound
     if bound.said:
-        return f"the value of `{bound.said}`"
-    return f"the {kinds.get(bound.limit.kind, bound.limit.kind)} of {technology_name(breach)}"
+        return f"the limit set by `{bound.said}`"
+    return f"the {kinds.get(bound.limit.kind, bound.limit.kind)} for {technology_name(breach)}"
 
 
 def _growth_clears(breach: Breach, growth: Growth, months_ahead: float) -> Iterator[Clear]:
@@ -327,10 +337,10 @@ def limit_older_than_two_years(component: Component, analyses: Analyses, options
         at=component,
         field="" if next(iter(old.values())).subject.protocol else _field_of_technology(component),
         message=(
-            f"{component.label} is near or over limits known only from old documents: "
+            f"'{component.label}' is near or over limits whose sources may be out of date: "
             f"{', '.join(map(_describe_old_limit, breaches))}"
         ),
-        summary=f"{component.label} relies on limits documented in {oldest}",
+        summary=f"limits for '{component.label}' date from {oldest}",
         exposure=(analyses.today.year - oldest) / options.years,
         evidence=tuple(
             Evidence(name, f"{breach.bound.limit.source.title}, {breach.bound.limit.source.year}")
@@ -348,10 +358,10 @@ def _describe_old_limit(breach: Breach) -> str:
 
 
 def _old_limit_remedy(breaches: Sequence[Breach]) -> str:
-    advice = f"Check the current documentation of {breaches[0].subject.technology.name}, or measure the limit."
+    advice = f"Check the current {breaches[0].subject.technology.name} documentation, or measure the limit."
     limits = (breach.bound.limit for breach in breaches)
     values = ", ".join(f"{limit.id}: VALUE" for limit in limits if limit.raisable)
-    return f"{advice} State what you find as `limits: {{{values}}}`." if values else advice
+    return f"{advice} Declare the result with `limits: {{{values}}}`." if values else advice
 
 
 def _compared_limits(component: Component, analyses: Analyses) -> Sequence[Breach]:

@@ -21,7 +21,7 @@ def repair_large_key(store: Component, load: Load, data: KeyData, excess: float)
     """Return the Fix for a value that holds `excess` times what it may."""
     if data.index_key is not None:
         largest = round_down(given(data.size) / excess, "B").text
-        change = "Add a bucket, such as the day, to the key of the index, until no value holds over "
+        change = "Add a bucket (such as the day) to the index key, so no key value holds more than "
         return either(change + edit(f"{data.index_key.field}.largest", largest))
     key = key_of(store)
     most = _bytes_that_fit(store, key, data, excess)
@@ -35,10 +35,10 @@ def repair_large_key(store: Component, load: Load, data: KeyData, excess: float)
     takes_bucket = behaves(store, "writes-on-every-node") or key.grows == "each-period" or key.may_rise
     # A shorter period is no repair for a key that is only a time: one value still gets all writes.
     if not takes_bucket or not _owners(key) or key.grows == "each-write":
-        change = f"Use {finer_key_than(key)}, such as a hierarchical or compound one with an ID"
+        change = f"Use {finer_key_than(key)} (such as a hierarchical or composite key that includes an ID)"
         return either(_smaller_values(store, data, excess, most, change, "NEW_KEY"), split)
     bucket = _bucket_of_time(store, load, key, most) if most else ""
-    change = "Add a bucket, such as the day, to the key"
+    change = "Add a bucket (such as the day) to the key"
     return either(bucket or _smaller_values(store, data, excess, most, change, _with_period(key, "day")), split)
 
 
@@ -69,16 +69,16 @@ def _smaller_values(
     key = key_of(store)
     if data.origin == "mean" and key.count:
         values = round_up(key.count * excess)
-        aim, figure = f"it has {show(values.value, 'values')} or more", f"cardinality: {values.text}"
+        aim, figure = f"the key has at least {show(values.value, 'values')}", f"cardinality: {values.text}"
     elif most is None:
         share = round_down((data.share or 1.0) / excess, "fraction").text
-        aim, figure = f"no value has over {share} of the records", f"hottest: {share}"
+        aim, figure = f"no key value has more than {share} of the records", f"hottest: {share}"
     else:
         largest = round_down(most, "B").text
-        aim, figure = f"no value holds over {largest}", f"largest: {largest}"
+        aim, figure = f"no key value holds more than {largest}", f"largest: {largest}"
     if name != "NEW_KEY":
         figure = f"grows: each-period, {figure}"
-    return f"{change}, so that {aim}. " + replace_key(store, figure, name=name)
+    return f"{change}, so {aim}. " + replace_key(store, figure, name=name)
 
 
 def _bucket_of_time(store: Component, load: Load, key: Key, most: float) -> Remedy:
@@ -90,7 +90,7 @@ def _bucket_of_time(store: Component, load: Load, key: Key, most: float) -> Reme
     if key.may_rise and key.period_in_name and rate * key.period_in_name <= most:
         statement = quoted_edit("partition_key.grows: each-period", store)
         return (
-            f"If {key.name} has new values with each period, state that ("
+            f"If '{key.name}' already gets new values each period, declare that ("
             + statement
             + "). Otherwise, add a time bucket to the key"
         )
@@ -101,9 +101,9 @@ def _bucket_of_time(store: Component, load: Load, key: Key, most: float) -> Reme
     statement = quoted_edit(f"partition_key: {{name: {name}, grows: each-period}}", store)
     size = show(rate * PERIODS[period], "B")
     return (
-        f"Add a bucket of one {period} to the key, so that a partition ends at {size} ("
+        f"Add a one-{period} time bucket to the key, so each partition stops growing at {size} ("
         + statement
-        + ", with its other figures)"
+        + ", keeping its other fields)"
     )
 
 
@@ -112,4 +112,4 @@ def _split(store: Component, key: Key, excess: float) -> Remedy:
     if parts.value > _MOST_SUFFIXES:
         return ""
     statement = quoted_edit(f"partition_key.split: {parts.text}", store)
-    return f"Split each value into {parts.text} keys with a suffix (" + statement + "), and let readers combine them"
+    return f"Split each key into {parts.text} sub-keys by adding a suffix (" + statement + "), and merge them on read"

@@ -13,7 +13,7 @@ from archlint.checks.setting_advice import set_settings
 from archlint.checks.split_keys import copies_of_entry, split_of_entry
 from archlint.plugin import Remedy, Topic, either, given
 
-_ONE_READER = "Let one service read the stream, and pass its messages on to the others"
+_ONE_READER = "Read the stream from a single service that forwards messages to the others"
 
 
 def repair_of_unit(breach: Breach) -> Remedy | None:
@@ -31,7 +31,7 @@ def repair_of_unit(breach: Breach) -> Remedy | None:
         return copies_of_entry(component, excess)
     if figure.means == "largest_entry":
         parts, statement = split_of_entry(component, excess)
-        return f"Split the entry into {parts} keys, such as by a hash of its members (" + statement + ")."
+        return f"Split the entry into {parts} keys, for example by hashing its members (" + statement + ")."
     if figure.means == "partition_polls":
         return either(_dedicated_reads(breach), _ONE_READER)
     return either(_ONE_READER) if breach.bound.limit.measure == "dedicated_readers" else None
@@ -56,4 +56,4 @@ def _dedicated_reads(breach: Breach) -> Remedy:
     limits = [limit for limit in breach.subject.technology.limits if limit.measure == "dedicated_readers"]
     if not polling_consumes(topic) or any(count_groups(topic) > limit.amount for limit in limits):
         return ""
-    return "Register the readers for enhanced fan-out: " + set_settings(topic, {"EnhancedFanOut": "true"})
+    return "Register the consumers for enhanced fan-out: " + set_settings(topic, {"EnhancedFanOut": "true"})

@@ -219,7 +219,7 @@ def ratio(function: MeasureFunction, over: str, noun: str, means: str, *, unit: 
                 means=means,
                 of=(),
                 terms=(Term("in total", total.value, unit), Term(noun, count)),
-                formula=f"in total / {noun}",
+                formula=f"total / {noun}",
                 relation=Relation(factor=total.value, inverse=True),
             )
 

@@ -109,10 +109,12 @@ def _finding(partition: GrowingPartition, month: str, months: float, ahead: floa
         at=partition.component,
         field=field if partition.key is None else partition.key.place,
         message=(
-            f"The busiest partition of {name} has {show(partition.gets, partition.unit)}, growing by {monthly} a "
-            f"month: in {month} it reaches the {show(partition.takes, partition.unit)} that it can take"
+            f"The busiest partition of '{name}' is at {show(partition.gets, partition.unit)}, growing by {monthly} "
+            f"per month. It will reach its {show(partition.takes, partition.unit)} limit in {month}"
         ),
-        summary=fitting(f"a partition of {name} is full in {month}", f"a partition is full in {month}"),
+        summary=fitting(
+            f"'{name}' will hit a partition limit in {month}", f"a partition will hit its limit in {month}"
+        ),
         exposure=exposure,
         evidence=(
             Evidence("busiest partition", partition.gets, partition.unit),
@@ -131,8 +133,8 @@ def _finding(partition: GrowingPartition, month: str, months: float, ahead: floa
 def _remedy(partition: GrowingPartition, field: str, month: str, exposure: float) -> Remedy:
     component = partition.component
     if partition.key is not None:
-        return f"Before {month}, use a finer key (`partition_key`): more partitions do not help one key."
+        return f"Before {month}, use a more granular key (`partition_key`). More partitions won't help a single key."
     count = partitions_of(component) or 1
     if hot_key(component) is not None or (isinstance(component, Datastore) and partition.unit != "B"):
-        return f"Before {month}, add `{field}` with their capacity, and use a key that spreads the load over them."
+        return f"Before {month}, add `{field}` and matching capacity, and use a key that spreads load across them."
     return f"Before {month}, raise `{field}` to " + edit(field, round_up(count * exposure / NEAR).text) + "."

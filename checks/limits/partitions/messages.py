@@ -37,7 +37,7 @@ from archlint.checks.summaries import fitting
 from archlint.plugin import WARNING, Citation, Clear, Component, Evidence, Finding, Severity, Topic, given, show, stated
 from archlint.records import replace
 
-_WHY_HOT = {"grows": "all new writes go to the newest value of the key", "cardinality": "the key has one value"}
+_WHY_HOT = {"grows": "All new writes go to the latest key value", "cardinality": "The key has only one value"}
 _ADVICE_ON_PARTITIONS = tuple(
     f"{slug}/{limit}" for slug in ("cassandra", "scylladb") for limit in ("partition_size", "values_per_partition")
 )
@@ -104,21 +104,21 @@ def _move_to_key_field(finding: Finding, key: HotKey) -> Finding:
     """Return the finding, moved to the field from which the key's share follows, with that reason in its message."""
     if key.place == finding.field:
         return finding
-    clauses = [finding.message]
+    sentences = [finding.message]
     if key.is_least:
-        clauses.append("with so few values, one gets at least that")
+        sentences.append("The key has so few values that one must get at least this share")
     elif key.stated_by in _WHY_HOT:
-        clauses.append(_WHY_HOT[key.stated_by])
+        sentences.append(_WHY_HOT[key.stated_by])
     if key.field != "partition_key":
-        clauses.append("it is the key of a secondary index")
-    return replace(finding, field=key.place, message="; ".join(clauses), clears=())
+        sentences.append("This key belongs to a secondary index")
+    return replace(finding, field=key.place, message=". ".join(sentences), clears=())
 
 
 def _describe_hot_key(component: Component, key: HotKey) -> str:
     """Return what gets the load: one key, or the last range of keys that are each new."""
     stated_key = key_of(component, key.field)
     is_range = key.stated_by == "grows" and stated_key.is_in_order and stated_key.grows == "each-write"
-    return f"The {'last range' if is_range else 'hottest key'} of {component.label}"
+    return f"The {'last key range' if is_range else 'hottest key'} in '{component.label}'"
 
 
 def _key_assumption(key: HotKey) -> tuple[str, ...]:
@@ -140,15 +140,15 @@ def _hot_partition_finding(overload: HotPartition, severity: Severity, load: Loa
     return Finding(
         at=overload.component,
         field="partition_key.hottest",
-        summary=f"one key gets {show(share, 'fraction')} of the load of {name}",
+        summary=f"hot key in '{name}' gets {show(share, 'fraction')} of the load",
         message=(
-            f"{_describe_hot_key(overload.component, overload.key)} gets {show(share * lane.load, lane.unit)} "
-            f"({show(share, 'fraction')} of {show(lane.load, lane.unit)} {lane.what}), "
+            f"{_describe_hot_key(overload.component, overload.key)} receives {show(share * lane.load, lane.unit)} "
+            f"({show(share, 'fraction')} of {show(lane.load, lane.unit)} {lane.what})"
             f"{_compare_with_partition_limit(overload)}"
         ),
         exposure=overload.exposure,
         evidence=(Evidence("share of the hottest key", share, "fraction"), *_evidence_of_lane(overload)),
-        formula="load of its partition = load x (share of the hottest key + the rest / partitions)",
+        formula="partition load = load x (hottest key share + remaining share / partitions)",
         clears=_cooler_key_clears(overload, severity),
         assumes=lane.assumes,
         also_assumes=_key_assumption(overload.key),
@@ -164,11 +164,13 @@ def _hot_row_finding(overload: HotRow, load: Load) -> Finding:
     return Finding(
         at=overload.component,
         field="partition_key.hottest",
-        summary=fitting(f"one row of {name} gets {show(overload.gets, '/s')} writes", "one row gets too many writes"),
+        summary=fitting(
+            f"writes to a hot row in '{name}' reach {show(overload.gets, '/s')}", f"'{name}' has a hot row"
+        ),
         message=(
-            f"The hottest row of {name} gets {show(overload.gets, '/s')} ({show(share, 'fraction')} of "
-            f"{show(lane.load, '/s')} {lane.what}), but takes {show(lane.limit, '/s')}: each write holds its lock "
-            "until the commit, and the others wait"
+            f"The hottest row in '{name}' receives {show(overload.gets, '/s')} ({show(share, 'fraction')} of "
+            f"{show(lane.load, '/s')} {lane.what}), but can only handle {show(lane.limit, '/s')}. Each write holds "
+            "the row lock until it commits, so the others have to wait"
         ),
         exposure=None if overload.may_have_many_rows else overload.exposure,
         evidence=(
@@ -176,7 +178,7 @@ def _hot_row_finding(overload: HotRow, load: Load) -> Finding:
             Evidence("writes to the row", overload.gets, "/s"),
             Evidence("limit of a row", lane.limit, "/s"),
         ),
-        formula="writes x share of the hottest key, against 1 / hold",
+        formula="writes x hottest key share, compared with 1 / lock hold time",
         assumes=lane.assumes,
         remedy=remedies.for_hot_row(overload, load),
         key="row",
@@ -191,10 +193,11 @@ def _sticky_partition_finding(overload: StickyPartition) -> Finding:
     return Finding(
         at=overload.component,
         field="key",
-        summary=fitting(f"messages of {name} wait {wait} on one partition", f"messages wait {wait} on one partition"),
+        summary=fitting(f"messages in '{name}' wait {wait} on one partition", f"messages wait {wait} on one partition"),
         message=(
-            f"Without a key, {producer} sends {show(run.messages, 'messages')} in a row to one partition of {name}. "
-            f"One consumer of {run.consume.consumer.label} gets them all while others are idle: the last waits {wait}"
+            f"'{producer}' publishes without a key, so {show(run.messages, 'messages')} in a row go to the same "
+            f"partition of '{name}'. One '{run.consume.consumer.label}' consumer gets them all while others are idle, "
+            f"so the last message waits {wait}"
         ),
         exposure=overload.exposure,
         evidence=(
@@ -202,36 +205,35 @@ def _sticky_partition_finding(overload: StickyPartition) -> Finding:
             Evidence("wait of the last", overload.gets, "s"),
             Evidence("longest wait", overload.takes, "s"),
         ),
-        formula="batch.size / size x (1 / pace of a consumer - 1 / rate)",
-        assumes=f"{producer} has the default partitioner of the Java producer",
+        formula="batch.size / size x (1 / consumer rate - 1 / rate)",
+        assumes=f"'{producer}' uses the Java producer's default partitioner",
         remedy=remedies.for_sticky_partition(overload),
         key="sticky",
     )
 
 
 def _compare_with_partition_limit(overload: HotPartition) -> str:
-    """Return the clause that compares the hot key's load with what its partition can take."""
-    limit = show(overload.takes, overload.lane.unit)
-    if overload.with_other_keys:
-        gets = show(overload.gets, overload.lane.unit)
-        if overload.few_consumers:
-            consumer = f"one consumer of {overload.lane.consumer}"
-            return f"and with its part of the other keys {consumer} gets {gets} and handles {limit}"
-        headroom_note = f", and above {NEAR:.0%} it has no headroom" if overload.fits else ""
-        takes = f"one consumer of {overload.lane.consumer} handles" if overload.lane.consumer else "it takes"
-        return f"and with its part of the other keys its partition gets {gets}; {takes} {limit}{headroom_note}"
-    return f"but {_describe_serving_part(overload)} {limit}"
+    """Return the text, with its leading punctuation, that compares the hot key's load with its partition's limit."""
+    limit, consumer = show(overload.takes, overload.lane.unit), overload.lane.consumer
+    if not overload.with_other_keys:
+        return f", but {_describe_serving_part(overload, limit)}"
+    gets = show(overload.gets, overload.lane.unit)
+    if overload.few_consumers:
+        return f". Including other keys, one '{consumer}' consumer receives {gets} and can handle {limit}"
+    capacity = f"the {limit} that one '{consumer}' consumer can handle" if consumer else f"its {limit} capacity"
+    comparison = f"over {NEAR:.0%} of" if overload.fits else "more than"
+    return f". Including other keys, its partition receives {gets}, which is {comparison} {capacity}"
 
 
-def _describe_serving_part(overload: HotPartition) -> str:
-    """Return what serves the key, with its verb, such as "one node takes"."""
+def _describe_serving_part(overload: HotPartition, limit: str) -> str:
+    """Return what serves the key and its limit, such as "one node can only handle 1k/s"."""
     if overload.lane.consumer and overload.lane.is_of_key:
-        return f"for one key {overload.lane.consumer} handles"
+        return f"'{overload.lane.consumer}' can only handle {limit} per key"
     if overload.lane.consumer:
-        return f"one consumer of {overload.lane.consumer} reads all of that and handles"
+        return f"it all goes to one '{overload.lane.consumer}' consumer, which can only handle {limit}"
     if overload.partitions > 1:
-        return f"one of its {show(overload.partitions, 'partitions')} takes"
-    return "one partition takes" if isinstance(overload.component, Topic) else "one node takes"
+        return f"each of the {show(overload.partitions, 'partitions')} can only handle {limit}"
+    return f"one {'partition' if isinstance(overload.component, Topic) else 'node'} can only handle {limit}"
 
 
 def _evidence_of_lane(overload: HotPartition | TooFewPartitions) -> tuple[Evidence, ...]:
@@ -261,24 +263,24 @@ def _skewed_key_finding(overload: SkewedKey, severity: Severity, load: Load) -> 
     name = overload.component.label
     share = show(overload.gets, "fraction")
     fair = 1 / overload.count
-    effect = "so one partition limits all of it"
+    effect = "so one partition becomes the bottleneck"
     if overload.count >= FEW:
         parts = show(overload.count, overload.parts)
-        effect = f"more than twice the fair share of one of its {parts} ({show(fair, 'fraction')})"
+        effect = f"more than twice an even share across {parts} ({show(fair, 'fraction')} each)"
     max_share = at_most(largest_mild_share(overload, severity), "fraction")
     is_stated = stated(overload.component.spec, "partition_key.hottest") is not None
     return Finding(
         at=overload.component,
         field="partition_key.hottest",
-        summary=f"one key gets {share} of the load of {name}",
-        message=f"{_describe_hot_key(overload.component, overload.key)} gets {share} of the load, {effect}",
+        summary=f"hot key in '{name}' gets {share} of the load",
+        message=f"{_describe_hot_key(overload.component, overload.key)} receives {share} of the load, {effect}",
         exposure=overload.exposure,
         evidence=(
             Evidence("share of the hottest key", overload.gets, "fraction"),
             Evidence(overload.parts, overload.count),
             Evidence("fair share", fair, "fraction"),
         ),
-        formula="exposure = share of the hottest key x partitions / 2" if overload.count >= FEW else "",
+        formula="exposure = hottest key share x partitions / 2" if overload.count >= FEW else "",
         clears=(Clear("partition_key.hottest", max_share.value, max_share.text, severity),) if is_stated else (),
         assumes=assumed_shards(overload.component),
         also_assumes=_key_assumption(overload.key),
@@ -290,16 +292,19 @@ def _skewed_key_finding(overload: SkewedKey, severity: Severity, load: Load) -> 
 def _too_few_values_finding(overload: TooFewValues, load: Load) -> Finding:
     component = overload.component
     field = "partitions" if isinstance(component, Topic) else "shards"
-    parts = field if stated(component.spec, field) else "groups of nodes"
+    parts = field if stated(component.spec, field) else "node groups"
     values = remedies.values_needed(overload)
     clears = (Clear("partition_key.cardinality", values, str(values), WARNING),)
     return Finding(
         at=component,
         field="partition_key.cardinality",
-        summary=f"{component.label} has {show(overload.takes, 'key values')} for {show(overload.partitions, field)}",
+        summary=fitting(
+            f"'{component.label}' has only {show(overload.takes, 'key values')} for {show(overload.partitions, field)}",
+            f"'{component.label}' has a low-cardinality key",
+        ),
         message=(
-            f"The partition key of {component.label} has {show(overload.takes, 'values')} for "
-            f"{show(overload.partitions, parts)}; they fill evenly only with {show(overload.gets, 'values')} or more"
+            f"The partition key of '{component.label}' has only {show(overload.takes, 'values')} for "
+            f"{show(overload.partitions, parts)}. An even distribution needs at least {show(overload.gets, 'values')}"
         ),
         exposure=overload.exposure if overload.takes else None,
         evidence=(
@@ -317,9 +322,9 @@ def _too_few_partitions_finding(overload: TooFewPartitions, analyses: Analyses) 
     topic = overload.component
     gets = show(overload.gets, "B/s")
     limit = show(overload.takes, "B/s")
-    when = f"in a {overload.rise.name}" if overload.rise else "at peak"
-    takes = f"at most {limit} is recommended" if _is_recommended(overload.lane) else f"can take {limit}"
-    headroom_note = f"; above {NEAR:.0%} a partition has no headroom" if overload.fits else ""
+    when = f"during a {overload.rise.name}" if overload.rise else "at peak"
+    takes = f"the recommended maximum of {limit}" if _is_recommended(overload.lane) else f"its {limit} capacity"
+    comparison = f"over {NEAR:.0%} of" if overload.fits else "more than"
     # The Fix leaves headroom. Under a documented limit, this finding already ends where the load fits.
     fewest = remedies.partitions_needed(overload.lane)
     if isinstance(overload.lane, DocumentedLane):
@@ -328,12 +333,14 @@ def _too_few_partitions_finding(overload: TooFewPartitions, analyses: Analyses) 
         at=topic,
         field="partitions",
         message=(
-            f"Each partition of {topic.label} gets {_bound_in_words(overload)}{gets} {when} "
-            f"and {takes}; the topic has {show(overload.partitions, 'partitions')}{headroom_note}"
+            f"Each partition of '{topic.label}' receives {_bound_in_words(overload)}{gets} {when}, "
+            f"which is {comparison} {takes}. The topic has {show(overload.partitions, 'partitions')}"
         ),
         source=_limit_citation(overload.lane),
         also_assumes=_even_keys_assumption(overload),
-        summary=f"{topic.label}: {gets} per partition, limit {limit}",
+        summary=fitting(
+            f"'{topic.label}' gets {gets} per partition (limit {limit})", f"'{topic.label}' has too few partitions"
+        ),
         exposure=overload.exposure,
         evidence=(
             Evidence("bytes in", overload.lane.load, "B/s"),
@@ -351,7 +358,7 @@ def _too_few_partitions_finding(overload: TooFewPartitions, analyses: Analyses) 
 def _even_keys_assumption(overload: Overload) -> tuple[str, ...]:
     """Return the assumption behind an even load, unless the manifest states how the keys spread."""
     key = hot_key(overload.component)
-    return ("the keys are spread evenly",) if key is None or key.is_least else ()
+    return ("keys are evenly distributed",) if key is None or key.is_least else ()
 
 
 def _bound_in_words(overload: TooFewPartitions) -> str:
@@ -367,15 +374,15 @@ def _flooded_shards_finding(overload: TooFewPartitions) -> Finding:
     return Finding(
         at=overload.component,
         field=lane.field,
-        summary=f"a burst overloads the shards of {name}",
+        summary=f"a burst overloads the shards of '{name}'",
         message=(
-            f"{name} gets {show(lane.load, lane.unit)} {lane.what}: even without a hot key, each of its "
-            f"{show(overload.partitions, 'shards')} gets {show(overload.gets, lane.unit)} and takes "
+            f"'{name}' receives {show(lane.load, lane.unit)} of {lane.what}. Even without a hot key, each of its "
+            f"{show(overload.partitions, 'shards')} gets {show(overload.gets, lane.unit)} but can only handle "
             f"{show(overload.takes, lane.unit)}"
         ),
         exposure=overload.exposure,
         evidence=_evidence_of_lane(overload),
-        formula="load of a partition >= load / partitions",
+        formula="partition load >= load / partitions",
         remedy=remedies.for_flooded_shards(overload),
     )
 
@@ -390,13 +397,15 @@ def _exceeded_limit_finding(overload: PassedLimit, analyses: Analyses) -> Findin
     )
     match breach.bound.limit.measure:
         case "shards_per_node":
-            summary = f"{name} has too many shards: {show(overload.gets)} per node"
+            summary = fitting(
+                f"'{name}' has too many shards ({show(overload.gets)} per node)", f"'{name}' has too many shards"
+            )
             return replace(finding, summary=summary, remedy=remedies.for_too_many_shards(overload), key="count")
         case "partition_size" | "records_per_partition":
             limit = bare_figure(breach, overload.takes)
             summary = fitting(
-                f"{name} has partitions of {figure_of(breach, overload.gets)}, limit {limit}",
-                f"{name}: partitions of {bare_figure(breach, overload.gets)}, limit {limit}",
+                f"'{name}' has partitions of {figure_of(breach, overload.gets)} (limit {limit})",
+                f"'{name}' has oversized partitions",
             )
             return replace(
                 finding, summary=summary, remedy=remedies.for_large_partitions(overload, analyses.load), key=""
@@ -408,31 +417,36 @@ def _adapt_for_exceeded_rate(finding: Finding, overload: PassedLimit) -> Finding
     """Return the finding with the message, remedy and assumptions for an exceeded rate of a key, partition or queue."""
     breach = overload.breach
     name = overload.component.label
-    figures = f"gets {bare_figure(breach, overload.gets)}, limit {bare_figure(breach, breach.bound.amount)}"
-    summary = fitting(f"{_describe_full_part(overload)} {figures}", f"{name} {figures}")
+    figures = f"gets {bare_figure(breach, overload.gets)} (limit {bare_figure(breach, breach.bound.amount)})"
+    part = _describe_full_part(overload)
+    summary = fitting(
+        f"{part} {figures}", f"{part} exceeds its rate limit", f"{part} is overloaded", f"'{name}' exceeds a rate limit"
+    )
     message = finding.message
     remedy = remedies.for_passed_rate(overload, finding.clears)
     if rise := overload.rise:
-        message = f"In a {rise.name} of {show(rise.factor)}x: {message}"
-        summary = fitting(f"in a {rise.name}, {summary}", f"a {rise.name} overloads a partition of {name}")
+        message = f"During a {rise.name} of {show(rise.factor)}x, {message[:1].lower()}{message[1:]}"
+        summary = fitting(
+            f"{part} {figures} in a {rise.name}", f"a {rise.name} overloads {part}", f"a {rise.name} overloads '{name}'"
+        )
     assumed = _even_keys_assumption(overload) if breach.measured.field == "partitions" else ()
     if overload.is_tier_unstated:
-        assumed += (f"its tier is {breach.bound.limit.condition.tier}, which is not stated (`settings.tier`)",)
+        assumed += (f"the {breach.bound.limit.condition.tier} tier, because `settings.tier` is not set",)
     if breach.bound.limit.measure in OF_CALLS and not overload.is_certain:
-        assumed += ("each call sends one message, as no `batch` is stated",)
+        assumed += ("one message per call, because `batch` is not set",)
     concerns = tuple(dict.fromkeys(related_breach.measured.at for related_breach in overload.same_cause))
     return replace(finding, message=message, summary=summary, remedy=remedy, also_assumes=assumed, concerns=concerns)
 
 
 def _describe_full_part(overload: PassedLimit) -> str:
-    """Return the part that is over its limit, such as "one key of orders" or "one partition of orders"."""
+    """Return the part that is over its limit, such as "a key in 'orders'" or "a partition of 'orders'"."""
     name = overload.component.label
     limit = overload.breach.bound.limit
     if limit.measure in OF_ONE_QUEUE or limit.id in BOUGHT:
-        return name
+        return f"'{name}'"
     if (overload.breach.measured.field or "").startswith("indexes"):
-        return f"one index key of {name}"
-    return f"one key of {name}" if limit.measure in OF_ONE_KEY else f"one partition of {name}"
+        return f"an index key in '{name}'"
+    return f"a key in '{name}'" if limit.measure in OF_ONE_KEY else f"a partition of '{name}'"
 
 
 def _fewest_partitions_clear(overload: LargePartitions, field: str, severity: Severity) -> Clear:
@@ -447,10 +461,10 @@ def _too_many_records_finding(overload: LargePartitions, severity: Severity, loa
         at=overload.component,
         field="partition_key",
         message=(
-            f"A partition of {name} holds {show(overload.gets, 'records')} on average, but it can hold only {most}, "
+            f"The average partition of '{name}' holds {show(overload.gets, 'records')}, but the limit is {most}, "
             "and each record has at least one value"
         ),
-        summary=f"{name} has partitions that hold too many records",
+        summary=f"'{name}' has too many records per partition",
         exposure=overload.exposure,
         evidence=(
             Evidence("records", overload.total),
@@ -468,12 +482,12 @@ def _too_many_records_finding(overload: LargePartitions, severity: Severity, loa
 def _too_many_documents_finding(overload: LargePartitions, severity: Severity) -> Finding:
     name = overload.component.label
     most = show(overload.takes)
-    limit = f", but Lucene accepts at most {most}" if overload.is_firm else f"; at most {most} are recommended"
+    limit = f", but Lucene accepts at most {most}" if overload.is_firm else f", above the recommended {most}"
     return Finding(
         at=overload.component,
         field="shards",
-        message=f"A shard of {name} holds {show(overload.gets, 'documents')} on average{limit}",
-        summary=f"{name} has too many documents in a shard",
+        message=f"The average shard of '{name}' holds {show(overload.gets, 'documents')}{limit}",
+        summary=f"'{name}' has too many documents per shard",
         exposure=overload.exposure,
         evidence=(
             Evidence("documents", overload.total),
@@ -496,9 +510,9 @@ def _large_shards_finding(overload: LargePartitions, severity: Severity) -> Find
         at=overload.component,
         field="shards",
         message=(
-            f"A shard of {name} holds {size} on average; at most {most} is recommended, for fast searches and recovery"
+            f"The average shard of '{name}' holds {size}, above the {most} recommended for fast searches and recovery"
         ),
-        summary=f"{name} has shards of {size}, limit {most}",
+        summary=f"'{name}' has {size} shards (limit {most})",
         exposure=overload.exposure,
         evidence=(
             Evidence("data", overload.total, "B"),
@@ -522,10 +536,10 @@ def _largest_shard_finding(overload: LargePartitions) -> Finding:
         at=overload.component,
         field=key.place,
         message=(
-            f"The largest key of {name} holds {show(key.share * overload.total, 'B')}, and with its part of the other "
-            f"keys its shard holds {size}; at most {most} is recommended, for fast searches and recovery"
+            f"The largest key in '{name}' holds {show(key.share * overload.total, 'B')}. Including other keys, "
+            f"its shard holds {size}, above the {most} recommended for fast searches and recovery"
         ),
-        summary=f"{name} has a shard of {size}, limit {most}",
+        summary=f"'{name}' has a shard of {size} (limit {most})",
         exposure=overload.exposure,
         evidence=(
             Evidence("data", overload.total, "B"),
@@ -534,7 +548,7 @@ def _largest_shard_finding(overload: LargePartitions) -> Finding:
             Evidence("size of its shard", overload.gets, "B"),
             Evidence("recommended at most", overload.takes, "B"),
         ),
-        formula="data x (share of the largest key + the rest / shards)",
+        formula="data x (largest key share + remaining share / shards)",
         assumes=key.assumes,
         remedy=remedies.for_large_shards(overload),
         key="size",
@@ -547,11 +561,13 @@ def _too_little_heap_finding(overload: TooLittleHeap) -> Finding:
         at=overload.component,
         field="shards",
         message=(
-            f"Each node of {name} holds {show(overload.gets, 'shards')}, copies included, with "
-            f"{show(overload.heap, 'GiB')} of heap; at most {show(overload.per_gibibyte)} per GiB of heap are "
-            "recommended"
+            f"Each node of '{name}' holds {show(overload.gets, 'shards')} including replicas, with "
+            f"{show(overload.heap, 'GiB')} of heap. The recommended maximum is {show(overload.per_gibibyte)} shards "
+            "per GiB of heap"
         ),
-        summary=f"{name} has too many shards: {show(overload.gets)} per node",
+        summary=fitting(
+            f"'{name}' has too many shards ({show(overload.gets)} per node)", f"'{name}' has too many shards"
+        ),
         exposure=overload.exposure,
         evidence=(
             Evidence("shards per node", overload.gets),
@@ -570,8 +586,8 @@ def finding_of_other_key(topic: Component, shortfall: Shortfall) -> Finding:
         at=topic,
         field="partition_key.name",
         severity=WARNING,
-        message=f"Nothing shows that the partitions of {topic.label} get an even load: {shortfall.reason}",
-        summary="the figures are about another key",
+        message=f"The load distribution across partitions of '{topic.label}' can't be verified: {shortfall.reason}",
+        summary="`partition_key` doesn't match the publishers' key",
         also_assumes=shortfall.assumes,
-        remedy="Describe the key of the publishers under `partition_key`. Or let them send the described one (`key`).",
+        remedy="Update `partition_key` to describe the key the publishers use. Or change their `key` to match it.",
     )

@@ -48,7 +48,7 @@ def for_hot_partition(overload: HotPartition, load: Load) -> Remedy:
     lane = overload.lane
     count = partitions_of(component)
     if overload.few_consumers and lane.consume is not None:
-        return add_consumers(lane.consume, given(count)) + ", so that each partition has its own."
+        return add_consumers(lane.consume, given(count)) + ", so each partition has its own consumer."
     # Without a count, the technology gives each part of the key its own place.
     busiest = lane.busiest(overload.key, count and int(lane.parts(overload.partitions).figure))
     room = NEAR * lane.limit / lane.load
@@ -74,9 +74,9 @@ def for_hot_row(overload: HotRow, load: Load) -> Remedy:
 def for_sticky_partition(overload: StickyPartition) -> Remedy:
     publish = overload.run.publish
     keyed = [owner for owner in (publish, overload.component) if stated(owner.spec, "key") == NONE]
-    by_key = "Give each message a key of its own, such as its ID (" + quoted_on_each("key: message_id", keyed) + ")"
+    by_key = "Set a unique key on each message, such as its ID (" + quoted_on_each("key: message_id", keyed) + ")"
     partitioner = {"partitioner.class": "org.apache.kafka.clients.producer.RoundRobinPartitioner"}
-    return either(by_key, "Send to the partitions in turn: " + set_settings(publish.publisher, partitioner))
+    return either(by_key, "Use round-robin partitioning: " + set_settings(publish.publisher, partitioner))
 
 
 def _shards_and_capacity(lane: Lane, shards: int) -> Remedy:
@@ -86,7 +86,7 @@ def _shards_and_capacity(lane: Lane, shards: int) -> Remedy:
     return (
         "`shards` to "
         + edit("shards", shards)
-        + f" and so `{lane.field}` to "
+        + f", which raises `{lane.field}` to "
         + edit(lane.field, at_least(lane.limit * shards, lane.unit).text)
     )
 
@@ -150,8 +150,11 @@ def _advise_more_units(breach: Breach) -> Remedy:
     per_unit = limit.per_key or limit.amount
     units = math.ceil(breach.measured.value / per_unit / breach.aim)
     if breach.ceiling is not None and units * per_unit > breach.ceiling.amount:
-        return either("Use a higher tier (`settings.tier`): this one has too few units", "Use several namespaces")
-    return "Buy more units: " + set_settings(breach.subject.component.host, {given(limit.key): units}) + "."
+        return either(
+            "Move to a higher tier (`settings.tier`), because this one doesn't offer enough units",
+            "Use several namespaces",
+        )
+    return "Add capacity units: " + set_settings(breach.subject.component.host, {given(limit.key): units}) + "."
 
 
 def _advise_for_full_queue(breach: Breach) -> Remedy:
@@ -168,7 +171,7 @@ def _advise_for_full_queue(breach: Breach) -> Remedy:
         more_throughput = "Use many message groups, and " + set_settings(broker, {given(limit.key): limit.lifted_by})
     elif limit.condition.mode == "fifo" and runs(breach.subject.component, "sqs"):
         more_throughput = (
-            f"Set `mode` of {broker.label} to "
+            f"Set `mode` on '{broker.label}' to "
             + edit("mode", "fifo-high-throughput", broker)
             + ", and use many message groups"
         )
@@ -179,26 +182,26 @@ def _advise_for_full_queue(breach: Breach) -> Remedy:
 def _send_in_batches(queue: Component) -> Fix:
     publishes = queue.publishers if isinstance(queue, Topic) else ()
     if any(publish.call for publish in publishes):
-        return as_fix("Send up to ten messages in one call, and state them under `publishes`, with their `batch`")
-    return "Send up to ten messages in one call (" + quoted_on_each("batch: 10", publishes) + " on each publish)"
+        return as_fix("Batch up to ten messages per call, and declare that with `batch` under `publishes`")
+    return "Batch up to ten messages per call (" + quoted_on_each("batch: 10", publishes) + " on each publish)"
 
 
 def for_large_shards(overload: LargePartitions) -> Remedy:
     if overload.shard is not None:
         relief = overload.shard.relief(NEAR * overload.takes / overload.total)
-        return either(spread_routing(overload.component, relief), "Give the largest tenant an index of its own")
+        return either(spread_routing(overload.component, relief), "Move the largest tenant to its own index")
     growth = growth_of(overload.component, "database_size")
     factor = growth.factor_after(YEAR / MONTH) if isinstance(growth, Growth) else 1.0
     shards = round_up(max(1.0, factor) * overload.total / (NEAR * overload.takes)).text
     ending = ", enough for a year of growth." if factor > 1 else "."
-    return "Split the large indexes, and roll them over by size: raise `shards` to " + edit("shards", shards) + ending
+    return "Split large indexes and roll them over by size. Raise `shards` to " + edit("shards", shards) + ending
 
 
 def for_too_many_shards(overload: Overload) -> Remedy:
     """Return the advice for nodes that hold more shards than they should."""
     shards = stated(overload.component.spec, "shards")
     return (
-        "Merge small indexes, and roll over by size instead of by day: lower `shards` to "
+        "Merge small indexes and roll over by size instead of daily. Lower `shards` to "
         + edit("shards", round_down(max(1, NEAR * shards / overload.exposure)).text)
         + "."
     )

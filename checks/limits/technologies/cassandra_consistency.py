@@ -9,6 +9,7 @@ from archlint.analysis.formulas.quorums import quorums_overlap as quorums_meet
 from archlint.analysis.replication.consistency_levels import Level, level_of, stated_levels
 from archlint.checks.limits.technologies.cassandra_partitions import is_wide_column
 from archlint.checks.setting_advice import set_settings
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -120,11 +121,7 @@ def _region_count(store: Datastore) -> int | None:
 
 
 def _format_copies(count: int) -> str:
-    return show(count, "copy" if count == 1 else "copies")
-
-
-def _summary(store: Datastore, factor: int) -> str:
-    return f"{store.label}: consistency level does not fit {_format_copies(factor)}"
+    return show(count, "replicas")
 
 
 def _too_few_copies_finding(store: Datastore, level: Level, factor: int) -> Finding:
@@ -133,12 +130,15 @@ def _too_few_copies_finding(store: Datastore, level: Level, factor: int) -> Find
         at=store,
         field="replication.factor",
         message=(
-            f"{store.label} keeps {_format_copies(factor)}, but requests ask for {level.name}: every such request fails"
+            f"'{store.label}' has only {_format_copies(factor)}, "
+            f"so every request with a consistency level of {level.name} fails"
         ),
-        summary=_summary(store, factor),
+        summary=fitting(
+            f"'{store.label}' has too few replicas for its consistency level", f"'{store.label}' has too few replicas"
+        ),
         exposure=level.copies / factor if factor else None,
         evidence=(Evidence("copies", factor), Evidence("copies asked", level.copies), Evidence("level", level.name)),
-        formula="copies asked > copies",
+        formula="required replicas > replicas",
         remedy=_quorum_remedy(store, factor),
         explains=_REPLICATION_FACTOR_LIMITS,
     )
@@ -160,11 +160,11 @@ def _quorum_overlap_findings(store: Datastore, levels: dict[str, Level], factor:
         at=store,
         field=read.field,
         message=(
-            f"{store.label} promises to be {consistency}, but writes use {write.name} and reads use {read.name}: a "
-            f"read can miss the last write ({show(write.copies)} + {show(read.copies)} is not more than "
+            f"'{store.label}' is declared {consistency}, but writes use {write.name} and reads use {read.name}. A "
+            f"read can miss the latest write ({show(write.copies)} + {show(read.copies)} is not more than "
             f"{_format_copies(factor)})"
         ),
-        summary=_summary(store, factor),
+        summary=f"reads from '{store.label}' can miss writes",
         exposure=(factor + 1) / total if total else None,
         evidence=(
             Evidence("copies", factor),
@@ -194,13 +194,13 @@ def _all_copies_needed_findings(
         field="replication.factor" if level.name != "ALL" else level.field,
         severity=WARNING,
         message=(
-            f"{level.name} needs all {_format_copies(factor)} of {store.label}: "
-            f"if one node fails, its data is unavailable"
+            f"A consistency level of {level.name} needs all {_format_copies(factor)} of '{store.label}', "
+            "so if one node fails, its data is unavailable"
         ),
-        summary=_summary(store, factor),
+        summary=f"'{store.label}' needs all {_format_copies(factor)} to be up",
         exposure=level.copies / (factor - 1),
         evidence=(Evidence("copies", factor), Evidence("copies asked", level.copies), Evidence("level", level.name)),
-        formula="copies asked > copies - 1",
+        formula="required replicas > replicas - 1",
         remedy=_quorum_remedy(store, factor),
         explains=_REPLICATION_FACTOR_LIMITS,
     )
@@ -221,11 +221,11 @@ def _quorum_remedy(store: Datastore, factor: int) -> Remedy:
         return (
             "Set `replication.factor` to "
             + edit("replication.factor", 3)
-            + ". To read and write with a majority, "
+            + ". For quorum reads and writes, "
             + levels
             + "."
         )
-    return "Read and write with a majority of the copies: " + levels + "."
+    return "Use quorum reads and writes: " + levels + "."
 
 
 _REPLICATION_FACTOR_LIMITS = ("cassandra/replication_factor_minimum", "scylladb/replication_factor_minimum")

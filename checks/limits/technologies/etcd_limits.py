@@ -112,9 +112,9 @@ def etcd_members(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
         at=store,
         field=field,
         severity=severity,
-        message=f"{store.label} has {_format_voters(members)}: {reason}",
+        message=f"'{store.label}' has {_format_voters(members)}. {reason}",
         source=_citation_of(advice),
-        summary=f"{store.label} has {_format_voters(members)}, {recommended} are better",
+        summary=f"'{store.label}' has {_format_voters(members)} instead of {recommended}",
         exposure=exposure,
         evidence=(
             Evidence("members that vote", members),
@@ -123,7 +123,7 @@ def etcd_members(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
             Evidence(f"losses survived by {recommended}", crashes_survived(recommended)),
             *(() if advice is None else (Evidence("source", str(advice.limit.source.url)),)),
         ),
-        formula="majority = floor(n / 2) + 1; survived = n - majority",
+        formula="majority = floor(n / 2) + 1; tolerated failures = n - majority",
         clears=() if field == "replication.members" else (Clear(field, recommended, str(recommended), severity),),
         remedy="Run " + count + " voting members, each in its own failure domain.",
         explains=("etcd/members", "etcd/members_minimum"),
@@ -148,18 +148,18 @@ def _citation_of(advice: Bound | None) -> Citation | None:
 
 def _recommended_members(members: int) -> tuple[int, str, float | None]:
     """Return a sound number of members, what is wrong with the given number, and the exposure."""
-    survived = show(crashes_survived(members))
+    survived = show(crashes_survived(members), "failures")
     if members < FEWEST:
         failure = "it fails" if members == 1 else "either fails"
-        reason = f"if {failure}, all writes stop; with {FEWEST} members, writes continue"
+        reason = f"If {failure}, all writes stop. It takes {FEWEST} members to tolerate a failure"
         return FEWEST, reason, FEWEST / max(members, 1)
     if members > MOST:
-        wait_reason = f"each write waits for {show(majority(members))} of them, and at most {MOST} are recommended"
+        wait_reason = f"Every write waits for {show(majority(members))} of them. The recommended maximum is {MOST}"
         return MOST, wait_reason, members / MOST
     if members % 2 == 0:
         fewer = members - 1
-        reason = f"they survive the loss of {survived}, as {show(fewer)} members do"
-        return fewer, f"{reason}, and if the network splits them in half, neither half has a majority", None
+        reason = f"It tolerates only {survived}, the same as with {show(fewer)} members"
+        return fewer, f"{reason}, and an even network split leaves neither side with a quorum", None
     return members, "", None
 
 
@@ -230,15 +230,15 @@ def _database_size_finding(breach: Breach, analyses: Analyses) -> Finding:
     size, limit = figure_of(breach, breach.measured.value), bare_figure(breach, breach.bound.amount)
     return replace(
         finding,
-        summary=f"{breach.subject.component.label}: {size} is too much for etcd (max {limit})",
+        summary=f"'{breach.subject.component.label}' holds {size} (etcd limit {limit})",
         key="",
         clears=finding.clears if refuses_writes else (),  # a smaller database leaves the large quota
         explains=("etcd/database_size", "etcd/database_size_maximum"),
         remedy="Compact the history and defragment each member. "
         + (
-            "To gain time, " + set_settings(breach.subject.component, {QUOTA_KEY: "8GiB"}) + "."
+            "As a temporary fix, " + set_settings(breach.subject.component, {QUOTA_KEY: "8GiB"}) + "."
             if refuses_writes
-            else "Move large or frequently changed data to another store, and state the new `size`."
+            else "Move large or frequently changed data to another datastore, and update `size`."
         ),
     )
 
@@ -254,14 +254,14 @@ def _large_quota_findings(store: Datastore, analyses: Analyses) -> Iterator[Find
         field=stated.field,
         severity=WARNING,
         message=(
-            f"{store.label} can grow to {show(quota, 'B')}, but etcd recommends at most {show(LARGEST_QUOTA, 'B')} and "
-            "warns when it starts"
+            f"'{store.label}' can grow to {show(quota, 'B')}, but etcd recommends at most {show(LARGEST_QUOTA, 'B')} "
+            "and logs a warning at startup"
         ),
-        summary=f"{store.label}: {show(quota, 'B')} is too much for etcd (max {show(LARGEST_QUOTA, 'B')})",
+        summary=f"'{store.label}' can grow to {show(quota, 'B')} (etcd max {show(LARGEST_QUOTA, 'B')})",
         exposure=quota / LARGEST_QUOTA,
         evidence=(Evidence("quota", quota, "B"), Evidence("largest quota recommended", LARGEST_QUOTA, "B")),
-        formula="quota / largest quota recommended",
+        formula="quota / recommended maximum",
         clears=(Clear(stated.field, LARGEST_QUOTA, "8GiB", WARNING),),
-        remedy="Move what does not fit to a second cluster, and " + set_settings(store, {QUOTA_KEY: "8GiB"}) + ".",
+        remedy="Move the excess data to a second cluster, and " + set_settings(store, {QUOTA_KEY: "8GiB"}) + ".",
         key="quota",
     )

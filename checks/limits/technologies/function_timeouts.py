@@ -60,6 +60,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import NamedTuple, replace
+from archlint.system.naming import name_element, name_targets
 
 if TYPE_CHECKING:  # what computes is imported where a manifest names a technology
     from archlint.analysis.limits.stated_limits import Bound
@@ -96,7 +97,7 @@ class _Cutoff(NamedTuple):
     harm=2,
     when=4,
     causes=("call.timeout", "component.deadline"),
-    purpose="So that no work continues after its caller has given up",
+    purpose="To stop processing once the caller has timed out",
     rises=(Rise(7, WARNING, ERROR),),
 )
 def function_timeout_below_its_work(component: Component, analyses: Analyses) -> Iterator[Finding]:
@@ -213,19 +214,26 @@ def _documented_limit_findings(component: Component, measure: str, analyses: Ana
             time, limit = show(breach.measured.value, "s"), show(breach.bound.amount, "s")
             name = getattr(breach.measured.at, "label", component.label)
             field = field_of(breach)
-            be_faster = "Finish within " + edit(field, target_of(breach.tightest)) + f", and state the new `{field}`"
+            be_faster = (
+                "Cut the processing time to "
+                + edit(field, target_of(breach.tightest))
+                + f" or less, and update `{field}`"
+            )
             other_way = (
-                how_to_raise(breach) if can_be_raised(breach) else "answer at once and do the work behind a queue"
+                how_to_raise(breach)
+                if can_be_raised(breach)
+                else "respond immediately and process in the background from a queue"
             )
             yield replace(
                 finding_of(breach, analyses.today),
-                summary=fitting(_SUMMARY.format(name, time, limit), _SUMMARY.format(component.label, time, limit)),
+                summary=fitting(_timeout_summary(name, time, limit), _timeout_summary(component.label, time, limit)),
                 remedy=either(be_faster, other_way) + note_on_plan(breach),
                 explains=(breach.bound.limit.name,),
             )
 
 
-_SUMMARY = "{0} needs up to {1}, stopped after {2}"
+def _timeout_summary(name: str, time: str, limit: str) -> str:
+    return fitting(f"'{name}' can take {time} but times out after {limit}", f"'{name}' can exceed the {limit} timeout")
 
 
 def _cutoff_findings(
@@ -276,9 +284,9 @@ def _slow_answer_finding(network: Component, target: Component, time: float, fie
     figure = "service time" if field.endswith("service_time") else f"{field.replace('_', '.').split('.')[-1]} latency"
     finding = _cutoff_finding(
         target, time, cutoff, target,
-        f"The {figure} of {target.label} is {show(time, 's')}, but {network.label} gives up after "
+        f"The {figure} of '{target.label}' is {show(time, 's')}, but '{network.label}' times out after "
         f"{limit}",
-        f"Let {target.label} answer at once and do the long work behind a queue. Then state its new `{field}`.",
+        f"Move the slow processing in '{target.label}' to a queue and respond immediately. Then update `{field}`.",
     )  # fmt: skip
     flows = (flow for flow in target.entered_by if network in flow.through)
     calls = (call for call in target.incoming_calls if network in call.through)
@@ -298,21 +306,22 @@ def _late_timeout_findings(service: Caller, cutoff: _Cutoff, analyses: Analyses)
     longest, call = max(late_calls, key=lambda pair: (not _fails_either_way(pair[1]), pair[0]))
     limit, wait_text = (
         show(cutoff.after, "s"),
-        f"up to {show(longest, 's')}" if longest < math.inf else "without a timeout",
+        f"up to {show(longest, 's')}" if longest < math.inf else "indefinitely",
     )
-    optional_note = "" if call.is_hard else ", although it could answer without the call"
+    optional_note = "" if call.is_hard else ", even though the call is optional"
     finding = _cutoff_finding(
         call, longest, cutoff, service,
-        f"{service.label} waits {wait_text} for {call.called}, "
-        f"but ends each request after {limit}: while {call.called} "
-        f"is slow, a request holds its slot for {limit} and then fails{optional_note}",
+        f"'{service.label}' waits {wait_text} for {name_targets(call)}, "
+        f"but its own request timeout is {limit}. When {name_targets(call)} "
+        f"is slow, each request occupies a worker for {limit} and then fails{optional_note}",
         _advise_either_timeout(call, longest, cutoff, analyses),
     )  # fmt: skip
     yield replace(
         finding,
         severity=INFO if _fails_either_way(call) else WARNING,
         summary=fitting(
-            f"{service.label} ends requests before {call.called} times out", f"{call.label} waits too long"
+            f"'{service.label}' times out before its call to {name_targets(call)} does",
+            f"'{service.label}' times out before its call does",
         ),
         exposure=finding.exposure if longest < math.inf else None,
         evidence=finding.evidence if longest < math.inf else finding.evidence[1:],
@@ -326,7 +335,7 @@ def _advise_either_timeout(call: Call, wait: float, cutoff: _Cutoff, analyses: A
     if math.isinf(wait):
         return _advise_shorter_wait(call, cutoff, f"raise the timeout of '{call.caller.label}' too", analyses)
     shorter = _advise_shorter_wait(call, cutoff, "", analyses)
-    longer = f"Raise `timeout` of {call.caller.label} above all waits of a request, if its callers wait that long"
+    longer = f"Raise `timeout` on '{call.caller.label}' above a request's total wait, if its callers can wait that long"
     return with_alternative(shorter, manual_step(longer))
 
 
@@ -345,21 +354,21 @@ def _advise_shorter_wait(call: Call, cutoff: _Cutoff, if_too_short: str, analyse
     """Return the advice to end the call before the cutoff, or to move it if its target needs longer."""
     advice = timeout_advice(analyses)
     if shorter := advice.fit(call, cutoff.after):
-        return either(shorter.explained(f", so that {call.caller.label} can still answer", if_too_short))
+        return either(shorter.explained(f", so '{call.caller.label}' still has time to respond", if_too_short))
     slowest = max((answer[0] for target in call.targets if (answer := slowest_answer(target))), default=0.0)
     if slowest < _SHARE_FOR_A_CALL * cutoff.after:
         deadline = NewTimeouts(_advise_deadline(call, _SHARE_FOR_A_CALL * cutoff.after), advice.caveat([call]))
         return either(deadline.explained("", if_too_short))
-    reason = f"answers of {call.called} take up to {show(slowest, 's')}"
+    reason = f"it takes up to {show(slowest, 's')} to respond"
     if answer_is_needed(call) or not call.writes:
         return manual_step(
-            f"Make {call.called} faster: {reason}. Or answer at once with the ID of a job, whose result the client "
-            "fetches later."
+            f"Speed up {name_targets(call)}, because {reason}. Or return a job ID immediately, so the client can "
+            "fetch the result later."
         )
     return (
-        f"Answer at once, and call {call.called} later from a queue ("
+        f"Respond immediately and call {name_targets(call)} later from a queue ("
         + quoted_edit("async: true", call)
-        + f"): {reason}."
+        + f"), because {reason}."
     )
 
 
@@ -369,7 +378,9 @@ def _advise_deadline(call: Call, seconds: float) -> Remedy:
     count = tries.value if isinstance(tries, Known) and tries.value < math.inf else 1
     timeout = edit(call.timeout_field, round_down(seconds / count, "s").text, call)
     advice = (
-        f"Set `{call.timeout_field}` of {call.label} to " + timeout + f", so that {call.caller.label} can still answer"
+        f"Set `{call.timeout_field}` to "
+        + timeout
+        + f" on {name_element(call)}, so '{call.caller.label}' still has time to respond"
     )
     inner_calls = [inner for target in call.targets if isinstance(target, Caller) for inner in target.calls]
     waiting = [inner for inner in inner_calls if inner.follows_request and not has_deadline(inner)]
@@ -377,7 +388,7 @@ def _advise_deadline(call: Call, seconds: float) -> Remedy:
         return advice
     return (
         advice
-        + f". Let {call.called} stop then too ("
+        + f". Propagate the deadline so {name_targets(call)} stops too ("
         + quoted_on_each("deadline: propagated", waiting)
         + " on its calls)"
     )
@@ -395,16 +406,16 @@ def _killed_function_findings(function: Caller, cutoff: _Cutoff, analyses: Analy
     if slowest is not None and exceeds(longest, cutoff.after):
         yield _cutoff_finding(
             slowest, longest, cutoff, function,
-            f"{slowest.label} waits up to {show(longest, 's')} for an answer, but {function.label} is killed after "
+            f"'{function.label}' waits up to {show(longest, 's')} for {name_targets(slowest)}, but is killed after "
             f"{show(cutoff.after, 's')}{' by default' if cutoff.basis == 'default' else ''}",
             _advise_shorter_wait(slowest, cutoff, _advise_later_cutoff(function, longest, analyses), analyses),
         )  # fmt: skip
     elif (slow := _slow_targets_past_cutoff(function, cutoff, analyses)) is not None:
-        names = " and ".join(call.called for call in slow.calls)
+        names = " and ".join(name_targets(call) for call in slow.calls)
         longer = _advise_later_cutoff(function, slow.seconds, analyses)
         finding = _cutoff_finding(
             slow.calls[0], slow.seconds, cutoff, function,
-            f"{function.label} waits up to {show(slow.seconds, 's')} for its calls to {names} in sequence, but is "
+            f"'{function.label}' waits up to {show(slow.seconds, 's')} for sequential calls to {names}, but is "
             f"killed after {show(cutoff.after, 's')}{' by default' if cutoff.basis == 'default' else ''}",
             _advise_shorter_wait(slow.calls[0], cutoff, longer, analyses),
         )  # fmt: skip
@@ -433,17 +444,17 @@ def _abandoned_work_findings(
     ]
     longest, slowest = max(_finite_waits(wait_times), key=lambda pair: pair[0], default=(0.0, None))
     limit = show(cutoff.after, "s")
-    gives_up = f"but {network.label} gives up after {limit}"
+    gives_up = f"but '{network.label}' times out after {limit}"
     if outer_call is not None and slowest is not None and exceeds(longest, cutoff.after):
-        propagate = "Pass the deadline on (" + quoted_edit("deadline: propagated") + ")"
+        propagate = "Propagate the deadline (" + quoted_edit("deadline: propagated") + ")"
         longer = _advise_later_cutoff(network, longest, analyses)
         finding = _cutoff_finding(
             slowest, longest, cutoff, target,
-            f"{slowest.label} continues for up to {show(longest, 's')}, {gives_up}; the rest is wasted, and clients "
-            "try again",
+            f"'{target.label}' waits up to {show(longest, 's')} for {name_targets(slowest)}, {gives_up}. "
+            "Any processing after that is wasted, and clients retry",
             with_alternative(_advise_shorter_wait(slowest, cutoff, longer, analyses), propagate),
         )  # fmt: skip
-        yield replace(finding, related=(Related(outer_call, f"comes through {network.label}"),), key=network.name)
+        yield replace(finding, related=(Related(outer_call, f"goes through '{network.label}'"),), key=network.name)
     elif (function_cutoff := _earliest_cutoff(target, EXECUTION, analyses)) is not None and exceeds(
         function_cutoff.after, cutoff.after
     ):
@@ -454,20 +465,20 @@ def _abandoned_work_findings(
             is_setting = function_cutoff.said.startswith("settings.") and not target.system.drafted
             field = function_cutoff.said if is_setting else "timeout"
             shorter = NewTimeouts(
-                f"Set `{field}` of {target.label} to " + edit(field, limit),
-                "" if answer else healthy_calls_must_fit([target.label]),
+                f"Set `{field}` on '{target.label}' to " + edit(field, limit),
+                "" if answer else healthy_calls_must_fit([name_element(target)]),
             )
             longer = _advise_later_cutoff(network, function_cutoff.after, analyses)
             yield replace(
                 _cutoff_finding(target, function_cutoff.after, cutoff, target,
-                         f"{target.label} can run for {show(function_cutoff.after, 's')}, {gives_up}: its caller gets "
-                         "an error while the work continues",
-                         either(shorter.explained(", and move longer work behind a queue", longer))),
+                         f"'{target.label}' can run for {show(function_cutoff.after, 's')}, {gives_up}. The caller "
+                         "then gets an error while the function keeps running",
+                         either(shorter.explained(", and move longer jobs to a queue", longer))),
                 field="settings", key=network.name, cause="runs longer than its gateway waits",
-                summary=fitting(f"{target.label} can run past the gateway's {limit}",
-                                f"{target.label} outlasts its gateway"),
+                summary=fitting(f"'{target.label}' can run past the {limit} gateway timeout",
+                                f"'{target.label}' can exceed the gateway timeout"),
                 severity=WARNING if is_near else INFO, mistake=True,
-                assumes=f"the default timeout of {network.label}" if cutoff.basis == "default" else "",
+                assumes=f"'{network.label}' uses its default timeout" if cutoff.basis == "default" else "",
                 traits=default_trait_if(cutoff.basis == "default"),
             )  # fmt: skip
     else:
@@ -525,14 +536,14 @@ def _cutoff_finding(
         severity=WARNING,
         message=message,
         source=cutoff.source,
-        summary=_SUMMARY.format(stopped.label, show(longest, "s"), show(cutoff.after, "s")),
+        summary=_timeout_summary(stopped.label, show(longest, "s"), show(cutoff.after, "s")),
         exposure=longest / cutoff.after if cutoff.after else None,
         evidence=(
             Evidence("longest", longest, "s"),
             Evidence(f"ends after ({cutoff.basis})", cutoff.after, "s"),
             *((Evidence("source", cutoff.url),) if cutoff.url else ()),
         ),
-        formula="tries x time limit of a try + waits" if isinstance(place, Call) else "",
+        formula="attempts x timeout per attempt + backoff" if isinstance(place, Call) else "",
         clears=tuple(clears),
         remedy=remedy,
     )

@@ -10,6 +10,7 @@ from archlint.analysis.load.hot_keys import hot_key
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.technology import states_technology
 from archlint.checks.purposes import WITHIN_LIMIT
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -178,7 +179,9 @@ def _full_disk_finding(
     retention, certain = largest.retention, total.is_certain
     bound_text = "at least " if total.missing else "" if certain else "up to "
     headroom_note = (
-        "" if exceeds(per_node, size) else f"; above {NEAR:.0%} no broker has room for the partitions of another"
+        ""
+        if exceeds(per_node, size)
+        else f". Above {NEAR:.0%} disk usage, no broker has room to take over another's partitions"
     )
     allowed_bytes = size * nodes * (NEAR if severity == WARNING and certain else 1)
     return Finding(
@@ -186,12 +189,15 @@ def _full_disk_finding(
         field=retention.field if retention is not None else "max_size",
         severity=severity,
         message=(
-            f"Each node of {broker.label} keeps {bound_text}{show(per_node, 'B')}{_assumptions_text(total)} "
-            f"and has a disk of "
-            f"{show(size, 'B')}; {largest.topic.label} alone keeps {show(largest.bytes, 'B')} "
-            f"on all nodes together{headroom_note}"
+            f"Each node of '{broker.label}' needs to store {bound_text}{show(per_node, 'B')}{_assumptions_text(total)}"
+            ", and its disk holds "
+            f"{show(size, 'B')}. '{largest.topic.label}' alone uses {show(largest.bytes, 'B')} "
+            f"across the cluster{headroom_note}"
         ),
-        summary=f"{broker.label} keeps {show(per_node, 'B')} per node, disks hold {show(size, 'B')}",
+        summary=fitting(
+            f"'{broker.label}' needs {show(per_node, 'B')} per node, disks hold {show(size, 'B')}",
+            f"'{broker.label}' needs larger disks",
+        ),
         exposure=per_node / size if size else None,
         evidence=(
             Evidence(f"bytes into {largest.topic.name}", largest.rate, "B/s"),
@@ -202,12 +208,13 @@ def _full_disk_finding(
             Evidence("kept on each", per_node, "B"),
             Evidence("disk", size, "B"),
         ),
-        formula="sum of bytes in x retention x copies / brokers",
+        formula="sum of bytes in x retention x replicas / brokers",
         clears=()
         if total.missing
         else tuple(_disk_clears(broker, total, largest, size, nodes, allowed_bytes, severity)),
         remedy=either(
-            f"Raise `disk.size` of {broker.label} to " + edit("disk.size", round_up(per_node / NEAR, "B").text, broker),
+            f"Raise `disk.size` on '{broker.label}' to "
+            + edit("disk.size", round_up(per_node / NEAR, "B").text, broker),
             _advise_shorter_retention(total, largest, NEAR * size * nodes),
         ),
         related=(Related(broker, f"each disk holds {show(size, 'B')}", "disk.size"),),
@@ -229,10 +236,10 @@ def _large_partition_finding(kept: Kept, partition: float, size: float) -> Findi
         field="partition_key" if by_key else "partitions",
         severity=ERROR if is_certain and not by_key and not retention.by_default else WARNING,
         message=(
-            f"The largest partition of {topic.label} keeps {'' if is_certain else 'up to '}{show(partition, 'B')} "
-            f"and is on one node, whose disk holds {show(size, 'B')}: more nodes do not help"
+            f"The largest partition of '{topic.label}' needs {'' if is_certain else 'up to '}{show(partition, 'B')} "
+            f"on a single node, but each disk holds only {show(size, 'B')}. Adding nodes won't help"
         ),
-        summary=f"a partition keeps {show(partition, 'B')}, disks hold {show(size, 'B')}",
+        summary=f"a partition needs {show(partition, 'B')} but disks hold {show(size, 'B')}",
         exposure=partition / size if size else None,
         evidence=(
             Evidence(f"bytes into {topic.name}", kept.rate, "B/s"),
@@ -240,12 +247,12 @@ def _large_partition_finding(kept: Kept, partition: float, size: float) -> Findi
             Evidence("largest partition", partition, "B"),
             Evidence("disk", size, "B"),
         ),
-        formula="bytes in x retention x largest share of one partition",
-        assumes="the hottest key has its share all the time" if by_key else "",
+        formula="bytes in x retention x busiest partition share",
+        assumes="the hottest key's share of traffic is constant" if by_key else "",
         remedy=either(
-            f"Raise `disk.size` of {topic.broker.label} to "
+            f"Raise `disk.size` on '{topic.broker.label}' to "
             + edit("disk.size", round_up(partition / NEAR, "B").text, topic.broker),
-            "If no consumer needs older messages, limit each partition (" + limit + ")",
+            "If no consumer needs older messages, cap the partition size (" + limit + ")",
         ),
         related=(Related(topic.broker, f"each disk holds {show(size, 'B')}", "disk.size"),),
         explains=("partition_size",),
@@ -263,14 +270,14 @@ def _advise_shorter_retention(total: _RetainedData, largest: Kept, allowed_bytes
         return ""
     retention_text = edit("retention", f"{days}d", largest.topic)
     return (
-        f"Shorten `retention` of {largest.topic.short_label} to "
+        f"Shorten `retention` on '{largest.topic.short_label}' to "
         + retention_text
         + ", if no consumer needs older messages"
     )
 
 
 def _assumptions_text(total: _RetainedData) -> str:
-    rate = "" if all(part.mean for part in total.parts) else " at the peak rate (no mean rate is stated)"
+    rate = "" if all(part.mean for part in total.parts) else " at the peak rate (no mean rate is set)"
     return rate + (" with the default replication factor" if any(part.by_default for part in total.parts) else "")
 
 

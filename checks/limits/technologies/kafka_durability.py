@@ -156,12 +156,12 @@ def _single_in_sync_finding(
         at=min_in_sync.at,
         field=min_in_sync.field,
         message=(
-            f"{publish.publisher.label} writes to {topic.label} with `acks: "
+            f"'{publish.publisher.label}' writes to '{topic.label}' with `acks: "
             f"all`{' (its default)' * acks_setting.by_default}, "
-            f"but {show(min_in_sync.value)} of {show(copy_count.value, 'copies')} in sync is enough"
-            f"{' by default' * min_in_sync.by_default}: if the leader fails, acknowledged messages can be lost"
+            f"but only {show(min_in_sync.value)} of {show(copy_count.value, 'replicas')} has to be in sync"
+            f"{' by default' * min_in_sync.by_default}. If the leader fails, acknowledged messages can be lost"
         ),
-        summary=f"{topic.label} can lose acknowledged messages",
+        summary=f"'{topic.label}' can lose acknowledged messages",
         evidence=(
             Evidence("copies", copy_count.value),
             Evidence(f"copies that must be in sync{min_in_sync.mark}", min_in_sync.value),
@@ -173,7 +173,7 @@ def _single_in_sync_finding(
         else advise_three_copies(topic),
         also_assumes=assume_messages_matter(topic),
         traits=traits_for(assume_messages_matter(topic)),
-        related=(Related(publish, "waits for all copies", "acks"),),
+        related=(Related(publish, "waits for all in-sync replicas", "acks"),),
         unstated=min_in_sync.field if min_in_sync.by_default else "",
         concerns=(topic,),
         key=topic.name,
@@ -298,13 +298,13 @@ def _unclean_election_finding(component: Broker | Topic, unclean_setting: Settin
         at=component,
         field=UNCLEAN_FIELD,
         message=(
-            f"{component.label} can elect a leader that missed writes (`{UNCLEAN_KEY}` is true{default}); acknowledged "
-            f"messages are then deleted{topics_note}"
+            f"'{component.label}' can elect an out-of-sync replica as leader (`{UNCLEAN_KEY}` is true{default}). "
+            f"If it does, acknowledged messages are lost{topics_note}"
         ),
-        summary=f"{component.label} can lose messages in a leader election",
+        summary=f"'{component.label}' allows unclean leader election",
         evidence=(Evidence(f"{UNCLEAN_KEY}{unclean_setting.mark}", "true"),),
         clears=(Clear(UNCLEAN_FIELD, "false", "false", WARNING),),
-        remedy="Elect only leaders that have all writes: " + set_settings(component, {UNCLEAN_KEY: "false"}) + ".",
+        remedy="Disable unclean leader election: " + set_settings(component, {UNCLEAN_KEY: "false"}) + ".",
         related=tuple(Related(topic, text) for topic, text in related),
         also_assumes=assume_messages_matter(*topics),
         traits=traits_for(assume_messages_matter(*topics)),

@@ -51,7 +51,7 @@ def _replaced_limit_names(measure: str, topic: Topic, analyses: Analyses) -> tup
     mentions=("keeps-partitions", "event-hubs"),
     harm=1,
     when=2,
-    purpose="So that each consumer has a partition",
+    purpose="To give every consumer a partition",
 )
 def kafka_fewer_partitions_than_consumers(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     """A consumer group has more consumers than partitions, and some stay idle.
@@ -120,11 +120,11 @@ def _idle_consumers_finding(
     topic: Topic, name: str, members: list[Consume], count: int, partitions: int, replaced: tuple[str, ...]
 ) -> Finding:
     first = members[0]
-    fewer_consumers: Remedy = manual_step(f"Give the whole group at most {show(partitions, 'consumers')}")
+    fewer_consumers: Remedy = manual_step(f"Limit the whole group to {show(partitions, 'consumers')}")
     if len(members) == 1:
         fewer_consumers = "Run at most " + edit_count("instances", partitions, "consumers")
     unless_broadcast = (
-        "" if first.spec.group else ". If each instance reads all messages, state `broadcast: true` instead"
+        "" if first.spec.group else ". If each instance reads all messages, set `broadcast: true` instead"
     )
     has_one_stated_count = len(members) == 1 and stated(first.spec, "instances") is not None
     clears = [Clear("partitions", count, str(count), WARNING, topic)]
@@ -134,21 +134,21 @@ def _idle_consumers_finding(
         at=first,
         field="instances",
         message=(
-            f"Group {name} runs {show(count, 'consumers')} on {show(partitions, 'partitions')} of {topic.label}, which "
-            f"leaves {show(count - partitions)} of them idle"
+            f"Consumer group '{name}' has {show(count, 'consumers')}, but '{topic.label}' has only "
+            f"{show(partitions, 'partitions')}, which leaves {show(count - partitions, 'consumers')} idle"
         ),
-        summary=f"{name} keeps {show(count - partitions)} of {show(count, 'consumers')} idle",
+        summary=f"'{name}' has {show(count - partitions)} of {show(count, 'consumers')} idle",
         exposure=count / partitions if partitions else None,
         evidence=(
             Evidence("consumers", count),
             Evidence("partitions", partitions),
             Evidence("consumers without a partition", count - partitions),
         ),
-        formula="one member of a group reads a partition",
+        formula="each partition is read by one consumer per group",
         clears=tuple(clears),
         remedy=either(
-            f"Raise `partitions` of {topic.short_label} to " + edit("partitions", count, topic),
-            fewer_consumers + ", if they keep up at peak" + unless_broadcast,
+            f"Raise `partitions` on '{topic.short_label}' to " + edit("partitions", count, topic),
+            fewer_consumers + ", if that is enough for peak load" + unless_broadcast,
         ),
         related=(Related(topic, f"has {show(partitions, 'partitions')}", "partitions"),),
         concerns=tuple(members),

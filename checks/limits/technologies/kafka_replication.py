@@ -123,25 +123,25 @@ def _key_of(configured: SettingValue) -> str:
 
 def _too_few_brokers_finding(broker: Broker, nodes: int, too_high: list[SettingValue]) -> Finding:
     highest = max(too_high, key=lambda factor: int(factor.value))
-    needs = f"{highest.at.label} needs" if isinstance(highest.at, Topic) else f"`{_key_of(highest)}` asks for"
+    needs = f"'{highest.at.label}' needs" if isinstance(highest.at, Topic) else f"`{_key_of(highest)}` requires"
     brokers = show(nodes, "broker" if nodes == 1 else "brokers")
 
     return Finding(
         at=broker,
         field="nodes",
         message=(
-            f"{needs} {show(highest.value, 'copies')} of each partition, "
-            f"but {broker.label} has only {brokers}: the topic "
-            "cannot be created"
+            f"{needs} {show(highest.value, 'replicas')} of each partition, "
+            f"but '{broker.label}' has only {brokers}, so the topic "
+            "can't be created"
         ),
-        summary=f"{broker.label} has {brokers} for {show(highest.value, 'copies')}",
+        summary=f"'{broker.label}' has only {brokers} for {show(highest.value, 'replicas')}",
         exposure=highest.value / nodes if nodes else None,
         evidence=(Evidence("copies", highest.value), Evidence("brokers", nodes)),
-        formula="each copy of a partition needs a broker of its own",
+        formula="each replica of a partition needs its own broker",
         clears=(Clear("nodes", highest.value, str(highest.value), ERROR),),
         remedy="Raise `nodes` to " + edit_instances(broker, "nodes", int(highest.value)) + ".",
         related=tuple(
-            Related(factor.at, f"asks for {show(factor.value, 'copies')}", factor.field) for factor in too_high
+            Related(factor.at, f"requires {show(factor.value, 'replicas')}", factor.field) for factor in too_high
         ),
     )
 
@@ -238,13 +238,13 @@ def _consequence(topic: Topic, min_in_sync: int, copy_count: int, analyses: Anal
         )
         never_succeeds = min_in_sync > copy_count and capped is False
         fails = "every write with `acks: all` fails"
-        return ERROR if is_certain else WARNING, fails if never_succeeds else f"if one broker fails, {fails}"
+        return ERROR if is_certain else WARNING, fails if never_succeeds else f"{fails} if one broker goes down"
     if capped:
-        hides = "if one broker fails, consumers see no new messages"
+        hides = "consumers see no new messages if one broker goes down"
         return (WARNING if writers and all(acks_setting for _, acks_setting in writers) else ERROR), hides
     if not writers or any(acks_setting is None for _, acks_setting in writers):
         if capped is None:
-            return WARNING, "if one broker fails, every write with `acks: all` fails, the default since Kafka 3.0"
+            return WARNING, "losing one broker blocks all writes with `acks: all` (the default since Kafka 3.0)"
         raise Unknown("services.*.publishes.acks")
     if capped is None:
         raise Unknown("technology")
@@ -270,18 +270,18 @@ def _no_spare_copy_finding(
         field=field,
         severity=severity,
         message=(
-            f"{topic.label} needs {show(min_in_sync.value)} replicas in "
-            f"sync{' by default' * min_in_sync.by_default} and has "
-            f"{'only ' if copy_count.value < min_in_sync.value else ''}{show(copy_count.value)}: {effect}"
+            f"'{topic.label}' requires {show(min_in_sync.value, 'in-sync replicas')}"
+            f"{' by default' * min_in_sync.by_default} and has "
+            f"only {show(copy_count.value, 'replicas')}, so {effect}"
         ),
-        summary=f"{topic.label} cannot lose any of its {show(copy_count.value, 'copies')}",
+        summary=f"'{topic.label}' can't tolerate a broker failure",
         exposure=min_in_sync.value / left if left else None,
         evidence=(
             Evidence("copies", copy_count.value),
             Evidence(f"copies that must be in sync{min_in_sync.mark}", min_in_sync.value),
             Evidence("copies after a loss", left),
         ),
-        formula="copies that must be in sync <= copies - 1",
+        formula="min in-sync replicas <= replicas - 1",
         clears=tuple(clears),
         remedy="Set `min_insync_replicas` to " + edit("min_insync_replicas", show(left), topic) + "."
         if can_lower
@@ -301,5 +301,5 @@ def advise_three_copies(topic: Topic) -> Remedy:
     )
     brokers = greatest(topic.broker)
     if isinstance(brokers, Known) and brokers.value < 3:
-        return advice + f", and raise `nodes` of {topic.broker.label} to " + edit("nodes", 3, topic.broker) + "."
+        return advice + f", and raise `nodes` on '{topic.broker.label}' to " + edit("nodes", 3, topic.broker) + "."
     return advice + "."

@@ -207,7 +207,7 @@ def _pod_limit_findings(platform: Component, analyses: Analyses) -> Iterator[Fin
 
             yield replace(
                 finding_of(breach, analyses.today),
-                summary=f"{platform.label} has too many pods (Kubernetes)",
+                summary=f"'{platform.label}' has too many pods (Kubernetes)",
                 rule="pod-count",
                 explains=(breach.bound.limit.name,),
             )
@@ -243,8 +243,9 @@ def _spread_findings(component: Component) -> Iterator[Finding | Unknown]:
         is_single = isinstance(least, Known) and least.value <= 1  # a second replica comes first
         yield _missing_control_finding(
             component, absent, INFO if is_single else WARNING, "anti-affinity or spread",
-            f"no rule that keeps its {count} apart, so all of them can run on one node",
-            "Spread the replicas over zones, and so over hosts (" + quoted_edit("scheduling.spread: zone") + ").",
+            f"no anti-affinity or topology spread rule, so its {count} can all be scheduled on the same host",
+            "Spread the replicas across zones, which also puts them on different hosts ("
+            + quoted_edit("scheduling.spread: zone") + ").",
         )  # fmt: skip
 
 
@@ -259,20 +260,20 @@ def _disruption_budget_findings(component: Component) -> Iterator[Finding | Unkn
     elif problem is not None and count == 1:
         yield _missing_control_finding(
             component, problem, INFO, "disruption budget",
-            "no disruption budget for its single instance, so each drain of its node stops it",
+            "no disruption budget and runs a single instance, so draining its node takes it down",
             _advise_replica_and_budget(component),
         )  # fmt: skip
     elif problem is not None:
-        all_instances = f"all of its {show(count, instances_field(component))}" if count else "all of its instances"
+        all_instances = f"its {show(count, instances_field(component))} all" if count else "all its instances"
         yield _missing_control_finding(
             component, problem, WARNING, "disruption budget",
-            f"no disruption budget, so a node drain can stop {all_instances} at once",
-            "Let drains stop one instance at a time: add " + _describe_budget(component) + ".",
+            f"no disruption budget, so a node drain can evict {all_instances} at once",
+            "Add " + _describe_budget(component) + ", so drains evict only one pod at a time.",
         )  # fmt: skip
 
 
 def _advise_replica_and_budget(component: Component) -> Remedy:
-    advice = "Run a second replica, and then add " + _describe_budget(component) + "."
+    advice = "Run a second replica, then add " + _describe_budget(component) + "."
     return advice if component.system.drafted else advice + implied_edit(instances_field(component), "2")
 
 
@@ -294,20 +295,22 @@ def _lax_budget_findings(component: Component) -> Iterator[Finding]:
         return
     is_worker = isinstance(component, Service) and stated(component.spec, "scheduling.selected") == NONE
     is_down = left < needed and not is_worker  # its work waits
-    effect = "none is left" if not left else f"it needs {needed} for a quorum" if is_down else "one gets all the load"
+    effect = f"but it needs {needed} for a quorum" if is_down else "leaving one to handle all the load"
+    if not left:
+        effect = "leaving none running"
     yield Finding(
         at=component,
         field=field,
         severity=WARNING if is_down else INFO,
         message=(
-            f"The disruption budget of {component.label} lets drains stop {count - left} of its {count} instances at "
-            f"once: {effect}"
+            f"The disruption budget for '{component.label}' lets node drains evict {count - left} of its {count} "
+            f"pods at once, {effect}"
         ),
-        summary=f"drains may stop {count - left} of {count} of {component.label}",
+        summary=f"drains may evict {count - left} of {count} '{component.label}' pods",
         mistake=is_down,
         exposure=(count - left) / count,
         remedy=(
-            "Let the budget allow one instance to stop at a time ("
+            "Tighten the budget to allow only one eviction at a time ("
             + quoted_edit("max_unavailable: 1", under="scheduling.disruption_budget")
             + ")."
         ),
@@ -326,13 +329,15 @@ def _two_replica_findings(component: Component) -> Iterator[Finding]:
             at=component,
             field=instances_field(component),
             severity=INFO,
-            message=f"{component.label} has 2 replicas, so only one serves while the other is drained or replaced",
-            summary=f"{component.label} has only 2 replicas (Kubernetes)",
+            message=f"'{component.label}' has only 2 replicas, so a node drain or pod replacement leaves just one",
+            summary=fitting(
+                f"'{component.label}' has only 2 replicas (Kubernetes)", f"'{component.label}' has only 2 replicas"
+            ),
             exposure=1.5,
             evidence=(Evidence("replicas", 2), Evidence("replicas that survive a failure during a drain", 3)),
-            formula="one drained + one failed + one that serves",
+            formula="one drained + one failed + one serving",
             clears=(Clear(instances_field(component), 3, "3", INFO),),
-            remedy="Run " + edit(instances_field(component), 3) + " replicas, so that two serve during a drain.",
+            remedy="Run " + edit(instances_field(component), 3) + " replicas, so two keep serving during a drain.",
             rule="two-replicas",
             traits=(Trait.PRACTICE,),
             key="replicas",
@@ -349,37 +354,39 @@ def _blocking_budget_finding(component: Component, blocked: Blocked) -> Finding:
     share = stated(component.spec, blocked.field)
     if isinstance(share, float) and count and must_run != share * count:
         keeps += f" ({show(share, 'fraction')}, rounded up)"
-    effect = (
-        "keeps its only instance, so its node cannot" if count == 1 else f"keeps {keeps}, so none of their nodes can"
-    )
+    effect = f"{keeps} to stay available, so none of their nodes can"
+    if count == 1:
+        effect = "its only instance to stay available, so its node can't"
     if count and must_run and must_run > count:
-        effect = f"demands {show(must_run, instance_word)}; with only {count:,}, no node that runs it can"
+        effect = f"{show(must_run, instance_word)} to stay available. It runs only {count:,}, so no node hosting it can"
     clears = []
     if blocked.field.endswith("max_unavailable"):
         clears.append(Clear(blocked.field, 1, "1", WARNING))
     elif count and count > 1:
         clears.append(Clear(blocked.field, count - 1, str(count - 1), WARNING))
     figures = (("must keep running", must_run), (noun, count))
-    remedy: Remedy = "Let the budget allow one replica to stop."
+    remedy: Remedy = "Relax the budget to allow one eviction."
     if not component.system.drafted:
         remedy += (
-            " Write "
+            " Replace it with "
             + quoted_edit("disruption_budget: {max_unavailable: 1}", under="scheduling", replaces=True)
-            + " in place of the old one."
+            + "."
         )
     if count == 1 and not must_run_alone(component):
-        key = " (`replicas.min` of its autoscaler)" if stated(component.spec, "replicas.min") else ""
+        key = " (`replicas.min` on its autoscaler)" if stated(component.spec, "replicas.min") else ""
         remedy += f" Add a second replica first{key}."
     return Finding(
         at=component,
         field=blocked.field,
         severity=WARNING,
-        message=f"{component.label} has a disruption budget that {effect} be drained",
-        summary=f"{component.label} blocks node drains (Kubernetes)",
+        message=f"The disruption budget for '{component.label}' requires {effect} be drained",
+        summary=fitting(
+            f"disruption budget for '{component.label}' blocks node drains", f"'{component.label}' blocks node drains"
+        ),
         mistake=True,
         exposure=None if not count or must_run is None else (must_run + 1) / count,
         evidence=tuple(Evidence(name, value) for name, value in figures if value is not None),
-        formula="" if count is None else "(must keep running + one that stops) / instances",
+        formula="" if count is None else "(must keep running + one evicted) / instances",
         clears=tuple(clears),
         remedy=remedy,
         rule="blocked-drain",
@@ -402,7 +409,7 @@ def _probe_findings(component: Component) -> Iterator[Finding | Unknown]:
     if gets_requests and not READY & (kinds or frozenset()):
         finding = _missing_control_finding(
             component, absent, WARNING if has_callers and not is_only_pod else INFO, "readiness probe",
-            "no readiness probe, so it gets requests when it cannot answer them",
+            "no readiness probe, so its pods receive traffic even when they aren't ready",
             "Add a readiness probe that checks only the process itself" + _quote_probe(component, "readiness", 3) + ".",
         )  # fmt: skip
         yield _as_failing_deploys(component, finding) if absent.said and _is_rolled_under_load(component) else finding
@@ -410,8 +417,8 @@ def _probe_findings(component: Component) -> Iterator[Finding | Unknown]:
         is_unwatched = not kinds and not has_callers and isinstance(component, Service)  # restarts rarely help a store
         yield _missing_control_finding(
             component, absent, WARNING if is_unwatched else INFO, "liveness probe",
-            "no liveness probe, so an instance that hangs is not restarted",
-            "Add a liveness probe that waits longer than the readiness probe"
+            "no liveness probe, so a hung pod isn't restarted",
+            "Add a liveness probe that takes longer to fail than the readiness probe"
             + _quote_probe(component, "liveness", 6) + ".",
         )  # fmt: skip
 
@@ -441,8 +448,8 @@ def _as_failing_deploys(component: Component, finding: Finding) -> Finding:
         finding,
         severity=WARNING,
         message=(
-            f"{component.label} has no readiness probe, so a new pod gets requests before it can answer them: each "
-            "deploy fails requests, and a version that cannot serve replaces the one that can"
+            f"'{component.label}' has no readiness probe, so new pods receive traffic before they are ready. "
+            "Requests fail during every deploy, and nothing stops a broken version from replacing a working one"
         ),
         mistake=True,
     )
@@ -461,13 +468,13 @@ def _recreate_findings(component: Component) -> Iterator[Finding]:
     if isinstance(least, Known) and least.value == 0:
         return
     count = show(most.value, instances_field(component)) if isinstance(most, Known) else "instances"
-    all_instances = "its single instance" if isinstance(most, Known) and most.value == 1 else f"all of its {count}"
+    all_instances = "its only instance" if isinstance(most, Known) and most.value == 1 else f"all of its {count}"
     yield Finding(
         at=component,
         field="deploy.strategy",
         severity=WARNING,
-        message=f"{component.label} stops {all_instances} before new ones start, so each deploy is an outage",
-        summary=f"{component.label} is down during deploys (Kubernetes)",
+        message=f"'{component.label}' stops {all_instances} before starting new pods, so every deploy causes downtime",
+        summary=f"'{component.label}' is down during every deploy",
         remedy="Set `deploy.strategy` to `rolling`, if old and new versions can run in parallel."
         + implied_edit("deploy.strategy", "rolling")
         + lock_for_rolling_deploys(component),
@@ -486,8 +493,8 @@ def _resource_findings(component: Component) -> Iterator[Finding]:
         resource = _RESOURCE_WORDS.get(absent.field.rpartition(".")[2], "CPU and memory")
         finding = _missing_control_finding(
             component, absent, WARNING, f"{resource} request",
-            f"no {resource} request, so it lands on full nodes and is evicted first",
-            f"Set `scheduling.requests` to the {resource} that one instance was measured to use"
+            f"no {resource} request, so its pods can be scheduled on full nodes and are evicted first",
+            f"Set `scheduling.requests` to one pod's measured {resource} usage"
             + ("." if component.system.drafted else manual_step(f" (`{_REQUESTS}`).")),
         )  # fmt: skip
         yield _as_broken_autoscaler(component, finding) if absent.said and _scales_by_request(component) else finding
@@ -517,13 +524,13 @@ def _tiny_request_findings(component: Component) -> Iterator[Finding]:
         field="scheduling.requests.cpu",
         severity=WARNING,
         message=(
-            f"{component.label} gets more replicas from {request * target * 1000:.3g}m of CPU "
-            f"({show(target, 'fraction')} of its request of {request * 1000:.3g}m): a start or a few requests scale it "
+            f"'{component.label}' scales out at just {request * target * 1000:.3g}m of CPU "
+            f"({show(target, 'fraction')} of its {request * 1000:.3g}m request). Startup or light traffic scales it "
             "to its maximum, and nodes reserve almost no CPU for a real peak"
         ),
-        summary=fitting(f"{component.label} autoscales when it is almost idle", f"{component.label} scales when idle"),
+        summary=fitting(f"'{component.label}' scales out when almost idle", f"'{component.label}' scales when idle"),
         mistake=True,
-        remedy="Set `scheduling.requests.cpu` to what a busy instance uses.",
+        remedy="Set `scheduling.requests.cpu` to what a busy pod uses.",
         rule="autoscaler-request",
         key="request of the autoscaler",
         cause="autoscaler on a tiny request",
@@ -542,15 +549,15 @@ def _low_memory_request_findings(component: Component) -> Iterator[Finding]:
         field=field,
         severity=WARNING,
         message=(
-            f"{component.label} requests {show(request, 'B')} of memory and uses {show(used, 'B')} even when "
-            "idle: nodes get more pods than fit, and evict them or starve their neighbours"
+            f"'{component.label}' requests {show(request, 'B')} of memory but uses {show(used, 'B')} even when "
+            "idle. Nodes become overcommitted, so its pods are evicted or starve other pods of memory"
         ),
         summary=fitting(
-            f"{component.label} uses more memory than it requests", f"{component.label} requests too little"
+            f"'{component.label}' uses more memory than it requests", f"'{component.label}' requests too little memory"
         ),
         mistake=True,
         exposure=used / request,
-        remedy=f"Set `{field}` to what an instance uses at peak.",
+        remedy=f"Set `{field}` to one pod's peak usage.",
         rule="memory-request",
         key="memory above its request",
         cause="memory above its request",
@@ -564,10 +571,12 @@ def _as_broken_autoscaler(component: Component, finding: Finding) -> Finding:
     return replace(
         finding,
         message=(
-            f"{component.label} scales on a share of its {metric} request, but has no request: the autoscaler cannot "
-            "compute that share, and never adds a replica"
+            f"'{component.label}' autoscales on {metric} utilisation but has no {metric} request. The autoscaler "
+            "can't calculate utilisation, so it never adds a replica"
         ),
-        summary=f"{component.label} cannot autoscale: no request",
+        summary=fitting(
+            f"'{component.label}' can't autoscale without a {metric} request", f"'{component.label}' can't autoscale"
+        ),
         mistake=True,
         rule="autoscaler-request",
         cause="autoscaler without a request",
@@ -580,11 +589,11 @@ _REQUESTS = "requests: {cpu: CORES, memory: SIZE}"
 _UNLIMITED = {
     "memory": (
         WARNING, "a memory leak can kill other pods on the node",
-        "Set `scheduling.limits.memory` to about a quarter more than one instance uses at peak.",
+        "Set `scheduling.limits.memory` to about a quarter above one pod's peak usage.",
     ),
     "CPU": (
-        INFO, "a busy loop takes the CPU that other pods did not reserve",
-        "Set `scheduling.limits.cpu` to about twice the CPU that one instance uses at peak.",
+        INFO, "a busy loop can use all the CPU that other pods haven't reserved",
+        "Set `scheduling.limits.cpu` to about twice one pod's peak usage.",
     ),
 }  # fmt: skip
 _RESOURCE_WORDS = {"cpu": "CPU", "memory": "memory"}
@@ -600,13 +609,13 @@ _FORMER_KEYS = {
     "CPU limit": "limit of processor",
     "memory limit": "limit of memory",
 }
-_GAPS = {"anti-affinity or spread": "can run on one node"}
+_GAPS = {"anti-affinity or spread": "pods can all run on one node"}
 
 
 def _gap_summary(name: str, gap: str, control: str) -> str:
     """Return a summary of the missing control that fits in a row."""
     # If a long name would push the missing control out of the row, the control comes first.
-    return fitting(f"{name} {gap} (Kubernetes)", f"{name} {gap}", f"no {control} on {name}")
+    return fitting(f"'{name}' {gap} (Kubernetes)", f"'{name}' {gap}", f"no {control} on '{name}'")
 
 
 def _missing_control_finding(
@@ -616,7 +625,7 @@ def _missing_control_finding(
 
     `control` is an identifier that enters the fingerprint. To print other words for it, add them to `_GAPS`.
     """
-    verb = "has" if absent.said else "states"
+    verb = "has" if absent.said else "declares"
     traits: tuple[Trait, ...] = (Trait.PRACTICE,)
     if control == "readiness probe":
         traits += (Trait.MILD_FOR_ONE_INSTANCE,)
@@ -624,7 +633,7 @@ def _missing_control_finding(
         at=component,
         field=absent.field,
         severity=severity,
-        message=f"{component.label} {verb} {gap}",
+        message=f"'{component.label}' {verb} {gap}",
         summary=_gap_summary(component.label, _GAPS.get(control, f"{verb} no {control}"), control),
         remedy=remedy,
         unstated="" if absent.said else absent.field,
@@ -645,4 +654,4 @@ def _quote_probe(component: Component, kind: str, failures: int) -> Remedy:
     probe = f"{{kind: {kind}, deep: false, interval: 10s, timeout: 5s, failures: {failures}}}"
     if stated(component.spec, "health_check") in (None, NONE):
         return " (" + quoted_edit(f"health_check: [{probe}]") + ")"
-    return " (" + quoted_item("health_check", probe) + ", in a list with the other probes of `health_check`)"
+    return " (" + quoted_item("health_check", probe) + ", listed with the other probes under `health_check`)"

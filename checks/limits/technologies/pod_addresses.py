@@ -79,16 +79,16 @@ def pod_addresses_run_out(cluster: Service, analyses: Analyses) -> Iterator[Find
     if not exceeds(nodes, NEAR * nodes_that_fit):
         return
     prefix = 32 - int(nodes * block / NEAR).bit_length()
+    effect = ". The extra nodes won't start" if nodes > nodes_that_fit else f", which uses over {NEAR:.0%} of the range"
     yield Finding(
         at=cluster,
         field="pods.range",
         severity=ERROR if nodes > nodes_that_fit else WARNING,
-        summary=f"{cluster.label} has pod addresses for {show(nodes_that_fit, 'nodes')}",
+        summary=f"'{cluster.label}' only has pod IPs for {show(nodes_that_fit, 'nodes')}",
         message=(
-            f"The pod range of {cluster.label} is enough for {show(nodes_that_fit, 'nodes')} "
+            f"The pod IP range of '{cluster.label}' has room for {show(nodes_that_fit, 'nodes')} "
             f"({show(addresses)} addresses, "
-            f"{show(block)} for each node), and it can have {show(nodes)}"
-            f"{': the others do not start' if nodes > nodes_that_fit else f', which is above {NEAR:.0%}'}"
+            f"{show(block)} per node), and the cluster can grow to {show(nodes)}{effect}"
         ),
         exposure=nodes / nodes_that_fit if nodes_that_fit else None,
         evidence=(
@@ -97,10 +97,10 @@ def pod_addresses_run_out(cluster: Service, analyses: Analyses) -> Iterator[Find
             Evidence("nodes that fit", nodes_that_fit),
             Evidence("nodes at most", nodes),
         ),
-        formula="nodes that fit = addresses / addresses of a node",
+        formula="nodes that fit = addresses / addresses per node",
         remedy=either(
             "Use a `pods.range` of " + edit("pods.range", f"/{max(0, prefix)}") + " or larger",
-            "Run fewer and larger nodes",
+            "Run fewer, larger nodes",
         ),
     )
 

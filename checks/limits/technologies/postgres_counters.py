@@ -21,6 +21,7 @@ from archlint.analysis.limits.counters import (
 )
 from archlint.analysis.technology import is_postgresql
 from archlint.checks.limits.counters import NEAR, Times, finding_of
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -127,7 +128,7 @@ def _sequence_findings(store: Datastore, index: int, counter: Any, analyses: Ana
     if counter_range.months is None and not exceeds(counter_range.used, NEAR):
         yield Unknown("counters.rate")
     remedy = (
-        "Change the column, and all columns that refer to it, to `bigint` ("
+        "Migrate the column and every column that references it to `bigint` ("
         + quoted_edit("bits: 64", under=f"counters[{index}]")
         + ")."
     )
@@ -163,10 +164,13 @@ def _overdue_vacuum_finding(store: Datastore, index: int, counter: Any, forced_a
         field=f"counters[{index}].now",
         severity=ERROR if is_soon else WARNING,
         message=(
-            f"The oldest {counter.name} in {store.label} has reached age {show(age)}, although vacuum is forced at "
-            f"{show(forced_age)}; at {show(LAST)} PostgreSQL refuses all writes{days_note}"
+            f"'{counter.name}' in '{store.label}' has reached an age of {show(age)}, although vacuum is forced at "
+            f"{show(forced_age)}. To prevent wraparound, PostgreSQL rejects all writes at {show(LAST)}{days_note}"
         ),
-        summary=f"{counter.name} in {store.label} can run out and stop writes",
+        summary=fitting(
+            f"'{counter.name}' wraparound can block writes to '{store.label}'",
+            f"wraparound can block writes to '{store.label}'",
+        ),
         exposure=max(age / allowed, options.days / remaining_days if 0 < remaining_days < math.inf else 0.0),
         evidence=(
             Evidence("age", age),
@@ -177,8 +181,8 @@ def _overdue_vacuum_finding(store: Datastore, index: int, counter: Any, forced_a
         ),
         formula="days left = (2^31 - 1 - 3 million - age) / rate",
         remedy=(
-            "End what blocks vacuum: old or prepared transactions and unused replication slots. Then run "
-            "`VACUUM (FREEZE)` on the oldest tables, alert on the age, and state the new age as `now`."
+            "Unblock vacuum by ending old or prepared transactions and dropping unused replication slots. Then run "
+            "`VACUUM (FREEZE)` on the oldest tables, alert on the age, and set `now` to the new age."
         ),
     )
 
@@ -192,11 +196,14 @@ def _short_vacuum_window_finding(store: Datastore, counter: Any, forced_age: flo
         field=f"settings.{key}",
         severity=WARNING,
         message=(
-            f"{store.label} uses {show(rate, '/s')} of {counter.name}: "
-            f"vacuum is forced at {show(forced_age)} and has only "
-            f"{show(window, 's')} until {show(LAST)}, where PostgreSQL refuses all writes"
+            f"'{counter.name}' in '{store.label}' advances at {show(rate, '/s')}. "
+            f"The forced vacuum starts at age {show(forced_age)} and has only "
+            f"{show(window, 's')} to finish before PostgreSQL rejects all writes at {show(LAST)}"
         ),
-        summary=f"{counter.name} in {store.label} can run out and stop writes",
+        summary=fitting(
+            f"'{counter.name}' wraparound can block writes to '{store.label}'",
+            f"wraparound can block writes to '{store.label}'",
+        ),
         exposure=options.least * DAY / window,
         evidence=(
             Evidence("rate", rate, "/s"),
@@ -208,5 +215,5 @@ def _short_vacuum_window_finding(store: Datastore, counter: Any, forced_age: flo
         clears=(Clear(f"settings.{key}", highest_setting, str(highest_setting), WARNING),)
         if highest_setting > 0
         else (),
-        remedy=f"Put more rows into each transaction, and state the new `rate`. Lower `{key}` under `settings` too.",
+        remedy=f"Batch more rows into each transaction, and update `rate`. Also lower `{key}` under `settings`.",
     )

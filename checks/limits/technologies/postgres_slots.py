@@ -9,8 +9,10 @@ from archlint.analysis.formulas.thresholds import at_most, exceeds
 from archlint.analysis.limits.measures.members import change_readers
 from archlint.analysis.settings.configuration import size, time
 from archlint.analysis.technology import does, is_postgresql
+from archlint.checks.summaries import fitting
 from archlint.checks.wal_limits import KEPT, KEPT_SINCE, free_disk_bytes, is_too_old_for_limit, set_wal_limit
 from archlint.fix import manual_step
+from archlint.phrases import listed_names
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -105,7 +107,7 @@ def postgres_slots(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     certain_readers = [name for name in readers if name not in store.system.manifest.projections]
     finding = _slot_finding(store, int(slots.value), certain_readers or readers, bound, free)
     if keep_setting is None and len(readers) >= slots.value and not certain_readers:
-        condition = f"If {' or '.join(readers)} is built from a replication slot"
+        condition = f"If {listed_names(readers, 'or')} reads from a replication slot"
         finding = replace(finding, severity=INFO, message=f"{condition}, {finding.message}")
     yield finding
 
@@ -113,7 +115,7 @@ def postgres_slots(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
 def _slot_finding(store: Datastore, slots: int, readers: list[str], bound: float | None, free: float | None) -> Finding:
     is_old_release = is_too_old_for_limit(store)
     is_bounded = bound is not None and bound >= 0
-    slot = f"the slot of {' and '.join(readers)}" if readers else "the slots of its standbys"
+    slot = f"the replication slot used by {listed_names(readers)}" if readers else "its standbys' replication slots"
     rows = [Evidence("slots", slots)]
     if free is not None:
         rows.append(Evidence("free on disk", free, "B"))
@@ -125,7 +127,7 @@ def _slot_finding(store: Datastore, slots: int, readers: list[str], bound: float
         )
     else:
         space = f", and {show(free, 'B')} of disk is free" if free is not None else ""
-        kept_text = f"its WAL for {slot} without a size limit{space}"
+        kept_text = f"unlimited WAL for {slot}{space}"
     storage_grows = does(store, "shares-its-storage") and free is None
     field = "technology" if is_old_release else f"settings.{KEPT}"
     safe = at_most(free, "B") if is_bounded and free else None
@@ -133,12 +135,15 @@ def _slot_finding(store: Datastore, slots: int, readers: list[str], bound: float
         at=store,
         field=field,
         severity=INFO if storage_grows else None,
-        message=f"{store.label} keeps {kept_text}: if the reader stops, "
-        + ("its storage and the bill grow" if storage_grows else "the disk fills up"),
-        summary=f"an unread slot can {'grow the storage' if storage_grows else 'fill the disk'} of {store.label}",
+        message=f"'{store.label}' retains {kept_text}. If a slot stops being read, "
+        + ("storage and costs keep growing" if storage_grows else "the disk fills up"),
+        summary=fitting(
+            f"a stalled replication slot can {'bloat' if storage_grows else 'fill up'} '{store.label}'",
+            f"retained WAL can {'bloat' if storage_grows else 'fill up'} '{store.label}'",
+        ),
         exposure=bound / free if is_bounded and bound and free else None,
         evidence=tuple(rows),
-        formula="a slot may keep > free on disk" if is_bounded else "",
+        formula="max WAL per slot > free disk space" if is_bounded else "",
         clears=(Clear(field, safe.value, str(int(safe.value / MEBIBYTE)) + "MB", WARNING),) if safe else (),
         remedy=_slot_remedy(store, free, is_old_release=is_old_release),
         unstated="" if bound is not None or is_old_release else field,
@@ -150,9 +155,9 @@ def _slot_remedy(store: Datastore, free: float | None, *, is_old_release: bool) 
         return manual_step(
             f"Upgrade to PostgreSQL {KEPT_SINCE} or later, and set `{KEPT}`. Until then, drop lagging slots."
         )
-    basis = "at most half of the free disk" if free else "less if the disk has less free"
+    basis = "at most half the free disk space" if free else "or less if the disk doesn't have that much free"
     return (
-        "Limit the WAL of a slot: "
+        "Cap the WAL that a slot can retain: "
         + set_wal_limit(store, free)
-        + f" ({basis}). Alert on inactive slots: a reader that falls further behind must start from a new copy."
+        + f" ({basis}). Alert on inactive slots, because a reader that falls further behind needs a full resync."
     )

@@ -11,6 +11,7 @@ from archlint.analysis.settings.configuration import time
 from archlint.analysis.technology import is_postgresql, runs_itself
 from archlint.checks.setting_advice import set_settings
 from archlint.plugin import WARNING, Call, Datastore, Evidence, Finding, NotApplicable, Related, Unknown, check, show
+from archlint.system.naming import name_targets
 
 IDLE = "idle_in_transaction_session_timeout"
 ANY_TRANSACTION = "transaction_timeout"
@@ -99,20 +100,20 @@ def _ends_idle_transactions(store: Datastore, call: Call, analyses: Analyses) ->
 
 
 def _idle_finding(store: Datastore, connection: HeldConnection | None, *, is_stated: bool) -> Finding:
-    default = ", and PostgreSQL has none by default" if runs_itself(store) else ""
-    reason = f"`{IDLE}` is 0" if is_stated else f"no `{IDLE}` is stated{default}"
+    default = " and is off by default in PostgreSQL" if runs_itself(store) else ""
+    reason = f"`{IDLE}` is 0" if is_stated else f"`{IDLE}` is not set{default}"
     example = (
-        f"; {connection.call.caller.label} holds a connection for {show(connection.hold, 's')}, long enough for "
-        f"{show(connection.own, 's')} in {store.label} and {show(connection.elsewhere, 's')} "
-        f"in {connection.other.called}"
+        f". '{connection.call.caller.label}' holds a connection for {show(connection.hold, 's')}, long enough to span "
+        f"{show(connection.own, 's')} in '{store.label}' plus {show(connection.elsewhere, 's')} "
+        f"waiting for {name_targets(connection.other)}"
         if connection is not None
         else ""
     )
     return Finding(
         at=store,
         field=f"settings.{IDLE}",
-        message=f"{store.label} never ends a transaction that a client leaves open: {reason}{example}",
-        summary=f"{store.label} never ends transactions left open",
+        message=f"'{store.label}' never times out idle transactions, because {reason}{example}",
+        summary=f"'{store.label}' never times out idle transactions",
         exposure=connection.hold / (connection.own + connection.elsewhere) if connection is not None else None,
         evidence=(
             (
@@ -123,7 +124,7 @@ def _idle_finding(store: Datastore, connection: HeldConnection | None, *, is_sta
             if connection is not None
             else ()
         ),
-        formula="connection held >= in the store + in the other call" if connection is not None else "",
+        formula="connection hold time >= database time + remote call time" if connection is not None else "",
         remedy="Make remote calls outside transactions. Then " + set_settings(store, {IDLE: "30s"}) + ".",
         related=(Related(connection.call, "holds the connection", "pool.hold"),) if connection is not None else (),
         unstated="" if is_stated else f"settings.{IDLE}",

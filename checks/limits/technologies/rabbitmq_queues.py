@@ -130,25 +130,27 @@ def _queue_type(topic: Topic, analyses: Analyses) -> str:
 def _mirrored_queue_finding(broker: Broker, component: Broker | Topic, policy: object) -> Finding:
     are_mirrors_removed = runs_version(broker, REMOVED)
     if isinstance(component, Broker):
-        subject = f"The queues of {component.label} are mirrored (`{MIRROR}: {policy}`)"
+        subject = f"The queues on '{component.label}' are mirrored (`{MIRROR}: {policy}`)"
     elif policy is not None:
-        subject = f"{component.label} is mirrored (`{MIRROR}: {policy}`)"
+        subject = f"'{component.label}' is mirrored (`{MIRROR}: {policy}`)"
     else:
-        subject = f"{component.label} is a classic queue with {show(component.spec.replication_factor or 1, 'copies')}"
+        subject = (
+            f"'{component.label}' is a classic queue with {show(component.spec.replication_factor or 1, 'replicas')}"
+        )
     field = f'settings["{MIRROR}"]' if policy is not None else f'settings["{TYPE}"]'
     evidence = [Evidence("version", (technology_of(broker) or "").partition("@")[2] or "not stated")]
     if policy is not None:
         evidence.insert(0, Evidence(MIRROR, str(policy)))
     consequence = (
-        ", but RabbitMQ 4.0 removed mirrors: there is only one copy"
+        ", but RabbitMQ 4.0 removed mirroring, so messages aren't replicated"
         if are_mirrors_removed
-        else "; mirrors are deprecated, and RabbitMQ 4.0 removes them"
+        else ", but mirroring is deprecated and is removed in RabbitMQ 4.0"
     )
     return Finding(
         at=component,
         field=field,
         message=f"{subject}{consequence}",
-        summary=f"{component.label} has no mirrors from RabbitMQ 4.0 on",
+        summary=f"'{component.label}' loses mirroring in RabbitMQ 4.0",
         evidence=tuple(evidence),
         clears=(Clear(f'settings["{TYPE}"]', "quorum", "quorum", WARNING),) if isinstance(component, Topic) else (),
         remedy=_quorum_queue_remedy(component, has_policy=policy is not None),

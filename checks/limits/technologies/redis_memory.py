@@ -14,6 +14,7 @@ from archlint.analysis.settings.configuration import Setting, named_setting, siz
 from archlint.analysis.technology import runs_itself, runs_on_one_of, technology_of
 from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.setting_advice import set_settings
+from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
 from archlint.plugin import (
     NONE,
@@ -121,21 +122,24 @@ def _shared_memory_findings(server: Component, policy: Setting | None, analyses:
         used and available and exceeds(available, used)
     ):
         return
-    harm = "deletes waiting messages" if policy_name.startswith(EVICTS_ANY) else "refuses new messages"
+    harm = "evicts queued messages" if policy_name.startswith(EVICTS_ANY) else "rejects new messages"
     yield Finding(
         at=cache if queue is server else queue,
         field="runs_on",
         message=(
-            f"{cache.label} and {queue.label} share one memory: when cached entries fill it, {queue.label} {harm} "
-            f"(`{POLICY}` is {policy_name}{'' if policy else ' by default'})"
+            f"'{cache.label}' and '{queue.label}' share a server. When cache entries fill its memory, "
+            f"'{queue.label}' {harm} (`{POLICY}` is {policy_name}{'' if policy else ' by default'})"
         ),
-        summary=f"{cache.label} can fill the memory of {queue.label}",
+        summary=fitting(
+            f"'{cache.label}' can use up the memory '{queue.label}' needs",
+            f"'{queue.label}' shares memory with a cache",
+        ),
         evidence=(Evidence(POLICY, policy_name),),
-        assumes="" if policy else f"the default of `{POLICY}`",
+        assumes="" if policy else f"the default `{POLICY}`",
         traits=default_trait_if(not policy),
         remedy=either(
-            f"Run {cache.label} and {queue.label} on separate servers, and remove `runs_on`",
-            f"Give {cache.label} a `ttl`, and " + set_settings(server, {POLICY: "volatile-lru"}),
+            f"Run '{cache.label}' and '{queue.label}' on separate servers, and remove `runs_on`",
+            f"Add a `ttl` to '{cache.label}', and " + set_settings(server, {POLICY: "volatile-lru"}),
         ),
         key="shared",
     )
@@ -178,16 +182,16 @@ def _only_copy_findings(component: Component, policy: Setting | None, analyses: 
         at=component,
         field=policy.field,
         message=(
-            f"{component.label} has the only copy of {contents} and deletes keys when memory is full: `{POLICY}` is "
-            f"{policy.value}"
+            f"'{component.label}' holds the only copy of {contents}, but evicts keys when memory is full "
+            f"(`{POLICY}` is {policy.value})"
         ),
-        summary=f"{component.label} deletes data when memory is full",
+        summary=f"'{component.label}' loses data when memory is full",
         evidence=(Evidence(POLICY, str(policy.value)),),
         clears=(Clear(policy.field, REFUSES, REFUSES, WARNING),),
         remedy=(
-            "Refuse writes instead of deleting keys: "
+            "Reject writes instead of evicting keys: "
             + set_settings(component, {POLICY: REFUSES})
-            + ", and alert on its memory. If it is a cache too, move the cache to another server."
+            + ", and alert on memory usage. If it also serves as a cache, move the cache to another server."
         ),
         key="evicts",
     )
@@ -228,25 +232,25 @@ def _full_cache_finding(
     rows += [Evidence("in use", used, "B")] if used is not None else []
     rows += [Evidence("memory", available, "B")] if available is not None else []
     figures = (
-        f"; it needs {show(used, 'B')} and has {show(available, 'B')}"
+        f". It needs {show(used, 'B')} and has {show(available, 'B')}"
         if used is not None and available is not None
         else ""
     )
     reason = f"`{POLICY}` is {policy_name}" + ("" if is_stated else " by default")
     effect = (
-        "grows until it is OOM-killed: `maxmemory` is 0"
+        "grows until it is OOM-killed, because `maxmemory` is 0"
         if has_no_limit
-        else f"refuses writes when memory is full: {reason}"
+        else f"rejects writes when memory is full, because {reason}"
     )
 
     if not has_no_limit and policy_name != REFUSES:
-        effect += ", and no entry expires"
+        effect += " and its entries never expire"
     field = "settings.maxmemory" if has_no_limit else f"settings.{POLICY}"
     return Finding(
         at=cache,
         field=field,
-        message=f"{cache.label} {effect}{figures}",
-        summary=f"{cache.label} {'has no memory limit' if has_no_limit else 'refuses writes when memory is full'}",
+        message=f"'{cache.label}' {effect}{figures}",
+        summary=f"'{cache.label}' {'has no memory limit' if has_no_limit else 'rejects writes when out of memory'}",
         exposure=used / available if used is not None and available else None,
         evidence=tuple(rows),
         formula="in use > memory" if figures else "",
@@ -258,12 +262,12 @@ def _full_cache_finding(
 
 
 def _eviction_remedy(cache: Cache, *, has_no_limit: bool) -> Remedy:
-    advice: Remedy = "Evict the least used entries: " + set_settings(cache, {POLICY: "allkeys-lru"}) + "."
+    advice: Remedy = "Enable LRU eviction: " + set_settings(cache, {POLICY: "allkeys-lru"}) + "."
     # Without `maxmemory`, the policy never acts. Providers set it.
     if has_no_limit:
         advice = manual_step(str(advice))  # the policy alone evicts nothing, so its edit is not offered
     if has_no_limit or (runs_itself(cache) and named_setting(cache, "maxmemory") is None):
-        return advice + " Next to it, set `maxmemory` to about three quarters of the memory of a node."
+        return advice + " Also set `maxmemory` to about three quarters of the node's memory."
     return advice
 
 

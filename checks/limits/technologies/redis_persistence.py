@@ -141,16 +141,16 @@ def _lost_jobs_findings(queue: Component, analyses: Analyses) -> Iterator[Findin
         raise scopes
     if "instance" not in scopes:
         return
-    lost = "all jobs that wait in it" if loss.is_total else "the jobs that were queued since its last snapshot"
+    lost = "all queued jobs" if loss.is_total else "the jobs queued since the last snapshot"
 
     yield Finding(
         at=queue,
         field="nodes" if loss.key == IN_MEMORY else f"settings.{loss.key}",
         severity=WARNING,
-        assumes="" if loss.said else f"the default of `{loss.key}`",
-        message=f"{queue.label} has the only copy of a job queue, and a crash loses {lost}: "
+        assumes="" if loss.said else f"the default `{loss.key}` setting",
+        message=f"'{queue.label}' holds the only copy of a job queue. A crash loses {lost}, because "
         f"{_describe_persistence(loss)}",
-        summary=fitting(f"a crash of {queue.label} loses queued jobs", f"{queue.label} can lose jobs"),
+        summary=fitting(f"'{queue.label}' loses queued jobs in a crash", f"'{queue.label}' can lose jobs"),
         remedy=_persistence_remedy(queue, loss, SYNCED["everysec"]),
         related=(Related(queue, "holds jobs", "holds_jobs"),) if isinstance(queue, Cache) else (),
         unstated="" if loss.said else f"settings.{loss.key}",
@@ -171,16 +171,20 @@ def _crash_loss_finding(
     name, rpo, cause = component.label, show(allowed, "s"), _describe_persistence(loss)
     figures = (Evidence("lost at least", loss.least, "s"), Evidence("lost at most", loss.most, "s"))
     figure = "all its data" if loss.is_total else f"up to {show(loss.most, 's')} of writes"
-    short_figure = "all its data" if loss.is_total else show(loss.most, "s")
+    short_figure = "all data" if loss.is_total else f"{show(loss.most, 's')} of writes"
     failure = f"{'an' if scope == 'instance' else 'a'} {scope} fails"
     return Finding(
         at=component,
         field="replication.factor" if loss.key == IN_MEMORY else f"settings.{loss.key}",
         severity=ERROR if is_certain else WARNING,
-        assumes="" if loss.said or loss.key == IN_MEMORY else f"the default of `{loss.key}`",
+        assumes="" if loss.said or loss.key == IN_MEMORY else f"the default `{loss.key}` setting",
         traits=default_trait_if(not loss.said and loss.key != IN_MEMORY),
-        message=f"{name} loses {figure} if {failure}, but its RPO is {rpo}: {cause}",
-        summary=f"{name} loses {short_figure} in a crash, RPO {rpo}",
+        message=f"'{name}' has an RPO of {rpo} but loses {figure} if {failure}, because {cause}",
+        summary=fitting(
+            f"'{name}' can lose {short_figure} in a crash (RPO {rpo})",
+            f"'{name}' can lose {short_figure} (RPO {rpo})",
+            f"'{name}' can miss its {rpo} RPO",
+        ),
         exposure=lost / allowed if allowed and not loss.is_total else None,
         evidence=(
             *(() if loss.is_total else figures),
@@ -202,9 +206,9 @@ def _persistence_remedy(component: Component, loss: CrashLoss, allowed: float) -
         values["appendfsync"] = "always"
     elif loss.how or named_setting(component, "appendfsync"):
         values["appendfsync"] = "everysec"
-    advice = "Log each write to a disk that outlives the instance: " + set_settings(component, values)
+    advice = "Write an append-only file (AOF) to a persistent disk: " + set_settings(component, values)
     if stated(component.spec, "durability.acknowledged_after") == "memory":
-        return advice + ", and remove its `durability`, which then no longer holds." + implied_edit("durability", "")
+        return advice + ", and remove `durability`, which no longer applies." + implied_edit("durability", "")
     return advice + "."
 
 
@@ -212,11 +216,11 @@ def _replica_remedy(component: Component) -> Remedy:
     """Return the advice for a managed service, whose provider decides what is written to disk."""
     nodes = 2 * (stated(component.spec, "shards") or 1)
     if (stated(component.spec, "nodes") or 0) >= nodes:
-        return f"Keep a replica of {component.label} in another zone, with automatic failover (`zones`)."
+        return f"Run a replica of '{component.label}' in another zone, with automatic failover (`zones`)."
     return (
         "Add a replica in another zone, with automatic failover: set `nodes` to "
         + edit("nodes", nodes)
-        + ", and name both `zones`."
+        + ", and list both `zones`."
     )
 
 

@@ -41,7 +41,7 @@ def finding_of(breaches: Sequence[Breach]) -> Finding:
     """Return one finding for all limits that a message exceeds. `breaches` is not empty."""
     breach = breaches[0]
     severity = max(severity_of(other) for other in breaches)
-    further_limits = "".join(f"; {_describe_further_limit(other)}" for other in breaches[1:])
+    further_limits = "".join(f". In addition, {_describe_further_limit(other)}" for other in breaches[1:])
     size, limit = figure_of(breach, breach.measured.value), bare_figure(breach, breach.bound.amount)
     name = breach.subject.component.label
     are_defaults = all(map(assumed_default, breaches))
@@ -52,7 +52,9 @@ def finding_of(breaches: Sequence[Breach]) -> Finding:
         message=f"{use(breach)}, but {allowed(breach)}{describe_consequence(breach)}{further_limits}",
         source=source_of(breach.bound),
         summary=fitting(
-            f"{size} messages do not fit {name}, limit {limit}", f"{size} does not fit {name}, limit {limit}"
+            f"{size} messages exceed the {limit} limit of '{name}'",
+            f"{size} messages are too large for '{name}'",
+            f"messages are too large for '{name}'",
         ),
         exposure=breach.exposure,
         evidence=(*evidence_of(breach), *_limit_evidence(breaches[1:])),
@@ -69,7 +71,7 @@ def finding_of(breaches: Sequence[Breach]) -> Finding:
 def _describe_further_limit(breach: Breach) -> str:
     limit, stated_field = breach.bound.limit, breach.bound.said
     qualifier = "" if stated_field else " at most" if limit.kind == "hard" else " by default"
-    name = f"`{stated_field or limit.key}`" if stated_field or limit.key else limit.name
+    name = f"`{stated_field or limit.key}`" if stated_field or limit.key else f"the {limit.id.replace('_', ' ')} limit"
     return f"{name} allows {figure_of(breach, breach.bound.amount)}{qualifier}"
 
 
@@ -90,7 +92,7 @@ def _message_size_remedy(breaches: Sequence[Breach]) -> Remedy:
     smallest = breaches[0]
     field = smallest.measured.field
     most = edit(field, target_of(smallest)) + f" (`{field}`)" if field else target_of(smallest)
-    send_less = f"{SEND_A_REFERENCE}, so that a message has at most " + most
+    send_less = f"{SEND_A_REFERENCE}, so each message is at most " + most
     if higher_limits := _advise_higher_limits(breaches):
         return either(send_less, higher_limits)
     return either(send_less) + note_on_plan(smallest)

@@ -165,7 +165,7 @@ def _total_inflow(subject: Subject, *, of_bytes: bool, each_node: bool, with_cop
         total / count, broker, "nodes" if each_node else "topics",
         node if each_node else "topic_bytes" if of_bytes else "topic_messages",
         terms=(Term(in_total, total, unit), Term("nodes", count)) if each_node else (),
-        formula=f"sum of rate x size{' x copies' * with_copies} / nodes" if each_node else "sum over topics",
+        formula=f"sum of rate x size{' x replicas' * with_copies} / nodes" if each_node else "sum over topics",
         missing=tuple(missing), certain=all(inflow.certain for _, inflow in inflows) or not of_bytes,
         relation=Relation(factor=total, inverse=True) if each_node else None,
     )  # fmt: skip
@@ -186,7 +186,7 @@ def broker_data_per_node(subject: Subject) -> Found:
     yield Figure(
         total / nodes.value, broker, "nodes", "broker_data_per_node",
         terms=(Term("kept in total", total, "B"), Term("nodes", nodes.value)),
-        formula="sum of rate x size x retention x copies / nodes", missing=tuple(missing), certain=False,
+        formula="sum of rate x size x retention x replicas / nodes", missing=tuple(missing), certain=False,
         relation=Relation(factor=total, inverse=True),
     )  # fmt: skip
 

@@ -152,7 +152,7 @@ def connection_rate(subject: Subject) -> Found:
         yield Figure(
             sum(known.values()), subject.component, None, "connection_rate",
             terms=tuple(Term(f"from {call.caller.label}", rate, "/s") for call, rate in known.items()),
-            formula="sum of the rates of the calls that reuse no connection", missing=tuple(missing),
+            formula="sum of rates over calls without connection reuse", missing=tuple(missing),
         )  # fmt: skip
     elif missing:
         yield Unknown(*missing)
@@ -162,7 +162,7 @@ def transaction_time(subject: Subject) -> Found:
     """Yield the seconds for which each writing call holds its connection, or else the store's slowest answer."""
     writes = [call for call in calls_of(subject) if call.may_write]
     holds = {call: hold for call in writes if isinstance(hold := stated(call.spec, "pool.hold"), float)}
-    assumes = "that time is one transaction"
+    assumes = "all of this time is spent in one transaction"
     for call, hold in holds.items():
         yield Figure(hold, call, "pool.hold", "connection_hold", relation=Relation(unit="s"),
                      certain=False, assumes=assumes)  # fmt: skip

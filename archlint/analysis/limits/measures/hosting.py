@@ -48,7 +48,7 @@ def shutdown_time(subject: Subject) -> Found:
         yield Figure(seconds, service, "deploy.shutdown", "shutdown_time", relation=Relation(unit="s"))
         return
     batches = (batch for batch in map(batch_time, service.consumes) if isinstance(batch, Figure))
-    assumes = "a worker needs that time to finish after the stop signal"
+    assumes = "a worker needs this long to finish after the shutdown signal"
     yield from (batch._replace(certain=False, assumes=assumes) for batch in batches)
 
 

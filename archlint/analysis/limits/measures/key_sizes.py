@@ -58,7 +58,7 @@ def _figure(store: Component, data: KeyData, value: float, total: Term) -> Figur
             Term("share of the hottest key", data.inflow.share, "fraction"),
             Term("time in which it grows", data.seconds, "s"),
         )
-        formula = "data added x share of the hottest key x time"
+        formula = "data added x hottest key share x time"
         if key_of(store).largest is not None:
             formula = f"largest + {formula}"
         return figure._replace(
@@ -66,12 +66,12 @@ def _figure(store: Component, data: KeyData, value: float, total: Term) -> Figur
         )
     if data.origin == "mean":
         keys = Term("partition keys", key_of(store).count or 0.0)
-        formula = "in total / partition keys"
+        formula = "total / partition keys"
         return figure._replace(
             means="held_per_partition", terms=(total, keys), formula=formula, certain=not data.assumes
         )
     if data.origin == "load":
         share = Term("share of the hottest key", data.share or 0.0, "fraction")
-        formula = "in total x share of the hottest key"
+        formula = "total x hottest key share"
         return figure._replace(means="held_by_hottest", terms=(total, share), formula=formula, certain=False)
     return figure

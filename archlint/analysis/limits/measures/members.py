@@ -105,7 +105,7 @@ def replicas_per_shard(subject: Subject) -> Found:
         return
     yield Figure(
         standbys + copies, store, "nodes", "replicas_per_shard",
-        terms=(Term("standbys", standbys), Term("copies", copies)), formula="nodes / shards - 1 + copies",
+        terms=(Term("standbys", standbys), Term("copies", copies)), formula="nodes / shards - 1 + read replicas",
         missing=nodes.fields if isinstance(nodes, Unknown) else (),
     )  # fmt: skip
 
@@ -141,14 +141,14 @@ def connections(subject: Subject) -> Found:
         yield Figure(
             math.ceil((total + sum(term.value for term in runs)) / shards_sharing(store)), store, None,
             "function_connections", terms=(*runs, Term("from pools", total)), missing=tuple(missing), certain=False,
-            formula="requests x mean time of each function, plus the pools", reserved=reserved,
-            assumes="each run of a function holds one connection",
+            formula="sum of requests x mean duration over functions + pooled connections", reserved=reserved,
+            assumes="each function invocation holds one connection",
         )  # fmt: skip
     elif total:
         yield Figure(
             math.ceil(total / shards_sharing(store)), store, None, "connections",
             terms=tuple(Term(f"from {pool.holder.label}", pool.deploying) for pool in pools if pool.deploying),
-            formula="sum of pool size x processes x (most instances + deploy surge)", missing=tuple(missing),
+            formula="sum of pool size x processes x (max instances + deploy surge)", missing=tuple(missing),
             certain=isinstance(store, Network) and all(isinstance(pool.holder, Client) for pool in pools),
             reserved=reserved,
         )  # fmt: skip
@@ -191,7 +191,7 @@ def clients(subject: Subject) -> Found:
     yield Figure(
         sum(known.values()), largest, "concurrent" if isinstance(largest, Client) else "replicas",
         "count", of=(store,), terms=tuple(Term(f"of {caller.label}", instances) for caller, instances in known.items()),
-        formula="sum of most instances + deploy surge over callers", missing=tuple(missing),
+        formula="sum of max instances + deploy surge over callers", missing=tuple(missing),
     )  # fmt: skip
 
 
@@ -232,7 +232,7 @@ def replication_clients(subject: Subject) -> Found:
     yield Figure(
         total, store, None, "replication_clients",
         terms=(Term("standbys", standbys + copies), Term("change-data readers", len(readers))),
-        formula="nodes - 1 of a shard + copies + change-data readers",
+        formula="nodes per shard - 1 + read replicas + CDC readers",
         missing=nodes.fields if isinstance(nodes, Unknown) else (),
     )  # fmt: skip
 
@@ -252,7 +252,7 @@ def replication_slots(subject: Subject) -> Found:
     yield Figure(
         len(readers) + standbys, store, None, "replication_slots",
         terms=(Term("change-data readers", len(readers)), Term("standbys with a slot", standbys)),
-        formula="change-data readers + standbys with a slot",
+        formula="CDC readers + standbys with a slot",
         missing=nodes.fields if standbys_use_slots and isinstance(nodes, Unknown) else (),
     )  # fmt: skip
 

@@ -56,7 +56,7 @@ def route_request_rate(subject: Subject) -> Found:
     total = load.requests(network)
     missing = total.fields if isinstance(total, Unknown) else ()
     if busiest := max(routes.values(), default=load.at_least(network)):
-        assumes = "these requests take one route"
+        assumes = "all these requests use the same route"
         yield Figure(busiest, network, None, "request_rate", missing=missing, assumes=assumes)
     elif missing:
         yield Unknown(*missing)
@@ -69,7 +69,7 @@ def keyed_request_rate(subject: Subject) -> Found:
     total = subject.load.requests(network)
     missing = total.fields if isinstance(total, Unknown) else ()
     if rate := subject.load.at_least(network):
-        assumes = "each request needs an API key, and this rate counts all keys"
+        assumes = "every request needs an API key, and this rate is the total across all keys"
         yield Figure(rate, network, None, "request_rate", missing=missing, assumes=assumes)
     elif missing:
         yield Unknown(*missing)
@@ -125,7 +125,7 @@ def targets(subject: Subject) -> Found:
         yield Figure(
             sum(count for _, count in known), network, "", "targets",
             terms=tuple(Term(f"of {target.label}", count) for target, count in known),
-            formula="sum of most instances + deploy surge", missing=tuple(missing),
+            formula="sum of max instances + deploy surge", missing=tuple(missing),
         )  # fmt: skip
     elif missing:
         yield Unknown(*missing)
@@ -150,7 +150,7 @@ def proxies(subject: Subject) -> Found:
     missing = sorted({name for count in counts if isinstance(count, Unknown) for name in count.fields})
     if total:
         yield Figure(
-            total, network, "", "proxies", formula="sum of most instances + deploy surge",
+            total, network, "", "proxies", formula="sum of max instances + deploy surge",
             missing=tuple(missing),
         )  # fmt: skip
     elif missing:

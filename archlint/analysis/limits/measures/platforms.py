@@ -50,7 +50,7 @@ def pods_per_cluster(subject: Subject) -> Found:
         sum(known.values()), largest, instances_field(largest), "pods_per_cluster", of=(platform,),
         terms=(Term(f"of {largest.label}", known[largest]),
                Term("of all others", sum(known.values()) - known[largest])),
-        formula="sum of most instances + deploy surge over what runs on it", missing=tuple(missing),
+        formula="sum of max instances + deploy surge over workloads", missing=tuple(missing),
     )  # fmt: skip
 
 
@@ -63,7 +63,7 @@ def pods_per_workload(subject: Subject) -> Found:
         largest = max(known, key=lambda workload: known[workload])
         yield Figure(
             known[largest], largest, instances_field(largest), "most",
-            formula="most instances + deploy surge",
+            formula="max instances + deploy surge",
             missing=missing_if(len(known) < len(counts), "services.*.replicas"), owners=(component,),
         )  # fmt: skip
     else:
@@ -127,7 +127,7 @@ def _account_total(
         total, largest.at, largest.field, largest.means if is_single else means,
         of=largest.of if is_single else (subject.technology.name,),
         terms=largest.terms if is_single else tuple(terms),
-        formula=largest.formula if is_single else "sum over the components of one account and region",
+        formula=largest.formula if is_single else "sum over components in the same account and region",
         missing=missing, certain=certain and all(figure.certain for _, figure in known),
         relation=_relation_of_total(largest, total), owners=tuple(member.component for member, _ in known),
     )  # fmt: skip

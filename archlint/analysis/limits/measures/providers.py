@@ -44,7 +44,7 @@ def http_request_rate(subject: Subject) -> Found:
         return
     rate = sum(_rate_at_provider(subject, call)[0] for call in http_calls)
     is_stated = all(call.spec.protocol for call in http_calls)
-    assumes = "" if is_stated else "the calls use HTTP (else state `protocol: websocket`)"
+    assumes = "" if is_stated else "the calls use HTTP. If not, set `protocol: websocket`"
     for total in provider_request_rate(subject):
         yield total if isinstance(total, Unknown) else total._replace(value=min(rate, total.value), assumes=assumes)
 

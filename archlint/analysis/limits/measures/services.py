@@ -36,6 +36,7 @@ from archlint.system.elements import (
     Service,
     stated,
 )
+from archlint.system.naming import name_targets
 
 TIME_WAIT = 60.0
 """Seconds for which Linux keeps the port of a closed connection: TCP_TIMEWAIT_LEN in include/net/tcp.h."""
@@ -49,7 +50,7 @@ def instances(subject: Subject) -> Found:
         return
     yield Figure(
         most.value, component, "replicas", "most",
-        formula="most instances + deploy surge",
+        formula="max instances + deploy surge",
     )  # fmt: skip
 
 
@@ -161,8 +162,8 @@ def longest_wait(calls: Iterable[Call]) -> Figure | None:
     if not waits:
         return None
     call = max(waits, key=waits.__getitem__)
-    return Figure(waits[call], call.caller, "latency.p99", "request_time_by_call", of=(call.caller, call.called),
-                  missing=("latency.p99",), certain=False)  # fmt: skip
+    return Figure(waits[call], call.caller, "latency.p99", "request_time_by_call",
+                  of=(call.caller, name_targets(call)), missing=("latency.p99",), certain=False)  # fmt: skip
 
 
 def batch_time(consume: Consume) -> Figure | Unknown:
@@ -180,7 +181,7 @@ def batch_time(consume: Consume) -> Figure | Unknown:
     else:
         batch = 1
     return Figure(
-        time * batch, consume, "processing", "batch_processing_time", of=(consume.consumer, consume.name),
+        time * batch, consume, "processing", "batch_processing_time", of=(consume.consumer, consume),
         terms=(Term("time of one message", time, "s"), Term("messages in a batch", batch)) if batch > 1 else (),
         formula="processing time x batch" if batch > 1 else "", certain=is_single, owners=(consume.consumer,),
         missing=missing_if(is_lower_bound, "consumes.processing.mean"),
@@ -280,13 +281,12 @@ def _ports_in_time_wait(subject: Subject, call: Call, instance_count: Known[floa
         yield Unknown(*(unknown or ("replicas",)))
         return
     rate_per_instance = rate.value / instance_count.value
-    target = call.label.partition(" -> ")[2]
     yield Figure(
         rate_per_instance * TIME_WAIT, call, "connections.reuse",
-        "ports", of=(call.caller, target, rate_per_instance),
+        "ports", of=(call.caller, name_targets(call), rate_per_instance),
         terms=(Term("calls of one instance", rate_per_instance, "/s"),
                Term("time a closed port is held", TIME_WAIT, "s")),
-        formula="calls of one instance x time a closed port is held", owners=(call.caller,),
+        formula="calls per instance x TIME_WAIT duration", owners=(call.caller,),
     )  # fmt: skip
 
 

@@ -49,7 +49,7 @@ def database_size(subject: Subject) -> Found:
     terms = (Term("data", size, "B"), Term("share of the largest shard", shard.share, "fraction"))
     yield Figure(
         size * shard.share, store, "size", "held_by_largest_shard", terms=terms, certain=False,
-        formula="size x (share of the largest key + the rest / shards)", assumes=shard.key.assumes, busiest=shard,
+        formula="size x (largest key share + remaining share / shards)", assumes=shard.key.assumes, busiest=shard,
     )  # fmt: skip
 
 
@@ -84,7 +84,7 @@ def stored_per_node(subject: Subject) -> Found:
         factor = copies.value if isinstance(copies, Known) else 1
         yield per_node._replace(
             value=per_node.value * factor, means="stored_per_node",
-            terms=(*per_node.terms, Term("copies", factor)), formula="size x copies / nodes",
+            terms=(*per_node.terms, Term("copies", factor)), formula="size x replicas / nodes",
             missing=missing_if(isinstance(copies, Unknown), "replication.factor"),
             relation=per_node.relation and per_node.relation._replace(factor=per_node.relation.factor * factor),
         )  # fmt: skip
@@ -244,7 +244,7 @@ def _rates_of_key(rates: Found, busiest: Busiest, noun: str) -> Found:
             means=f"{noun}_of_prefix" if busiest.unit == "prefix" else f"hottest_{noun}",
             of=(), certain=rate.certain and not key.is_least,
             terms=(Term(f"{noun} at peak", rate.value, "/s"), Term("share of the hottest key", key.share, "fraction")),
-            formula=f"{noun} at peak x share of the hottest key",
+            formula=f"{noun} at peak x hottest key share",
         ).of_unit(busiest)  # fmt: skip
 
 
@@ -268,7 +268,7 @@ def _rate_of_uncounted_prefix(subject: Subject, access: Access, busiest: Busiest
     elif not key_of(subject.component).is_in_order:
         yield Unknown("partition_key.hottest")
     else:
-        assumes = "all objects have one prefix (else state `partition_key.hottest`)"
+        assumes = "all objects share one prefix. If not, set `partition_key.hottest`"
         for rate in rates:
             yield rate if isinstance(rate, Unknown) else rate._replace(assumes=assumes, busiest=busiest)
 

@@ -140,7 +140,7 @@ def partition_read_calls(subject: Subject) -> Found:
     if polling:
         yield Figure(
             count_polling_groups(topic), max(polling, key=copies_read), "group", "partition_polls", of=(topic,),
-            certain=False, assumes="each reader polls once a second, without enhanced fan-out",
+            certain=False, assumes="each consumer polls once per second, without enhanced fan-out",
         )  # fmt: skip
 
 
@@ -211,7 +211,7 @@ def _unit_of_scope(topic: Topic, scope: str) -> Busiest | None:
 
 def _formula(of_bytes: bool, scope: str) -> str:
     flow = "sum of rate x size" if of_bytes else "sum of rates"
-    return flow + {"topic": "", "key": " x share of the hottest key"}.get(scope, " x largest share of one partition")
+    return flow + {"topic": "", "key": " x hottest key share"}.get(scope, " x busiest partition share")
 
 
 def _rate_field(topic: Topic) -> tuple[Element, str]:
@@ -239,7 +239,7 @@ def topic_size(subject: Subject) -> Found:
     yield Figure(
         inflow.bytes * retention * copies, topic, "retention", "topic_size",
         terms=(Term("bytes in", inflow.bytes, "B/s"), Term("retention", retention, "s"), Term("copies", copies)),
-        formula="bytes in x retention x copies", missing=inflow.lacks_bytes, certain=False,
+        formula="bytes in x retention x replicas", missing=inflow.lacks_bytes, certain=False,
         relation=Relation(factor=inflow.bytes * copies, unit="s"),
     )  # fmt: skip
 
@@ -319,7 +319,7 @@ def _consumers_of_each_group(subject: Subject, *, each_partition: bool) -> Found
             total / partitions, members[0], "instances",
             "consumers_per_partition" if each_partition else "consumers_per_group", of=(name, topic, total, partitions),
             terms=(Term("consumers", total), Term("partitions", partitions)) if each_partition else (),
-            formula="consumers of the group / partitions" if each_partition else "", missing=missing,
+            formula="consumers in the group / partitions" if each_partition else "", missing=missing,
             relation=Relation(factor=1 / partitions) if len(members) == 1 else None,
             owners=tuple(consume.owner for consume in members),
         )  # fmt: skip

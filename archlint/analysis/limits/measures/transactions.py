@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.limits.figures import Figure, Found, MeasureTable, Relation, Subject, missing_if
 from archlint.analysis.values import Unknown
+from archlint.phrases import listed_names
 from archlint.system.elements import Broker, Cache, Datastore, Service, Transaction, given, stated
 
 
@@ -26,8 +27,8 @@ def prepared_transactions(subject: Subject) -> Found:
     if names:
         yield Figure(
             total, subject.component, None,
-            "prepared_transactions", of=(", ".join(names),),
-            formula="sum of rate x time in doubt, at least one",
+            "prepared_transactions", of=(listed_names(names),),
+            formula="sum of rate x time spent prepared, at least one each",
             least_advised=_max_sessions(subject),  # each session can have a prepared transaction pending
         )  # fmt: skip
 

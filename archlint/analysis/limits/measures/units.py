@@ -128,7 +128,7 @@ def _with_whole_items(figure: Figure, loads: list[_AccessLoad]) -> Figure:
     by_calls = sum(load.rate * (load.by_calls or load.units) for load in loads)
     if not exceeds(total, by_calls):
         return figure
-    return figure.assuming("each request is charged for a whole item of the mean size", by_calls / total)
+    return figure.assuming("each request is charged for a whole item of average size", by_calls / total)
 
 
 def hottest_key_write_units(subject: Subject) -> Found:
@@ -166,7 +166,7 @@ def index_write_units(subject: Subject) -> Found:
     writes = _access_load(subject, "writes", _WRITE_UNITS)
     shares = [key.share_of_writes for key in keys_of(subject.component).values() if key.share_of_writes is not None]
     writes = writes._replace(rate=writes.rate * min(shares, default=1.0), units=1.0, by_calls=None)
-    return _table_units(subject, [writes], "index_write_units", "" if shares else "each write changes the index")
+    return _table_units(subject, [writes], "index_write_units", "" if shares else "every write updates the index")
 
 
 def read_units(subject: Subject) -> Found:
@@ -178,7 +178,7 @@ def read_units(subject: Subject) -> Found:
     index_units = _capacity_setting(subject, "IndexReadCapacityUnits")
     rate = max(0.0, reads.rate - as_writes - (index_units or 0.0) / reads.units)
     has_unknown_index_reads = index_units is None and stated(subject.component.spec, "indexes") is not None
-    assumes = "no read goes to an index" if has_unknown_index_reads else ""
+    assumes = "no reads use an index" if has_unknown_index_reads else ""
     return _table_units(subject, [reads._replace(rate=rate)], "read_units", assumes)
 
 
@@ -209,7 +209,7 @@ def _table_units(subject: Subject, loads: list[_AccessLoad], means: str, assumes
     if total:
         figure = Figure(
             total, subject.component, None, means, terms=tuple(term for load in loads for term in load.terms),
-            formula=" + ".join(f"{load.what} x units of each" for load in loads), missing=missing, assumes=assumes,
+            formula=" + ".join(f"{load.what} x units per request" for load in loads), missing=missing, assumes=assumes,
         )  # fmt: skip
         yield _with_whole_items(figure, loads)
     elif "load.reads" in missing or "load.writes" in missing:
@@ -225,7 +225,7 @@ def delivery_rate(subject: Subject) -> Found:
         yield Figure(mean.value, topic, None, "delivery_rate")
     elif peak := load.at_least(topic):
         missing = () if isinstance(load.of_topic(topic), Known) else ("services.*.publishes.rate",)
-        yield Figure(peak, topic, None, "delivery_rate", missing=missing, assumes="its peak, as no mean is stated")
+        yield Figure(peak, topic, None, "delivery_rate", missing=missing, assumes="the peak rate, as no mean is set")
     else:
         yield Unknown("services.*.publishes.rate")
 
@@ -269,8 +269,8 @@ def _hottest_key_units(subject: Subject, loads: list[_AccessLoad], means: str) -
     figure = Figure(
         total * share, store, key.field, means,
         terms=(*terms, Term("share of the hottest key", share, "fraction")),
-        formula=" + ".join(f"{load.what} x units of each" for load in loads).join(("(", ")"))
-        + " x share of the hottest key",
+        formula=" + ".join(f"{load.what} x units per request" for load in loads).join(("(", ")"))
+        + " x hottest key share",
         missing=tuple(sorted(missing)), most=most,
     )  # fmt: skip
     yield _with_whole_items(figure, loads).of_unit(Busiest("key", key._replace(share=share)))
@@ -322,7 +322,7 @@ def key_call_rate(subject: Subject) -> Found:
             field="partition_key",
             means="hottest_key_calls",
             terms=(*calls.terms, Term("share of the key", key.share, "fraction")),
-            formula="sum of rate / batch x share of the hottest key",
+            formula="sum of rate / batch x hottest key share",
             missing=(*calls.missing, *missing_if(key.is_least, "partition_key.hottest")),
             relation=None,
         ).of_unit(busiest)
