@@ -1,10 +1,10 @@
-"""What a user reads is written in plain words: no text has one of those below, which readers stumbled over."""
+"""User-facing text avoids retired phrases. Each is listed with what to write instead."""
 
 from __future__ import annotations
 
 import ast
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from importlib import import_module
 from pathlib import Path
 
@@ -17,66 +17,39 @@ from archlint.engine.registration import registry_of
 
 ROOT = Path(__file__).resolve().parent.parent
 
-SAY_INSTEAD = {
-    "told": "known, reported",
-    "silent": "reports nothing",
-    "somebody": "say who",
-    "in all(?=[,.;:)]|$)": "in total",
-    "comes? back": "recovers",
-    "bears?": "tolerates",
-    "side by side": "in parallel",
+RETIRED = {
     "held against": "compared with",
-    r"(?<!\.)undo(es)?(?!:)": "roll back",
-    "is offered": "gets",
-    "(is|are) wanted": "is needed",
-    "lacks?": "has no",
-    "patience": "caller deadline",
-    "carr(y|ies)": "serves, handles",
-    "go(es)? on": "continues",
-    "in step(?! \\d)": "in sync",
-    "mend(s|ed)?": "fix",
-    "need not": "does not have to",
-    "(is|are) due": "is expected",
     "dearest": "most expensive",
-    "taken to": "assumed to",
-    "fair choice": "acceptable",
-    "beside": "and, next to",
-    "stands? for": "means",
-    "says? so": "reports it",
-    "a person": "manual, manually",
-    "cut off": "isolated",
-    "one after the other": "in sequence",
-    "stands? in for": "replaces",
-    "datum": "record",
     "gravest": "most severe",
-    "by the clock": "on a timer",
-    "liars?": "Byzantine faults",
-    "circles?": "cycle",
-    "alike": "equally",
-    "by (itself|themselves)": "automatically",
-    "says of": "states",
     "most wanted": "hottest",
-    "anew": "again",
-    "without end": "forever",
-    "trouble": "incident",
-    "to spare": "free",
-    "calls? home": "poll",
-    "kept back": "reserved",
+}
+RETIRED_IN_FINDINGS = {
+    "stops the flow": "takes down the 'name' flow",
+    "same for every try": "idempotency key",
+    "does harm": "is harmful",
+    "else state": "if not, set",
+    "state (that|it) as": "set, declare",
+    "states no": "doesn't set",
+    "cannot be shown safe": "can't be verified",
+    "take the edits? back": "revert",
+    "worth stating": "missing information",
+    "says why": "for details",
 }
 NOT_NAMES = {"patience", "conduct", "Held", "Knob", "Judged"}
 
-WORDS = re.compile(rf"\b({'|'.join(SAY_INSTEAD)})\b")
 SOURCES = sorted(path for folder in ("archlint", "checks", "tools") for path in (ROOT / folder).rglob("*.py"))
+FINDING_FOLDERS = ("checks", "archlint/engine", "archlint/importers", "archlint/report/findings")
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", ROOT / "lab" / "README.md", *sorted(ROOT.glob("docs/**/*.md"))]
 KNOWLEDGE = ROOT / "archlint" / "knowledge"
 DATA = sorted([*KNOWLEDGE.rglob("*.yaml"), *KNOWLEDGE.glob("*.tsv"), *(ROOT / "schemas").glob("*.json")])
 
 
-def badly_said(text: str) -> list[str]:
-    """The words of the list in a text, each with what stands around it. Keys and what is in backticks are names."""
-    text = re.sub(r"`[^`\n]{1,60}`|kubectl rollout undo|\"\w+\"(?=\s*[:,\]])", "X", text)
+def badly_said(text: str, phrases: Iterable[str] = RETIRED) -> list[str]:
+    """Return each retired phrase in the text with its context, except in keys and backticks."""
+    text = re.sub(r"`[^`\n]{1,60}`|\"\w+\"(?=\s*[:,\]])", "X", text)
     text = re.sub(r"\s+", " ", text)
-    return [text[max(0, found.start() - 40) : found.end() + 30] for found in WORDS.finditer(text.lower())]
+    matches = re.finditer(rf"\b({'|'.join(phrases)})\b", text.lower())
+    return [text[max(0, match.start() - 40) : match.end() + 30] for match in matches]
 
 
 def sentences_of(tree: ast.Module) -> Iterator[str]:
@@ -133,6 +106,21 @@ def test_messages_remedies_and_descriptions_use_plain_words() -> None:
         if (said := [row for text in sentences_of(tree) if " " in text for row in badly_said(text)])
     }
     assert found == {}
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("folder", FINDING_FOLDERS)
+def test_findings_use_no_retired_phrase(folder: str) -> None:
+    trees = [ast.parse(path.read_text("utf-8")) for path in SOURCES if path.is_relative_to(ROOT / folder)]
+    assert trees
+    texts = (text for tree in trees for text in sentences_of(tree) if " " in text)
+    assert [found for text in texts for found in badly_said(text, RETIRED_IN_FINDINGS)] == []
+
+
+def test_ordinary_english_is_allowed() -> None:
+    phrases = RETIRED | RETIRED_IN_FINDINGS
+    assert badly_said("'db' lacks a backup, so you can't undo a delete", phrases) == []
+    assert badly_said("db states no backup", phrases) == ["db states no backup"]
 
 
 @pytest.mark.tier("ci")
