@@ -46,7 +46,7 @@ def for_topic(topic: Topic) -> Remedy:
     if advice := without_a_queue(topic):
         return f"Limit delivery attempts. {advice}."
     if topic.system.drafted:
-        return "Set `dead_letter` with a delivery limit, and alert on new messages there."
+        return "Add a dead-letter queue with an alert, and set `dead_letter` with a delivery limit."
     reference, addition = _new_queue(topic)
     return (
         "Move a failing message to a dead-letter queue after a few attempts: set "

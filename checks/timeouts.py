@@ -19,7 +19,7 @@ from archlint.fix import joined
 from archlint.plugin import Call, Caller, Component, Fix, Known, Remedy, edit, stated
 from archlint.records import dataclass
 from archlint.system.implied_calls import ways_in
-from archlint.system.naming import name_element, name_targets
+from archlint.system.naming import name_targets
 
 EXECUTION = "execution_time"
 UPSTREAM = "upstream_wait"
@@ -430,9 +430,16 @@ def _limits_on_path(call: Call) -> Iterator[tuple[Call | Component, float]]:
             yield network, timeout
 
 
+def _short_name(waiter: Call | Component) -> str:
+    """Return `'web' -> 'db'` or `'web'`. One sentence may list several calls."""
+    if isinstance(waiter, Call):
+        return f"'{waiter.caller.label}' -> {name_targets(waiter)}"
+    return f"'{waiter.label}'"
+
+
 def _timeout_change(waiter: Call | Component, value: str) -> Fix:
     field = waiter.timeout_field if isinstance(waiter, Call) else "timeout"
-    return f"`{field}` to " + edit(field, value, waiter) + f" on {name_element(waiter)}"
+    return f"`{field}` to " + edit(field, value, waiter) + f" for {_short_name(waiter)}"
 
 
 def _shorter_timeouts(timeouts: Mapping[Call, float]) -> list[Fix]:
@@ -441,7 +448,7 @@ def _shorter_timeouts(timeouts: Mapping[Call, float]) -> list[Fix]:
 
 def _fewer_tries(most_tries: Mapping[Call, int]) -> list[Fix]:
     return [
-        "`retries.attempts` to " + edit("retries.attempts", tries, call) + f" on {name_element(call)}"
+        "`retries.attempts` to " + edit("retries.attempts", tries, call) + f" for {_short_name(call)}"
         for call, tries in most_tries.items()
         if _tries_of(call) > tries
     ]

@@ -90,6 +90,12 @@ class FigureOrigin:
         """Return the text without what follows its first comma: `default of HikariCP`."""
         return self.text.partition(", ")[0].removesuffix(COMMON)
 
+    @property
+    def default_of(self) -> str:
+        """Return the name in an origin of the form `default of HikariCP`, or "" for any other form."""
+        match = re.fullmatch(r"default of ([\w .-]+)", self.title)
+        return match[1] if match else ""
+
 
 def origins_of(document: Document) -> dict[Path, FigureOrigin]:
     """Return the origin of each figure that has one, by path. Of two routes to a figure, the more exact wins."""

@@ -73,10 +73,10 @@ def _price_gaps(cost: SystemCost) -> Iterator[PriceGap]:
     for priced in cost.components:
         name = priced.component.name
         yield from (PriceGap(name, part.why) for part in priced.unpriced)
-        yield from (PriceGap(name, f"{part.what}: usage not stated") for part in priced.dependent)
+        yield from (PriceGap(name, f"{part.what}: usage not set") for part in priced.dependent)
     yield from (PriceGap(OTHERS, part.why) for part in cost.unpriced)
     for moved in cost.moved:
-        yield from (PriceGap(TRANSFER, f"`{field}` not stated") for field in moved.missing)
+        yield from (PriceGap(TRANSFER, f"`{field}` not set") for field in moved.missing)
 
 
 def _added_gaps(old: Bill, new: Bill) -> list[PriceGap]:

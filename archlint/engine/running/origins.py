@@ -339,6 +339,13 @@ def _short_route(figure: Figure, finding: Finding) -> str:
     return route
 
 
+def _describe_origin(origin: FigureOrigin) -> str:
+    """Return "an estimated value", or a phrase such as "HikariCP's default"."""
+    if origin.is_estimate:
+        return "an estimated value"
+    return f"{origin.default_of}'s default" if origin.default_of else f"the {origin.title}"
+
+
 def _describe_assumptions(assumed: list[Figure], finding: Finding) -> str:
     """Return a phrase that lists the assumed figures.
 
@@ -348,9 +355,7 @@ def _describe_assumptions(assumed: list[Figure], finding: Finding) -> str:
     fields = tuple(f"].{_short_route(figure, finding)}" for figure in assumed)
     assumed = [figure for figure in assumed if not _short_route(figure, finding).endswith(fields)]
     phrases = [
-        f"an estimated value for `{_short_route(figure, finding)}`"
-        if figure[1].is_estimate
-        else f"the {figure[1].title} for `{_short_route(figure, finding)}`"
+        f"{_describe_origin(figure[1])} for `{_short_route(figure, finding)}`"
         for figure in assumed[:_MAX_NAMED_FIGURES]
     ]
     if len(assumed) > _MAX_NAMED_FIGURES:

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.trials import Linked
 
+_OUTSIDE = "producers outside the manifest"
 _MAX_NAMED = 4
 _Systems = Mapping[str, System]
 
@@ -35,7 +36,9 @@ def lost_consumers(comparison: Comparison) -> Iterator[ReportedFinding]:
         for topic, link in unread.items():
             # Deployment files have their own links, which the check compares.
             if (senders := _senders(topic)) and not pair.old.is_drafted(link.path):
-                names = listed([_name(sender, pair) for sender in senders], most=_MAX_NAMED)
+                names = listed(
+                    [f"'{_name(sender, pair)}'" if sender else _OUTSIDE for sender in senders], most=_MAX_NAMED
+                )
                 yield from findings_at_link(comparison, pair, link, UNCONSUMED, _name(topic, pair), names)
 
 
@@ -91,7 +94,5 @@ def _runs(component: Component) -> bool:
     return 0 not in (stated(component.spec, "replicas"), stated(component.spec, "replicas.max"))
 
 
-def _name(component: Component | None, pair: Pair) -> str:
-    if component is None:
-        return "senders outside the manifest"
+def _name(component: Component, pair: Pair) -> str:
     return component.name if component.system.name == pair.name else full_name(component)

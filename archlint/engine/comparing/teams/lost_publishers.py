@@ -58,4 +58,4 @@ def _has_moved(consume: Consume, added: Sequence[Topic]) -> bool:
 
 def _with_owner(consume: Consume) -> str:
     owner = owner_of(consume.system, consume.consumer)
-    return full_name(consume.consumer) + (f" (owner: {owner})" if owner else "")
+    return f"'{full_name(consume.consumer)}'" + (f" (owner: {owner})" if owner else "")
