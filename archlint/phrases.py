@@ -45,9 +45,13 @@ def with_full_stop(text: str) -> str:
     return text if text.endswith((".", "?", "!")) else f"{text}."
 
 
+def upper_first(text: str) -> str:
+    return text[:1].upper() + text[1:]
+
+
 def as_sentence(clause: str) -> str:
     """Return the clause with a capital letter and a full stop, or "" if it is empty."""
-    return with_full_stop(clause[0].upper() + clause[1:]) if clause else ""
+    return with_full_stop(upper_first(clause)) if clause else ""
 
 
 def did_you_mean(word: object, known: Iterable[object], similarity: float = 0.6) -> str:

@@ -12,6 +12,7 @@ from archlint.analysis.load.hot_keys import hot_key, is_split_somehow, shortfall
 from archlint.analysis.load.partition_keys import Key, key_of
 from archlint.analysis.protections.model import Shortfall, assumed_by
 from archlint.fix import Alternative, FieldEdit, in_lower_case
+from archlint.phrases import upper_first
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -30,7 +31,7 @@ from archlint.plugin import (
 from archlint.records import replace
 
 ASK = "Declare how many sub-keys the hottest key is split into (`partition_key.split`). If that isn't enough,"
-_NO_SPLIT = "no split"
+_NO_SPLIT = "the key isn't split"
 
 
 def unless_split(finding: Finding, component: Component) -> Finding:
@@ -44,9 +45,9 @@ def unless_split(finding: Finding, component: Component) -> Finding:
 def with_shortfalls(finding: Finding, shortfalls: Iterable[Shortfall | None]) -> Finding:
     """Return the finding with the reason of each protection that falls short at the end of its message."""
     found = [shortfall for shortfall in shortfalls if shortfall is not None]
-    reasons = dict.fromkeys(shortfall.reason for shortfall in found)
+    reasons = dict.fromkeys(upper_first(shortfall.reason) for shortfall in found)
     assumptions = (*finding.also_assumes, *assumed_by(*found))
-    return replace(finding, message="; ".join((finding.message, *reasons)), also_assumes=assumptions)
+    return replace(finding, message=". ".join((finding.message, *reasons)), also_assumes=assumptions)
 
 
 def asking_for_split(finding: Finding) -> Finding:

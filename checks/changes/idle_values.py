@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.checks.changes.naming import name_address, short_list
 from archlint.checks.changes.renamed_values import RenamedVariable, renamed_inputs, renamed_key, renamed_variables
+from archlint.checks.object_names import name_address, short_list
 from archlint.checks.summaries import fitting
 from archlint.plugin import INFO, WARNING, Remedy, Unknown, check, either
 from archlint.production.changes import Revisions

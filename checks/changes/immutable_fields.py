@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from archlint.checks.changes.differences import bytes_of, differs, edit_of, is_undecided, quoted_values
-from archlint.checks.changes.naming import name_object
+from archlint.checks.object_names import name_object
 from archlint.checks.summaries import fitting
 from archlint.plugin import WARNING, Unknown, check, either
 from archlint.production.certainty import is_certain

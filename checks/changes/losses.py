@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.checks.changes.differences import attribute
-from archlint.checks.changes.naming import MAX_NAMED, name_list
+from archlint.checks.object_names import MAX_NAMED, name_list
 from archlint.checks.summaries import fitting
 from archlint.production.changes import Revisions
 from archlint.production.identity import CLOUDFORMATION, Address

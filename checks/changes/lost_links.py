@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TypeVar
 
-from archlint.checks.changes.naming import name_address, name_list, short_list
+from archlint.checks.object_names import name_address, name_list, short_list
 from archlint.checks.summaries import fitting
 from archlint.phrases import abridged
 from archlint.plugin import WARNING, Trait, Unknown, check, either

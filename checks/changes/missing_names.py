@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.checks.changes.naming import name_address, name_list, name_object, short_list
 from archlint.checks.changes.ports import PortUse, broken_ports
+from archlint.checks.object_names import name_address, name_list, name_object, short_list
 from archlint.checks.summaries import fitting
 from archlint.plugin import WARNING, Unknown, check, either
 from archlint.production.changes import Revisions

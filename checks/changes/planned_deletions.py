@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from archlint.checks.changes.leftovers import is_short_lived
 from archlint.checks.changes.losses import consequences, impact_of, loses_data, needed_by
-from archlint.checks.changes.naming import short_list
+from archlint.checks.object_names import short_list
 from archlint.checks.summaries import fitting
 from archlint.plugin import INFO, WARNING, Trait, Unknown, check
 from archlint.production.findings import FileFinding

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from archlint.checks.changes.differences import bytes_of, differs, edit_of, is_undecided, quoted_values
 from archlint.checks.changes.losses import stopped, store_summary
-from archlint.checks.changes.naming import name_object
 from archlint.checks.changes.value_pairs import changed_values
+from archlint.checks.object_names import name_object
 from archlint.checks.summaries import fitting
 from archlint.plugin import Trait, Unknown, either
 from archlint.production.certainty import is_certain

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from archlint.checks.changes import guarded
-from archlint.checks.changes.naming import name_address, short_list
 from archlint.checks.changes.value_words import edit_in_words, key_in_words
 from archlint.checks.changes.weakenings import Weakening, gives, weakenings
+from archlint.checks.object_names import name_address, short_list
 from archlint.checks.summaries import fitting
 from archlint.plugin import WARNING, Trait, Unknown, check
 from archlint.production.changes import Revisions

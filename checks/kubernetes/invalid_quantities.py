@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.checks.kubernetes.naming import name_object
+from archlint.checks.object_names import name_object
 from archlint.plugin import ERROR, Unknown, check
 from archlint.production.certainty import is_certain
 from archlint.production.findings import FileFinding

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.checks.kubernetes.naming import name_object
+from archlint.checks.object_names import name_object
 from archlint.plugin import WARNING, NotApplicable, Unknown, check
 from archlint.production.certainty import is_certain
 from archlint.production.containers import protocol_of

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.checks.kubernetes.naming import name_object
+from archlint.checks.object_names import name_object
 from archlint.checks.summaries import fitting
 from archlint.phrases import listed
 from archlint.plugin import ERROR, INFO, WARNING, NotApplicable, Unknown, check

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.kubernetes.naming import name_object
+from archlint.checks.object_names import name_object
 from archlint.checks.summaries import fitting
 from archlint.plugin import ERROR, Unknown, check, either
 from archlint.production.certainty import is_certain

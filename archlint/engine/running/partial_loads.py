@@ -24,7 +24,7 @@ from archlint.engine.running.readings import (
     with_assumption,
     with_harsher_reading,
 )
-from archlint.fix import capitalised
+from archlint.phrases import upper_first
 from archlint.plugin import WARNING, Check, Finding, Related, Trait, given, show
 from archlint.records import replace
 from archlint.system.elements import Broker, Call, Component, Consume, Element, Publish
@@ -107,7 +107,7 @@ def _name_hidden_load(raised: Raised, load: DemandedLoad) -> Raised:
     name = hidden.component.label
     finding = replace(
         raised.finding,
-        message=f"{raised.finding.message}. {capitalised(hidden.shortfall.reason)}",
+        message=f"{raised.finding.message}. {upper_first(hidden.shortfall.reason)}",
         related=(*raised.finding.related, Related(hidden.component, "hides this load", hidden.field)),
     )
     assumes = f"the load that callers send to '{name}' is correct"

@@ -56,7 +56,7 @@ limits:
     scope: message
     kind: hard
     measure: message_size
-    breaks: max_payload cannot be set higher
+    breaks: "`max_payload` can't be set higher"
     note: nor above max_pending, or the server does not start
     confidence: high
     source: *configuration
