@@ -79,7 +79,7 @@ def cache_memory_below_working_set(cache: Cache, analyses: Analyses) -> Iterator
             f"'{cache.label}' holds only {show(size, 'B')} of its {show(used, 'B')} working set, so its hit ratio is "
             f"at most {show(size / used, 'fraction')}, not the declared {show(hit_ratio, 'fraction')}"
         ),
-        summary=fitted(f"'{cache.label}' is too small for {show(hit_ratio, 'fraction')} cache hits"),
+        summary=fitted(f"'{cache.label}' can't reach its {show(hit_ratio, 'fraction')} hit ratio"),
         exposure=hit_ratio * used / size if size else None,
         evidence=(
             Evidence("memory", size, "B"),

@@ -287,8 +287,8 @@ def _findings_without_capacity(cache: Cache, store: Component, analyses: Analyse
 
 
 def _overload_summary(store: Component, reads: float, capacity: float) -> str:
-    problem = f"a cold cache overloads '{store.label}'"
-    return fitting(f"{problem} ({show(reads, '/s')} > {show(capacity, '/s')})", problem)
+    problem = f"cold cache may overload '{store.label}'"
+    return fitting(f"{problem} ({show(reads, '/s')} vs {show(capacity, '/s')})", problem)
 
 
 def _overload_finding(
@@ -319,7 +319,7 @@ def _overload_finding(
             f"'{store.label}' can serve reads at {show(capacity, '/s')}{next_to_writes}, but {loss.event} of "
             f"'{cache.label}' raises the load to {show(reads, '/s')} ({entries} lost){refill}"
         ),
-        also_assumes=() if is_certain else (f"'{cache.label}' isn't replicated, since it declares no replication",),
+        also_assumes=() if is_certain else (f"'{cache.label}' has no replicas, since none are declared",),
         summary=_overload_summary(store, reads, capacity),
         exposure=reads / capacity if capacity else None,
         evidence=(

@@ -185,7 +185,7 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
     is_mild = is_conditional or (are_derived and not must_be_kept(call.caller))
     # A write with a key of its own needs no record of keys before it.
     follows_claim = call.spec.idempotency in (None, NONE) and all(map(may_keep_only_keys, others))
-    claim = f"only idempotency keys are stored in {listed_names(other_stores)}. If records are too, set `backup` there"
+    claim = f"only idempotency keys are stored in {listed_names(other_stores)}. If not, set `backup` there"
     assumed_harm = () if is_mild else assume_data_matters(reached_by(call)[0])
     from_log = f"Move this write out of the request, into a consumer that updates '{store}' from {change_log}"
     yield Finding(
@@ -296,7 +296,7 @@ def _publish_remedy(publish: Publish, stores: list[Component], severity: Severit
     return either(
         # A reconciliation makes the finding information, and does not end it.
         "" if severity == INFO else reconcile + " (" + quoted_edit("reconciliation: {every: 1h}") + ")",
-        manual_step(f"Publish the message only, and write to '{label}' from a consumer of '{publish.name}'"),
+        manual_step(f"Keep only the publish here, and write to '{label}' from a consumer of '{publish.name}'"),
     )
 
 
@@ -470,8 +470,8 @@ def _lost_job_finding(consume: Consume, early: LibraryDefault, analyses: Analyse
         severity=WARNING if is_harmful else INFO,
         summary=f"'{name}' loses jobs if it crashes",
         message=(
-            f"{library} removes a job from '{consume.name}' before it finishes, "
-            f"so the job is lost if '{name}' is killed"
+            f"{library} removes a job from '{consume.name}' before the job finishes, "
+            f"so it is lost if '{name}' is killed"
         ),
         remedy=f"Enable `{key}` in {library}. " + _commit_later_remedy(consume, analyses),
         also_assumes=assume_messages_matter(consume.topic) if is_harmful else (),

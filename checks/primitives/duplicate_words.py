@@ -279,7 +279,7 @@ def _use_a_key(call: Call, when: str, name: str) -> Remedy:
         return f"Send the same record or batch ID {when}, and deduplicate on it in {target} (" + field + ")."
     if stays_in_a_store(call):
         return (
-            f"Use the same idempotency key {when} and store it with the data. Reject repeated keys in {target} "
+            f"Use the same idempotency key {when}, and store it in the same write. Reject repeats in {target} "
             "with a unique constraint or conditional write (" + field + ")."
         )
     if _may_ignore_keys(call):
@@ -352,7 +352,7 @@ def _fix_of_resend(call: Call, resend: Resend) -> Remedy:
         # Without a restart, a person runs the failed job again, and the writes are repeated all the same.
         return _fix_of_second_run(call)
     if saved_id := _saved_id(consumes_causing(call)):
-        return _key_or_else(call, f"{_EVERY_ATTEMPT}, taken from the message's '{saved_id}'", saved_id, stop)
+        return _key_or_else(call, f"{_EVERY_ATTEMPT}, taken from the message's '{saved_id}' field", saved_id, stop)
     is_scheduled = isinstance(call.caller, Job) or call.trigger == "timer"
     return _key_or_else(call, _EVERY_ATTEMPT, "request_id", stop, has_sender=not is_scheduled)
 
@@ -494,7 +494,7 @@ def _conflict_finding(call: Call, conflict: Conflict) -> Finding:
 def _how_to_name_writers(call: Call) -> str:
     if call.may_read:
         return "split the call into a `read` and a `write`, and list the flows that write under `in`"
-    return "list the flows that do under `in` on the call"
+    return "set `in` on the call to the flows that do"
 
 
 def _resent_request_finding(call: Call, request: ResentRequest, shortfall: Shortfall | None) -> Finding:
@@ -592,7 +592,7 @@ def _retried_job_finding(call: Call, retry: JobRetry) -> Finding:
         field="idempotency",
         message=(
             f"The '{job}' job {call.spec.description or 'writes data'} in {target} without a stable idempotency key. "
-            f"The job reruns after an error ({retry.reason}), so the money may move twice"
+            f"The job reruns after an error ({retry.reason}), so the payment may be made twice"
         ),
         summary=fitting(
             f"retrying '{job}' may duplicate a payment",
@@ -635,15 +635,14 @@ def _redelivery_message(duplicate: RepeatedMessage) -> str:
     consume = duplicate.at
     consumer = f"'{consume.consumer.label}'"
     event = f"{consumer} can receive duplicate messages from '{consume.name}'"
-    lack = "doesn't deduplicate them" if consume.spec.dedupe else "doesn't set `dedupe`"
+    lack = "has no deduplication" if consume.spec.dedupe else "doesn't set `dedupe`"
     outcome = _consequence(duplicate)
-    if duplicate.delivery_shortfall is not None:
-        event += f" because {duplicate.delivery_shortfall.reason}"
+    problem = f"{lack}, so it {outcome}"
     if duplicate.shortfall is not None:
-        return f"{event}. {consumer} {outcome} because {duplicate.shortfall.reason}"
+        problem = f"{outcome}, because {duplicate.shortfall.reason}"
     if duplicate.delivery_shortfall is not None:
-        return f"{event}. {consumer} {lack}, so it {outcome}"
-    return f"{event} and {lack}, so it {outcome}"
+        return f"{event}, because {duplicate.delivery_shortfall.reason}. {consumer} {problem}"
+    return f"{event} and {problem}"
 
 
 def _consequence(duplicate: RepeatedMessage) -> str:

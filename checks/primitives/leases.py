@@ -74,7 +74,7 @@ TAIL_MARGIN = 3
 
 _SLOWER_SHARES = {"p999": "0.1%", "p99": "1%", "p95": "5%", "p90": "10%", "p50": "half"}
 _VISIBILITY = ("visibility_timeout", "broker_transport_options.visibility_timeout")
-_REDELIVERED = "the message is redelivered while it is still being processed"
+_REDELIVERED = "messages are redelivered while they are still being processed"
 _DEFAULT_LEASE = "the broker's default lease"
 
 
@@ -99,7 +99,7 @@ class _Lease(NamedTuple):
 
 
 class _AdvisedLease(NamedTuple):
-    """A lease that is long enough, and the words that explain it, which start with a comma."""
+    """A lease that is long enough, and the words that explain it, to append to the instruction."""
 
     seconds: float
     reason: str = ""
@@ -258,14 +258,14 @@ def advise_lease_for_late_commit(consume: Consume, analyses: Analyses) -> Remedy
     worst = _worst_beyond(lease, _work_times(consume, lease, analyses))
     if worst is None:
         return ""
-    risk = f" With this change, anything that takes longer than {show(lease.time, 's')} would run twice. "
+    risk = f" With late commits, anything that takes longer than {show(lease.time, 's')} would run twice. "
     return risk + Fix(as_fix(_remedy(consume, lease, worst, analyses)).alternatives[:1])
 
 
 def _expiry_text(lease: _Lease) -> str:
     """Return when the lease expires and what happens then, starting in lower case."""
     default = " by default" if lease.by_default else ""
-    return f"the message lease expires after {show(lease.time, 's')}{default}. When it does, {lease.effect}"
+    return f"the message lease expires after {show(lease.time, 's')}{default}. As a result, {lease.effect}"
 
 
 def _endless_task_finding(consume: Consume, lease: _Lease) -> Finding:
@@ -595,7 +595,7 @@ def _advised_lease(work: _Work, longest_lease: float, *, is_function: bool) -> _
     """Return a lease with a margin, or None if the broker allows no such lease."""
     if is_function:
         return _AdvisedLease(work.time * MARGIN, f", {MARGIN} times the function timeout")
-    reason = f", because the slowest messages take much longer than the {work.statistic}"
+    reason = f" to leave room for outliers far above the {work.statistic}"
     candidates = [_AdvisedLease(work.time * TAIL_MARGIN, reason)] if work.statistic else []
     candidates.append(_AdvisedLease(work.time / NEAR))
     return next((lease for lease in candidates if round_up(lease.seconds, "s").value < longest_lease * NEAR), None)
@@ -640,7 +640,7 @@ def _wait_longer(consume: Consume, lease: _Lease, advised: _AdvisedLease | None)
     # A setting of the topic wins over that of its broker.
     of_topic = named_setting(topic, lease.stated_as.removeprefix("settings."))
     change = set_settings(topic, {of_topic.key: value}) if of_topic else set_settings(topic.broker, {lease.key: value})
-    return "To extend the lease, " + change + f"{unit_note}{advised.reason}."
+    return "Extend the lease: " + change + f"{unit_note}{advised.reason}."
 
 
 def _advise_renewal(consume: Consume, key: str, work: _Work) -> Remedy:

@@ -124,7 +124,7 @@ def log_not_replayable(system: System, analyses: Analyses) -> Iterator[Finding]:
             severity=WARNING if history.by_default else ERROR,
             message=(
                 f"'{name}' relies on replaying '{topic.label}' (`{field}: true`), "
-                f"but the topic deletes events {deleted}, so a rebuild misses everything older"
+                f"but the topic deletes events {deleted}, so a rebuild misses those events"
             ),
             summary=fitting(f"rebuilding '{name}' misses {missed}", f"rebuilding '{name}' misses old events"),
             remedy=either(

@@ -267,7 +267,7 @@ def no_anti_entropy(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
             at=store,
             field="anti_entropy",
             message=(
-                f"'{store.label}' never repairs its replicas (`anti_entropy: none`), "
+                f"'{store.label}' runs no anti-entropy repair (`anti_entropy: none`), "
                 "so a replica that misses a write keeps the stale value"
             ),
             summary=fitted(f"'{store.label}' replicas can diverge forever"),

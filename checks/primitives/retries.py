@@ -237,11 +237,13 @@ def retry_without_jitter(call: Call, analyses: Analyses) -> Iterator[Finding]:
         return
     caller, target = call.caller.label, name_targets(call)
     if policy.jitter:
-        message = f"'{caller}' retries calls to {target} without jitter, so calls that fail together all retry at once"
+        message = (
+            f"'{caller}' retries calls to {target} without jitter, so callers that fail together all retry at once"
+        )
     else:
         message = (
             f"'{caller}' retries calls to {target} and doesn't set `jitter`, "
-            "so calls that fail together may all retry at once"
+            "so callers that fail together may all retry at once"
         )
     yield Finding(
         at=call,

@@ -97,7 +97,7 @@ def _technology_name(component: Component) -> str:
 
 
 def _kind_of_broker(topic: Topic) -> str:
-    return "a database-backed queue" if is_table_queue(topic) else slug_of(topic)
+    return "a database-backed queue" if is_table_queue(topic) else _technology_name(topic)
 
 
 def redelivers_by_default(topic: Topic) -> bool:
@@ -174,8 +174,7 @@ def _unstated_redelivery(consume: Consume, topic: Topic, analyses: HasMeasures) 
     if _forgets_sent_messages(topic, answer):
         return None
     if redelivers_by_default(topic):
-        broker = _kind_of_broker(topic) if is_table_queue(topic) else _technology_name(topic)
-        default = f"at-least-once delivery, the default for {broker}"
+        default = f"at-least-once delivery, the default for {_kind_of_broker(topic)}"
         return Redelivery(default, _impossible_delivery(topic), is_default=True)
     if answer.given or acknowledges_late(consume):
         return Redelivery(f"'{topic.broker.label}' redelivers a message until it is acknowledged")

@@ -118,13 +118,13 @@ RATE_BEYOND_SLOTS = Gap(
     "beyond its slots",
     Condition.TRUTH,
     "it is more than the messages in work at once / their time",
-    "the declared {stated} isn't achievable with {slots} at a time and {time} per message",
+    "the declared {stated} isn't achievable with a concurrency of {slots} and {time} per message",
 )
 RATE_BEYOND_CALLS = Gap(
     "beyond its calls",
     Condition.TRUTH,
     "it is more than `capacity.concurrency` / the time of the calls that each message waits for",
-    "the declared {stated} isn't achievable with {slots} at a time, "
+    "the declared {stated} isn't achievable with a concurrency of {slots}, "
     "because each message spends {time} waiting on calls",
 )
 BATCH_IN_ORDER = Gap(

@@ -50,7 +50,7 @@ OTHER_PROVIDER = Gap(
     "other provider",
     Condition.TARGET,
     "the repeat goes to another provider or store",
-    "the providers can't see each other's writes",
+    "neither can see the other's writes",
 )
 OTHER_KEY = Gap(
     "other key",
@@ -69,7 +69,7 @@ KEYS_ARE_EVICTED = Gap(
     "keys are evicted",
     Condition.DURATION,
     "its store has a `maxmemory-policy` that evicts them, or is a cache that states none",
-    "{store} may evict a key at any time",
+    "{store} may evict stored keys at any time",
 )
 KEYS_LOST_IN_FAILOVER = Gap(
     "keys lost in a failover",
@@ -142,7 +142,7 @@ GUARD_IS_NOT_STATED = Gap(
     "not stated",
     Condition.ORDER,
     "only the order of the calls suggests it, and the later write states `idempotency: none`",
-    "'{caller}' isn't declared to stop when {store} reports a duplicate key",
+    "'{caller}' declares no `guard` that stops it when {store} reports a duplicate key",
 )
 GUARD_HAS_NO_KEY = Gap(
     "no key",
@@ -264,7 +264,7 @@ BEYOND_BROKER = Gap(
     "write outside",
     Condition.TARGET,
     "the consumer writes outside the broker",
-    "exactly-once delivery doesn't protect work outside the broker after a crash",
+    "a crash causes redelivery, and exactly-once delivery covers only the broker",
 )
 SENT_BACK = Gap(
     "redrive",
