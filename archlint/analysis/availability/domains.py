@@ -32,7 +32,7 @@ class Domain:
         """Return the domain as a report names it, such as "zone a"."""
         if self.kind == "zone" and self.name.startswith("of-"):  # a draft knows only what stands in it
             return f"the zone of {self.name.removeprefix('of-')}"
-        return f"{self.noun} {self.name}"
+        return f"{self.kind.replace('_', ' ').replace('-', ' ')} {self.name}"
 
     @property
     def quoted_label(self) -> str:
@@ -44,7 +44,7 @@ class Domain:
     @property
     def noun(self) -> str:
         """Return the kind in plain words, such as "power feed"."""
-        return self.kind.replace("_", " ").replace("-", " ")
+        return "power feed" if self.kind == "power" else self.kind.replace("_", " ").replace("-", " ")
 
 
 @dataclass(frozen=True, slots=True)

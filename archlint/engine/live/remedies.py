@@ -42,7 +42,7 @@ _ONLY_WITHOUT_AUTOSCALER = (
 )
 _OPERATORS = {
     "postgresql": "CloudNativePG",
-    "redis": "Opstree's with `sentinel`",
+    "redis": "Opstree's Redis Operator with `sentinel`",
     "kafka": "Strimzi",
     "elasticsearch": "ECK",
 }

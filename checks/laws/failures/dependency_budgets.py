@@ -213,7 +213,7 @@ def error_budget_owned_by_one(component: Component, analyses: Analyses) -> Itera
         severity=INFO,
         message=(
             f"'{name}' ({_describe_basis(worst)}) {verb} {share} of the '{flow}' error budget "
-            f"and limits its availability to {show(worst.ceiling, 'fraction')}"
+            f"and limits that flow's availability to {show(worst.ceiling, 'fraction')}"
         ),
         summary=fitting(
             f"'{name}' {verb} {share} of the '{flow}' error budget", f"'{name}' {verb} {share} of error budget"

@@ -463,7 +463,7 @@ def _no_failover_finding(component: Component) -> Finding:
     return Finding(
         at=component,
         field="failover",
-        message=f"'{component.label}' has no failover, so it stays down until its {lost} recovers, even with more nodes",
+        message=f"'{component.label}' has no failover, so it is down until its {lost} recovers, even with more nodes",
         summary=f"'{component.label}' has no failover",
         remedy=(
             "Run at least "
@@ -479,12 +479,12 @@ def _untested_failover_finding(component: Component, *, manual: bool) -> Finding
     name, time = component.label, stated(component.spec, "failover.time")
     time_note = "" if time is None or not manual else f", which takes {show(float(time), 's')}"
     failed_on = stated(component.spec, "failover.failed")
-    proof = "No failover test is recorded" if failed_on is None else f"The failover didn't work on {failed_on}"
+    proof = "No failover test is recorded" if failed_on is None else f"That failover failed on {failed_on}"
     if is_rehearsed(component):
         proof = "The drills that cover it have no date"
     elif is_loss_rehearsed(component):
         proof = "Its outage drill doesn't record whether the failover worked"
-    state = "has failed" if failed_on else "is untested"
+    state = "didn't work" if failed_on else "is untested"
     return Finding(
         at=component,
         field="failover.automatic" if manual else "failover.proven",

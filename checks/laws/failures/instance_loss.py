@@ -120,7 +120,7 @@ def _shortage_finding(component: Component, supply: Supply, supplies: list[Suppl
         formula="capacity left = (instances at peak - 1) x capacity per instance",
         clears=(Clear(field, needed.value, needed.text, INFO),) if is_fixed and supply.resource == "rate" else (),
         remedy=_run_more(component, supply, supplies, is_fixed=is_fixed)
-        + ", to leave headroom at peak when one fails.",
+        + ", so the rest can handle the load with headroom when one fails.",
     )
 
 

@@ -150,9 +150,13 @@ def _quorum_finding(
         key=f"{domain.kind} {domain.name}" + ("" if host is component else f" {name}"),
         message=(
             f"'{name}' needs {show(size.needed)} of its {show(size.copies)} {members} for quorum, "
-            f"and losing {place} leaves too few. That {effect_of(shown)}{words_of_spending(shown)}"
+            f"and losing {place} leaves too few. This {effect_of(shown)}{words_of_spending(shown)}"
         ),
-        summary=fitting(f"'{name}' loses quorum if {place} fails", f"'{name}' loses quorum if one {domain.noun} fails"),
+        summary=fitting(
+            f"'{name}' loses quorum if {place} fails",
+            f"'{name}' loses quorum if one {domain.noun} fails",
+            f"one {domain.noun} outage breaks quorum",
+        ),
         exposure=point.exposure,
         evidence=(Evidence("members", size.copies), Evidence("needed", size.needed), *evidence_of(point)),
         formula="members left < members needed; expected downtime = failures per year x recovery time",

@@ -153,7 +153,7 @@ def _recovery_cycle_finding(cycle: RecoveryCycle, analyses: Analyses) -> Finding
         field=closing.why.field,
         key=closing.alternatives[0].name,
         severity=_cycle_severity(cycle, analyses),
-        message=f"{_describe_outcome(cycle)}, because {listed(ordered)}{others_note}",
+        message=f"{_describe_outcome(cycle)}. The dependency is circular: {listed(ordered)}{others_note}",
         summary=f"'{cycle.members[-1].label}' depends on itself to recover",
         evidence=(Evidence("cycle", path), Evidence("members", len(labels) + len(cycle.others))),
         remedy=_cycle_remedy(cycle),
@@ -182,7 +182,7 @@ def _describe_step(need: ComponentNeed, cycle: RecoveryCycle, index: int) -> str
         return f"'{dependant}' also goes down with {cycle.place}"
     dependency = "itself" if len(cycle.members) == 1 else f"'{dependency}'"
     return _STEPS[need.why.kind].format(a=f"'{dependant}'", b=dependency) + (
-        " (some requests only)" if need.why.partly else ""
+        " (in some cases)" if need.why.partly else ""
     )
 
 

@@ -10,7 +10,7 @@ from archlint.analysis.requests.tiers import blocks_start
 from archlint.analysis.requests.units import restriction_of
 from archlint.checks.alternatives import quoted_on_each
 from archlint.checks.summaries import fitting
-from archlint.phrases import first_few, listed_names
+from archlint.phrases import listed_names
 from archlint.plugin import (
     WARNING,
     Broker,
@@ -103,7 +103,7 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
     if tier == "critical":
         return
     sources = list(dict.fromkeys(analyses.tiers.critical(edge.source) or edge.source for edge in required_edges))
-    names = first_few([f"'{source.label}'" for source in sources], NAMED)
+    names = listed_names([source.label for source in sources], most=NAMED + 1)
     first, *others = required_edges
     through_note = f", an indirect dependency through '{first.source.label}'" if first.source not in sources else ""
     optional = _edit_that_makes_optional(first)

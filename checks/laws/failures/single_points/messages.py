@@ -64,7 +64,7 @@ from archlint.checks.laws.failures.single_points.severities import (
 )
 from archlint.checks.laws.failures.ways_around import work_without
 from archlint.checks.summaries import fitting
-from archlint.fix import capitalised, manual_step
+from archlint.fix import capitalised, in_lower_case, manual_step
 from archlint.phrases import listed, listed_names
 from archlint.plugin import (
     ERROR,
@@ -105,7 +105,7 @@ _SHORT_WEAKNESSES = {
 }
 
 _PLACEMENTS = {
-    **dict.fromkeys(("zone", "region", "rack", "account", "cluster"), ("run", "in")),
+    **dict.fromkeys(("zone", "region", "building", "rack", "account", "cluster"), ("run", "in")),
     "host": ("run", "on"),
 }
 
@@ -209,7 +209,8 @@ def _weakness_and_trigger(component: Component) -> tuple[str, str]:
             return f"{name} can't elect a new leader", "losing the leader"
         case Weakness.NO_SPARE_MEMBER:
             size = need(component, redundancy(component))
-            return f"{name} needs {size.needed} of its {size.copies} members to be up", "losing one"
+            members = f"{size.needed} of its {size.copies} members" if size.copies > 1 else "its only voting member"
+            return f"{name} needs {members} to be up", "losing a member"
         case Weakness.CLASSIC_QUEUE:
             return f"{name} is a classic queue, so it isn't replicated", "losing its node"
         case Weakness.UNREPLICATED_TOPIC:
@@ -425,7 +426,9 @@ def _blocked_starts_finding(loss: BlocksStarts, severity: Severity) -> Finding:
 def _unreached_service_finding(service: Service, severity: Severity) -> Finding:
     """Return the finding about a drafted service with one replica that no known flow reaches."""
     remedy = remedy_for_instance(service)
-    acceptance_note = "" if service.spec.singleton else " Suppress this finding if it's a singleton or unused."
+    fix = remedy.fix
+    if not service.spec.singleton:
+        fix = "If it's a singleton or unused, suppress this finding. Otherwise, " + in_lower_case(fix)
     return Finding(
         at=service,
         field=remedy.field,
@@ -434,7 +437,7 @@ def _unreached_service_finding(service: Service, severity: Severity) -> Finding:
             f"{_weakness_in_words(service)} takes it offline. The deployment files don't show which flows depend on it"
         ),
         summary=_summary_of_weakness(service),
-        remedy=remedy.fix + acceptance_note,
+        remedy=fix,
         caused_by=_related_single_host(service),
     )
 
@@ -454,7 +457,7 @@ def _sole_provider_finding(loss: SoleProvider, severity: Severity) -> Finding:
         at=loss.user or loss.provider,
         field="fallback" if loss.user else "",
         severity=severity,
-        message=f"There is no fallback for '{name}', so an outage there {effect}",
+        message=f"There is no fallback for '{name}'. An outage there {effect}",
         summary=summary,
         remedy=remedy,
         related=stopped_flows(loss.point) if loss.point else (),

@@ -96,7 +96,7 @@ def fifth_member_note(cluster: Component) -> Remedy:
     size = redundancy(cluster)
     if isinstance(size, Known) and (size.value.copies, size.value.needed) == (4, 3):
         fifth = implied_edit("nodes", "5", cluster) if stated(cluster.spec, "nodes") == 4 else ""
-        return f" Add a fifth member to '{cluster.label}', because four can't be split evenly three ways." + fifth
+        return f" Add a fifth member to '{cluster.label}', or one location will still hold two of the four." + fifth
     return ""
 
 

@@ -205,7 +205,7 @@ def remedy_for_instance(component: Component) -> Advice:
         case Weakness.NO_SPARE_MEMBER:
             return Advice(count_field(component), _advise_more_members(component))
         case Weakness.CLASSIC_QUEUE:
-            quorum = f"Make '{name}' a quorum queue: " + set_settings(component, {"x-queue-type": "quorum"}) + "."
+            quorum = f"Make '{name}' a quorum queue (" + set_settings(component, {"x-queue-type": "quorum"}) + ")."
             return Advice("settings", quorum + _more_nodes_for_copies(component))
         case Weakness.UNREPLICATED_TOPIC:
             copies = f"Keep 3 replicas of '{name}' (" + quoted_edit("replication_factor: 3", component) + ")"
@@ -397,7 +397,7 @@ def _advise_replication(store: Component) -> Remedy:
             + failover
             + "."
         )
-        return remedy + " That is the total across all shards (`nodes`)."
+        return remedy + " The node count (`nodes`) is the total across all shards."
     if replication.copies_field == "replication.mode":
         mode = "async" if behaves(store, "replicates-asynchronously") else "semi-sync"
         return (
