@@ -146,7 +146,8 @@ class Relocation:
             question = replace(question, at_stake=f"{question.at_stake} {offer}.".lstrip())
         if self._is_written:
             return question
-        if question.path.startswith("flows") and not question.codes and not self._imported.objective:
+        asks_for_slo = question.kind in ("flows", "flows.*.slo.availability")
+        if asks_for_slo and not question.codes and not self._imported.objective:
             hint = " You can also pass `--objective 99.9%`."
             question = replace(question, at_stake=question.at_stake + hint, in_short=question.in_short + hint)
         if (origin := self._origin_at(path)) is None:

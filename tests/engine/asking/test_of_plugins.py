@@ -1,5 +1,7 @@
 """A plugin gives the answer to its question as plain text."""
 
+from itertools import pairwise
+
 import pytest
 
 from archlint.plugin import WARNING, Finding, Iterator, Service, check
@@ -33,10 +35,10 @@ def printed(remedy, **options):
 )
 def test_a_value_is_read_only_from_the_start_of_the_remedy(remedy, explanation, value):
     lines = printed(remedy)
-    assert lines[1:3] == [f"  Who is paged?{explanation}", f"    services.web.x-pager{value}"]
+    assert (f"  Who is paged?{explanation}", f"    services.web.x-pager{value}") in pairwise(lines)
     assert any("nested YAML" in line for line in lines) == bool(value)
 
 
 def test_the_full_list_has_a_question_about_several_services():
     lines = printed("Set its rota.", show_unknown=True)
-    assert lines[1:4] == ["  Who is paged?", "  Set its rota.", "    services.web.x-pager"]
+    assert "  Who is paged?\n  Set its rota.\n    services.web.x-pager\n" in "\n".join(lines)

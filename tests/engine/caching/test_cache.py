@@ -2,6 +2,7 @@
 
 import datetime
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -267,7 +268,7 @@ def test_a_stop_names_the_same_missing_facts():
     commit()
     edit("p", "replicas: 3", "replicas: 1")
     plain, *cached = screens(new_since="HEAD")
-    assert "Not checked: the " in plain
+    assert re.search(r"Not checked: [a-z ]+ \(", plain)
     assert cached == [plain, plain]
 
 

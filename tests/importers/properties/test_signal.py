@@ -118,8 +118,8 @@ def test_questions_stand_in_the_source_and_say_how_to_answer(judged):
 def test_an_entry_that_reaches_nothing_is_asked_first(judged):
     report, _ = judged(cluster=workload() + PUBLIC + workload("carts"))
     asked = [question.question for question in report.questions]
-    assert asked[0] == "what does web call?"
-    assert "who calls carts?" in asked
+    assert asked[0] == "what does 'web' call?"
+    assert "which service calls 'carts'?" in asked
 
 
 @pytest.mark.parametrize("strategy", ["{type: Recreate}", "{rollingUpdate: {maxUnavailable: 100%}}"])

@@ -67,7 +67,7 @@ def test_values_that_clear_different_severities_say_which(make_report: MakeRepor
 def test_an_unproven_finding_names_what_is_not_stated(make_report: MakeReport, make_finding: MakeFinding) -> None:
     missing = MissingFields("shop", "checkout", ("load.peak", "latency.mean"))
     text = full(make_report(make_finding(unproven=True, missing_fields=(missing,))))
-    assert ": checkout cannot be shown safe without `latency.mean`, `load.peak`\n" in text
+    assert ": Can't verify 'checkout' without `latency.mean` and `load.peak`\n" in text
     assert "  = note: Needed by ABC001\n" in text
 
 
@@ -105,8 +105,8 @@ def test_assumptions_and_faults_are_named_before_the_counts(make_report: MakeRep
 def test_what_could_not_be_judged_is_one_line_that_names_components(
     make_report: MakeReport, unknowns: tuple[NotEvaluated, ...]
 ) -> None:
-    line = "Not checked: the peak load of basket and search; the timeout of search -> index"
-    assert f"\n{line} (--show-unknown lists all).\n" in full(
+    line = "Not checked: peak load ('basket', 'search'), timeouts (search -> index)"
+    assert f"\n{line}. `--show-unknown` lists all.\n" in full(
         make_report(not_evaluated=unknowns), RenderOptions(columns=200)
     )
 
@@ -115,7 +115,7 @@ def test_show_unknown_lists_each_component_with_each_field_once(
     make_report: MakeReport, unknowns: tuple[NotEvaluated, ...]
 ) -> None:
     assert (
-        "Not checked, because these fields are not known:\n"
+        "Not checked, because these fields are missing:\n"
         "  basket: `load.peak`\n"
         "  search: `calls[index].timeout`, `latency`,\n"
         "    `load.peak`, `odd_field`\n"

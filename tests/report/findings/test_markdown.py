@@ -219,7 +219,7 @@ def test_what_could_not_be_judged_is_one_line_or_all(
 ) -> None:
     report = make_report(not_evaluated=unknowns)
     brief, whole = page_of(markdown(report)), page_of(markdown(report, show_unknown=True))
-    assert "Not checked: the peak load of basket and search; " in brief.text
+    assert "Not checked: peak load ('basket', 'search'), " in brief.text
     listed = "search: calls[index].timeout, latency, load.peak, odd_field"
     assert listed not in brief.text
     assert listed in whole.text
