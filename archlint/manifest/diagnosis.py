@@ -53,7 +53,7 @@ def with_fix_of_null(problem: Problem, tree: CorrectedTree) -> Problem:
         correction = Correction(problem.path, "entry", f"{key}: {{}}")
         return replace(problem, hint=f"Write `{correction.text}`.", correction=correction)
     if "none" in slot.choices:
-        return replace(problem, hint=f"Write `{key}: none` if there is none. Remove it if you do not know.")
+        return replace(problem, hint=f"Write `{key}: none` if there is none, or remove the key if you don't know.")
     return problem
 
 
@@ -75,7 +75,7 @@ def _warn_of_emptied_mapping(problem: Problem, tree: CorrectedTree) -> Problem:
     is_removal = "remove" in (problem.hint or "").lower()
     if not holder or isinstance(meant[-1], int) or tree.at(meant) != {} or removes_holder or not is_removal:
         return problem
-    return replace(problem, hint=f"{problem.hint} If nothing is left, write `{meant[-1]}: {{}}`.")
+    return replace(problem, hint=f"{problem.hint} If no fields remain, write `{meant[-1]}: {{}}`.")
 
 
 def _prefix_topics_with_broker(tree: CorrectedTree, targets: list[Path]) -> None:

@@ -155,7 +155,7 @@ class Text:
         return core_schema.custom_error_schema(
             core_schema.str_schema(pattern=self.pattern, strict=True),
             custom_error_type=VALUE_ERROR,
-            custom_error_message=f"write {self.what}",
+            custom_error_message=f"expected {self.what}",
         )
 
     def __get_pydantic_json_schema__(self, schema: CoreSchema, handler: GetJsonSchemaHandler) -> JsonSchema:
@@ -163,13 +163,13 @@ class Text:
 
 
 _NAME = ELEMENT_NAME.pattern
-Label = Annotated[str, Text(r"\S", "some text", "text")]
+Label = Annotated[str, Text(r"\S", "a non-empty string", "text")]
 """Any text that is not empty."""
 Name = Annotated[
     str,
     Text(
         f"^{_NAME}$",
-        "a name of letters, digits, `.`, `_` and `-`",
+        "a name (letters, digits, `.`, `_` and `-`)",
         "checkout",
     ),
 ]
@@ -187,22 +187,22 @@ class TextOrNumber(Text):
         return {"anyOf": [Text.__get_pydantic_json_schema__(self, schema, handler), {"type": "integer", "minimum": 0}]}
 
 
-ZoneName = Annotated[str, TextOrNumber(f"^{_NAME}$", "a name of letters, digits, `.`, `_` and `-`", "zone-a")]
+ZoneName = Annotated[str, TextOrNumber(f"^{_NAME}$", "a name (letters, digits, `.`, `_` and `-`)", "zone-a")]
 """Azure calls its zones 1, 2 and 3."""
 OriginText = Annotated[
     str,
     Text(
         "^(read|default|measured|estimated)([ ,:].*)?$",
-        "text that begins with `read`, `default`, `measured` or `estimated`",
+        "a string starting with `read`, `default`, `measured` or `estimated`",
         "estimated",
     ),
 ]
-WorkName = Annotated[str, Text(f"^{_NAME}(/{_NAME}){{0,2}}$", "the name of a flow, an operation or a topic", "buy")]
+WorkName = Annotated[str, Text(f"^{_NAME}(/{_NAME}){{0,2}}$", "a flow, operation or topic name", "buy")]
 Reference = Annotated[
     str,
     Text(
         f"^{_NAME}(/{_NAME}){{0,2}}$",
-        "the name of a component",
+        "a component name",
         "ledger",
     ),
 ]
@@ -210,7 +210,7 @@ Slug = Annotated[
     str,
     Text(
         "^[a-z0-9][a-z0-9+._-]*(@[A-Za-z0-9][A-Za-z0-9._-]*)?$",
-        "a name in small letters, with its version after `@`",
+        "a lower-case name with an optional `@version`",
         "postgresql@16",
     ),
 ]
@@ -219,7 +219,7 @@ AddressRange = Annotated[
     str,
     Text(
         rf"^(({_OCTET}\.){{3}}{_OCTET})?/(3[0-2]|[12]?[0-9])$",
-        "a range of IPv4 addresses such as 10.0.0.0/16, or only its size",
+        "an IPv4 CIDR block such as 10.0.0.0/16, or just its prefix length",
         "10.0.0.0/16",
     ),
 ]
@@ -232,7 +232,7 @@ class _Flag:
         return core_schema.custom_error_schema(
             core_schema.bool_schema(strict=True),
             custom_error_type=VALUE_ERROR,
-            custom_error_message="write true or false",
+            custom_error_message="expected true or false",
         )
 
     def __get_pydantic_json_schema__(self, schema: CoreSchema, handler: GetJsonSchemaHandler) -> JsonSchema:
@@ -332,7 +332,7 @@ def _union_error_message(arms: tuple[object, ...], words: tuple[str, ...]) -> st
     kinds = {"@mapping": "a mapping", "@list": "a list"}
     options = [kinds.get(tag_of(arm)) or _scalar_type_in_words(arm) for arm in arms if get_origin(arm) is not Literal]
     options += [f"`{word}`" for word in words]
-    return "write " + " or ".join(", ".join(options).rsplit(", ", 1))
+    return "expected " + " or ".join(", ".join(options).rsplit(", ", 1))
 
 
 def _scalar_type_in_words(arm: object) -> str:
@@ -340,7 +340,7 @@ def _scalar_type_in_words(arm: object) -> str:
         if isinstance(annotation, Quantity):
             dimension = annotation.dimensions[0]
             return f"{units.noun(dimension)} such as {units.example(dimension)}"
-    return "true or false" if get_args(arm)[:1] == (bool,) else "text"
+    return "true or false" if get_args(arm)[:1] == (bool,) else "a string"
 
 
 _T = TypeVar("_T")

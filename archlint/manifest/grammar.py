@@ -105,25 +105,25 @@ GRAMMARS: Mapping[Dimension, Grammar] = MappingProxyType(
         "rate": _grammar("a rate", "1200/s", _units_per_period(PERIODS), scaled=True),
         "bytes": _grammar("a size", "4KiB", _SIZES),
         "throughput": _grammar(
-            "a size per time",
+            "a data rate",
             "30MB/s",
             {text: f for unit, size in _SIZES.items() for text, f in _units_per_period(PERIODS, unit, size).items()}
             | BITS,
         ),
         "fraction": _grammar("a percentage", "99.9%", {"%": 0.01}, ceiling=1.0),
         "percentage": _grammar("a percentage", "150%", {"%": 0.01}),
-        "multiple": _grammar("a multiple", "1.5x", {"x": 1.0}),
+        "multiple": _grammar("a multiplier", "1.5x", {"x": 1.0}),
         "money": _grammar(
-            "an amount of money per time",
+            "a cost per period",
             "20000 USD/month",
             _units_per_period(PERIODS, "USD", MONTH),
             scaled=True,
             separator=" ",
         ),
-        "transfer_price": _grammar("a price per volume", "0.02 USD/GB", {"USD/GB": 1.0}, scaled=True, separator=" "),
+        "transfer_price": _grammar("a price per GB", "0.02 USD/GB", {"USD/GB": 1.0}, scaled=True, separator=" "),
         "count": _grammar("a count", "12", {"": 1.0}, scaled=True),
         "amount": _grammar("a number", "50k", {"": 1.0}, scaled=True),
-        "growth": _grammar("a growth", "5%/month", {f"%{p}": MONTH / seconds for p, seconds in PERIODS.items()}),
+        "growth": _grammar("a growth rate", "5%/month", {f"%{p}": MONTH / seconds for p, seconds in PERIODS.items()}),
     }
 )
 

@@ -174,7 +174,7 @@ def _with_place(problem: Problem, document: Document) -> Problem:
         return problem
     place = document.spans.place_of(problem.path, problem.on)
     anchor = document.spans.anchor_of(problem.path)
-    related = () if anchor is None else (Related("the anchor is here", anchor),)
+    related = () if anchor is None else (Related("anchor defined here", anchor),)
     return replace(problem, place=place, related=(*problem.related, *related))
 
 
@@ -189,5 +189,5 @@ def _with_option_named(problem: Problem, applied: Applied) -> Problem:
     for length in range(len(problem.path), 0, -1):
         option = applied.changed.get(problem.path[:length])
         if option is not None:
-            return replace(problem, message=f"{problem.message} (given by {option})")
+            return replace(problem, message=f"{problem.message} (from {option})")
     return problem

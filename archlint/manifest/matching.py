@@ -113,8 +113,10 @@ class Matching:
             if drafted_name is None:
                 unmatched.append(((section, name), deployed_name))
             elif drafted_name in matches:
-                message = f"`{name}` and `{matches[drafted_name][1]}` both mean `{drafted_name}` of the files"
-                hint = "Remove one, or give it another name under `deployed`."
+                message = (
+                    f"'{name}' and '{matches[drafted_name][1]}' both match '{drafted_name}' in the deployment files"
+                )
+                hint = "Remove one of them, or set its `deployed` to a different name."
                 self.problems.append(Problem("MAN003", message, (section, name), "key", hint=hint))
             else:
                 matches[drafted_name] = section, name
@@ -129,8 +131,8 @@ class Matching:
         """Yield a problem for each component that is deployed under another name while the files use its name too."""
         for section, name, fields in components_of(self._stated):
             if name in unmatched_drafted:
-                message = f"`{name}` is deployed as `{fields[DEPLOYED]}`, but the files have a `{name}` too"
-                hint = f"Choose another name, or add a component with `deployed: {name}`."
+                message = f"'{name}' is deployed as '{fields[DEPLOYED]}', but the deployment files also define '{name}'"
+                hint = f"Rename this component, or add one with `deployed: {name}`."
                 yield Problem("MAN003", message, (section, name), "key", hint=hint)
 
     def _orphan(self, path: Path, deployed_name: str, unmatched_drafted: list[str]) -> Orphan | None:

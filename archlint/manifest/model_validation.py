@@ -43,5 +43,5 @@ def _stated_path(data: dict[str, Any], location: Iterable[str | int]) -> Path:
 
 
 def _problem(path: Path, reason: str) -> Problem:
-    hint = f"`archlint explain {path[0]}` lists the fields."
-    return Problem("MAN002", f"{wording.label(path)} is not valid: {reason}", path, hint=hint)
+    hint = f"Run `archlint explain {path[0]}` to list the valid fields."
+    return Problem("MAN002", f"{wording.label(path)} is invalid: {reason}", path, hint=hint)

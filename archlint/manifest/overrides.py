@@ -112,7 +112,7 @@ def parse_assignment(text: str) -> Assignment:
     """Parse `[system:]ROUTE=VALUE`. Raises OverrideError."""
     equals = _UP_TO_EQUALS.match(text)
     if equals is None:
-        raise OverrideError(f"--set {text}", "`=` is missing; write ROUTE=VALUE, or ROUTE= to remove what is there")
+        raise OverrideError(f"--set {text}", "missing `=`; use PATH=VALUE to set a field, or PATH= to remove it")
     system = _SYSTEM.match(text)
     start = system.end() if system else 0
     route = text[start : equals.end() - 1].strip()
@@ -121,10 +121,10 @@ def parse_assignment(text: str) -> Assignment:
     except RouteError as error:
         raise OverrideError(f"--set {text}", error.message) from None
     if not parts:
-        raise OverrideError(f"--set {text}", "the route before `=` is missing")
+        raise OverrideError(f"--set {text}", "missing field path before `=`")
     if parts[0].name == "from":
         # The files are read before any assumption applies.
-        raise OverrideError(f"--set {text}", "`from` cannot be assumed; choose an environment with --env NAME")
+        raise OverrideError(f"--set {text}", "`from` can't be overridden; choose an environment with --env NAME")
     try:
         value = parse_value(parts[-1].name, text[equals.end() :].strip())
     except OverrideError as error:
@@ -138,7 +138,7 @@ def parse_scale(text: str) -> Decimal:
 
     match = _FACTOR.fullmatch(text.strip())
     if match is None:
-        raise OverrideError(f"--scale-load {text}", "write a multiple such as 1.9x")
+        raise OverrideError(f"--scale-load {text}", "expected a multiplier such as 1.9x")
     return Decimal(match[1])
 
 
@@ -156,7 +156,7 @@ def apply_overrides(data: dict[str, Any], overrides: Overrides) -> Applied:
         applied.assumptions.append(f"every declared load x {overrides.scale_load}")
     for assignment in overrides.assignments:
         if assignment.system not in (None, _system_name(data)):
-            applied.unmatched.append(OtherSystemError(assignment.option, f"no system is named `{assignment.system}`"))
+            applied.unmatched.append(OtherSystemError(assignment.option, f"unknown system '{assignment.system}'"))
             continue
         try:
             _assign(tree, applied, assignment)
@@ -185,10 +185,10 @@ def parse_value(field: str | int | None, value: str) -> Any:
     key = "settings" if field == "settings" else "value"
     document = read(f"{key}: {value}\n".encode(), "--set")
     if document.nulls:
-        raise OverrideError(value, "a value cannot be null; write `none`, or nothing to remove what is there")
+        raise OverrideError(value, "the value can't be null; use `none`, or leave it empty to remove the field")
     if document.problems or document.data is None or list(document.data) != [key]:
         reason = document.problems[0].message if document.problems else "more than one value"
-        raise OverrideError(value, f"`{value}` is not one YAML value: {reason}")
+        raise OverrideError(value, f"`{value}` is not a single YAML value: {reason}")
     return document.data[key]
 
 
@@ -269,8 +269,10 @@ def _paths_to_remove(data: dict[str, Any], assignment: Assignment) -> list[Path]
         if not assignment.is_pattern:
             path = _extend_path((), assignment.route, data)
             if default := supplied_by(data, path):
-                raise RouteError(f"the value comes from `{format_route(default, data)}`; set it to `none`") from None
-            raise RouteError("nothing is stated there that could be removed") from None
+                raise RouteError(
+                    f"the value is inherited from `{format_route(default, data)}`; set it to `none`"
+                ) from None
+            raise RouteError("the field is not set, so there is nothing to remove") from None
         raise
 
 
@@ -286,7 +288,7 @@ def _describe_assignment(original: Any, paths: list[Path], assignment: Assignmen
     default = supplied_by(original, path) if old_value is ABSENT else None
     if default and path[2 - len(default) :] == default[2:]:
         old_value = value_at(original, default)
-    old_text = "was not stated" if old_value is ABSENT else f"was {flow(old_value)}"
+    old_text = "was not set" if old_value is ABSENT else f"was {flow(old_value)}"
     return f"{system}{format_route(path, original)} {change} ({old_text})"
 
 

@@ -37,7 +37,7 @@ def quantity(value: object, dimensions: tuple[Dimension, ...], worst: Worst, lea
     else:
         number = parse_quantity(value, "amount", worst)
     if number < least:
-        raise ValueError(f"{value} is below {least:g}")
+        raise ValueError(f"expected at least {least:g}, got {value}")
     return number
 
 
@@ -62,20 +62,20 @@ def day(value: object) -> date:
     """Return the date that a text in the form YYYY-MM-DD names."""
     # The language writes YYYY-MM-DD; fromisoformat takes other forms of ISO 8601 as well.
     if not isinstance(value, str) or not _has_date_form(value.removesuffix("\n")):
-        raise WrongFormError("write a date as YYYY-MM-DD")
+        raise WrongFormError("expected a date (YYYY-MM-DD)")
     try:
         return date.fromisoformat(value.strip())
     except ValueError:
-        raise ValueError(f"`{value}` is not a day of the calendar") from None
+        raise ValueError(f"`{value}` is not a valid date") from None
 
 
 def setting(value: object) -> str | int | float | bool:
     """Return the value of a technology's setting unchanged, if it is text, a finite number or a boolean."""
     if isinstance(value, float) and not math.isfinite(value):
-        raise WrongFormError("write a finite number")
+        raise WrongFormError("expected a finite number")
     if isinstance(value, str | int | float | bool):
         return value
-    raise ValueError("a setting is text, a number, true or false")
+    raise ValueError("expected a string, a number, true or false")
 
 
 def chooser(tags: frozenset[str], words: frozenset[str], text: bool) -> Callable[[object], str | None]:

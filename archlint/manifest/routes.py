@@ -113,7 +113,7 @@ def resolve(parts: Sequence[RouteStep], data: Any, *, absent: bool = False, top:
     path: Path = ()
     for index, part in enumerate(parts):
         if part.any:
-            raise RouteError(f"`*` matches any name; state one {_after_route_in_words(parts[:index])}")
+            raise RouteError(f"`*` isn't allowed here; use a specific name {_after_route_in_words(parts[:index])}")
         step = _step(part, data)
         if step is None:
             if absent and isinstance(data, dict | None) and _are_all_keys(parts[index:]):
@@ -204,14 +204,14 @@ def _child(data: Any, step: str | int) -> Any:
 def _parse_key(text: str, position: int) -> tuple[RouteStep, int]:
     """Parse `.key` or `.*` at a position, and return the part and the position after it."""
     if position and text[position] != ".":
-        raise RouteError(f"`.` or `[` is missing before `{text[position]}`", position + 1)
+        raise RouteError(f"expected `.` or `[` before `{text[position]}`", position + 1)
     position += position > 0
     if text.startswith("*", position):
         return RouteStep(), position + 1
     match = _KEY.match(text, position)
     if match is None:
-        problem = f"`{text[position]}` cannot stand in a key" if position < len(text) else "the route ends with `.`"
-        raise RouteError(f'{problem}; a key of other characters is written ["like this"]', position + 1)
+        problem = f"unexpected `{text[position]}` in a key" if position < len(text) else "the path ends with `.`"
+        raise RouteError(f'{problem}; quote keys with special characters ["like this"]', position + 1)
     return RouteStep(match[0]), match.end()
 
 
@@ -226,7 +226,7 @@ def _parse_bracket(text: str, opened: int) -> tuple[RouteStep, int]:
     else:
         match = _NAME.match(text, position)
         if match is None:
-            raise RouteError("`[` is followed by no name; other characters are written in quotes", position + 1)
+            raise RouteError("expected a name after `[`; quote names with special characters", position + 1)
         name, position = match[0], match.end()
         if _DIGITS.fullmatch(name):
             return RouteStep(index=_parse_index(name, opened + 2), bracketed=True), _skip_closing_bracket(
@@ -243,11 +243,11 @@ def _parse_quoted(text: str, position: int) -> tuple[str, int]:
     """Parse a name in double quotes, and return it and the position after it."""
     match = _QUOTED.match(text, position)
     if match is None:
-        raise RouteError("the quote is never closed", position + 1)
+        raise RouteError("missing closing quote", position + 1)
     try:
         return str(json.loads(match[0], strict=False)), match.end()
     except ValueError:
-        raise RouteError("the quoted name has an unknown escape", position + 1) from None
+        raise RouteError("unknown escape sequence in a quoted name", position + 1) from None
 
 
 def _parse_index(digits: str, column: int) -> int:
@@ -259,7 +259,7 @@ def _parse_index(digits: str, column: int) -> int:
 def _skip_closing_bracket(text: str, position: int) -> int:
     """Return the position after the `]` that must be at this position. Raises RouteError if it is missing."""
     if not text.startswith("]", position):
-        raise RouteError("`]` is missing", position + 1)
+        raise RouteError("missing `]`", position + 1)
     return position + 1
 
 
@@ -317,11 +317,11 @@ def _missing_part_error(parts: Sequence[RouteStep], index: int, data: Any, top: 
     if isinstance(data, list):
         names = [name for item in data if (name := item_name(item)) is not None]
         if not part.bracketed:
-            return RouteError(f"{where} is a list; an item is written {_example_item(names)}")
+            return RouteError(f"{where} is a list; select an item with {_example_item(names)}")
     elif isinstance(data, dict):
         names = [key for key in data if isinstance(key, str)]
     else:
-        return RouteError(f"{where} holds a single value, it has no `{part}`")
+        return RouteError(f"{where} is a single value, so it has no `{part}`")
     from difflib import get_close_matches  # only for a suggestion: its import is slow
 
     similar = get_close_matches(part.name or "", names, 1)

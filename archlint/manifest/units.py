@@ -66,7 +66,7 @@ class UnitError(ValueError):
     def __init__(
         self, fault: str, kind: ErrorKind, *, advice: str = "", example: str = "", values: tuple[str, ...] = ()
     ) -> None:
-        to_write = f"one such as {example}" if example else advice
+        to_write = f"something like {example}" if example else advice
         super().__init__(f"{fault}; write {to_write}" if to_write else fault)
         self.kind: ErrorKind = kind
         self.fault = fault
@@ -104,12 +104,12 @@ def parse_quantity(value: object, dimension: Dimension, worst: Worst = "high") -
         return float(value)
     grammar = GRAMMARS[dimension]
     if isinstance(value, bool) or not isinstance(value, int | float):
-        raise UnitError(f"{_value_in_words(value)} is not {grammar.noun}", "range", example=grammar.example)
+        raise UnitError(f"expected {grammar.noun}, got {_value_in_words(value)}", "range", example=grammar.example)
     number = _checked_number(value, f"{value}")
     if number and dimension not in ("count", "amount"):
         raise _missing_unit_error(f"{value}", number, dimension)
     if dimension == "count" and not number.is_integer():
-        raise UnitError(f"{value} is not a whole number", "range")
+        raise UnitError(f"expected a whole number, got {value}", "range")
     return number
 
 
@@ -170,7 +170,7 @@ def _parse_text(text: str, dimension: Dimension, worst: Worst) -> float:
     if not dots:
         return _canonical_value(*_split_number_and_unit(low, text, dimension), text, dimension)
     if dimension == "count":
-        raise UnitError(f"`{text}` is a range", "range", advice="one count such as 12")
+        raise UnitError(f"`{text}` is a range", "range", advice="a single count such as 12")
     return _parse_range(low, high, text, dimension, worst)
 
 
@@ -184,8 +184,8 @@ def _parse_range(low: str, high: str, text: str, dimension: Dimension, worst: Wo
     highest = _canonical_value(high_number, high_unit, text, dimension)
     lowest = _canonical_value(low_number, low_unit, text, dimension)
     if lowest >= highest:
-        problem = "is empty" if lowest == highest else "runs backwards"
-        raise UnitError(f"the range `{text}` {problem}", "range", advice="the lower end first, then the higher")
+        problem = "is empty" if lowest == highest else "is reversed"
+        raise UnitError(f"the range `{text}` {problem}", "range", advice="the lower bound first, then the upper")
     return Ranged(lowest, highest, worst)
 
 
@@ -194,15 +194,15 @@ def _unit_of_first(number: str, unit: str, last: Unit, text: str, dimension: Dim
     if unit == "":
         if last.scale and float(number):
             raise UnitError(
-                f"`{text}` leaves open whether its first end is {number} or {number}{last.scale}",
+                f"`{text}` could start at either {number} or {number}{last.scale}",
                 "unit",
-                advice=f"{number}{last.scale}..{text.partition('..')[2]}, or both ends without {last.scale}",
+                advice=f"{number}{last.scale}..{text.partition('..')[2]}, or both bounds without {last.scale}",
             )
         return last.base
     if unit in SCALES and last.base and GRAMMARS[dimension].scaled:
         return unit + last.base
     if _look_up_unit(number, unit, text, dimension).base != last.base:
-        raise UnitError(f"the ends of `{text}` have different units", "unit", advice=f"both in {last.base}")
+        raise UnitError(f"the range `{text}` mixes units", "unit", advice=f"both bounds in {last.base}")
     return unit
 
 
@@ -225,12 +225,12 @@ def _canonical_value(number: str, unit: str, text: str, dimension: Dimension) ->
     factor = 1.0 if value == 0 and unit == "" else _look_up_unit(number, unit, text, dimension).factor
     converted = _checked_number(_convert(value, factor, dimension), text)
     if converted > GRAMMARS[dimension].ceiling:
-        raise UnitError(f"`{text}` is above 100%", "range")
+        raise UnitError(f"expected at most 100%, got `{text}`", "range")
     if dimension == "count":
         # 8.19 * 1e9 is 8189999999.999999.
         whole = float(round(converted))
         if abs(converted - whole) > 1e-9 * whole:
-            raise UnitError(f"`{text}` is not a whole number", "range")
+            raise UnitError(f"expected a whole number, got `{text}`", "range")
         return whole
     return converted
 
@@ -256,7 +256,7 @@ def _look_up_unit(number: str, unit: str, text: str, dimension: Dimension) -> Un
         return known_unit
     if unit == "":
         raise _missing_unit_error(f"`{text}`", float(number), dimension)
-    fault = f"`{text}` has no known unit"
+    fault = f"unknown unit in `{text}`"
     if unit == "m" and dimension == "amount":  # Kubernetes counts processors in thousandths
         millions = f"{number}{grammar.separator}M"
         thousandths = decimal(float(number) / 1000)
@@ -273,7 +273,7 @@ def _unreadable_error(text: str, grammar: Grammar) -> UnitError:
         from archlint.manifest.text.slips import on_comma
 
         return UnitError(on_comma(text), "unit")
-    return UnitError(f"`{text}` is not {grammar.noun}", "unit", example=grammar.example)
+    return UnitError(f"expected {grammar.noun}, got `{text}`", "unit", example=grammar.example)
 
 
 def meant_unit(unit: str, grammar: Grammar) -> str | None:
@@ -318,13 +318,13 @@ def _missing_unit_error(shown: str, number: float, dimension: Dimension) -> Unit
 def _checked_number(value: float, shown: str) -> float:
     """Return the value as a float. Raises UnitError if it is negative or not finite."""
     if value < 0:
-        raise UnitError(f"{shown} is negative", "range", advice="zero or more")
+        raise UnitError(f"expected zero or more, got {shown}", "range")
     try:
         number = float(value)
     except OverflowError:
         number = math.inf
     if not math.isfinite(number):
-        raise UnitError(f"{_truncate(shown)} is not a finite number", "range")
+        raise UnitError(f"expected a finite number, got {_truncate(shown)}", "range")
     return number
 
 

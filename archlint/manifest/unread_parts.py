@@ -18,8 +18,8 @@ def notes_on_unread_parts(document: Document, known_blocks: Container[str]) -> I
         place = document.spans.key_place(path) if _looks_like_a_part(path, block) else None
         if place is not None and name not in known_blocks and not _holds_anchor(document, path):
             message = (
-                f"`{name}` under `{path[-2]}` is not read, because it begins with `x-`; "
-                f"to have it checked, give it another name, such as `x_{name[2:]}`"
+                f"'{name}' under `{path[-2]}` is ignored because it starts with `x-`; "
+                f"to check it, rename it to something like `x_{name[2:]}`"
             )
             yield Note(message, document.name, place.line)
 

@@ -40,11 +40,11 @@ def _misplaced_live_fields(data: dict[str, Any]) -> Iterator[Problem]:
             if isinstance(fields, dict) and ("deployed" in fields or "misread" in fields):
                 key = "deployed" if "deployed" in fields else "misread"
                 if section == "defaults":
-                    need, hint = "has no default; state it for each component", None
+                    need, hint = "can't be set in `defaults`; set it on each component", None
                 elif is_detached(data):
                     need, hint = "can't be used with `from: none`", "Remove it, or set `from: auto`."
                 else:
-                    need, hint = "needs `from`", "Add `from: auto` at the top of the manifest."
+                    need, hint = "requires `from`", "Add `from: auto` at the top of the manifest."
                 yield Problem("MAN002", f"`{key}` {need}", (section, name, key), "key", hint=hint)
 
 

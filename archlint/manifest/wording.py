@@ -6,16 +6,16 @@ from collections.abc import Mapping
 
 from archlint.manifest.text.problems import Path
 
-NAME = "begin with a letter or a digit, then use only letters, digits, `.`, `_` and `-`"
+NAME = "names start with a letter or digit and contain only letters, digits, `.`, `_` and `-`"
 
 
 def not_a_name(value: object) -> str:
     """Return the message that a value is not a valid name."""
-    return f"`{value}` is not a name; {NAME}"
+    return f"invalid name `{value}`; {NAME}"
 
 
 def plain(value: object) -> str:
-    """Return a value of the manifest in words, such as "a mapping" or `the text "abc"`."""
+    """Return a value of the manifest in words, such as "a mapping" or `the string "abc"`."""
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, Mapping):
@@ -24,13 +24,13 @@ def plain(value: object) -> str:
         return "a list"
     if isinstance(value, float):
         return {"nan": ".nan", "inf": ".inf", "-inf": "-.inf"}.get(str(value), f"{value:.12g}")
-    return f'the text "{shortened(value)}"' if isinstance(value, str) else "nothing" if value is None else str(value)
+    return f'the string "{shortened(value)}"' if isinstance(value, str) else "nothing" if value is None else str(value)
 
 
 def label(path: Path) -> str:
-    """Return the last key of a path in backticks, or "each of `key`" for an item of a list."""
+    """Return the last key of a path in backticks, or "each item in `key`" for an item of a list."""
     key = next((part for part in reversed(path) if isinstance(part, str)), "manifest")
-    return f"`{key}`" if path and isinstance(path[-1], str) else f"each of `{key}`"
+    return f"`{key}`" if path and isinstance(path[-1], str) else f"each item in `{key}`"
 
 
 def shortened(value: object) -> str:

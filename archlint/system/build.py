@@ -89,11 +89,11 @@ def _duplicate_name_problem(system: System, path: Path, first: Component) -> Pro
     place = system.document.spans.place_of(first.path, on="key")
     return Problem(
         code="MAN003",
-        message=f"`{path[-1]}` is already the name of a {first.kind}; names are unique across all sections",
+        message=f"'{path[-1]}' is already the name of a {first.kind}; names must be unique across all sections",
         path=path,
         on="key",
-        hint=f"Rename it, such as to `{path[-1]}-{str(path[0]).removesuffix('s')}`, also where others refer to it.",
-        related=(Related(f"the {first.kind} `{first.name}`", place),),
+        hint=f"Rename it, for example to `{path[-1]}-{str(path[0]).removesuffix('s')}`, and update references to it.",
+        related=(Related(f"the {first.kind} '{first.name}' is defined here", place),),
     )
 
 

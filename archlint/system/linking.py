@@ -128,7 +128,7 @@ class _Linker:
         if (topic := only_topic(target)) and self._may_name_broker(path, topic):
             return topic
         if target.spec is not None:
-            message = f"`{reference}` is a {target.kind}; a topic is written `broker/topic`"
+            message = f"'{reference}' is a {target.kind}, not a topic; expected `broker/topic`"
             hint = self._fix_for_topic(path, str(reference))
             self.problems.append(Problem(code="MAN004", message=message, path=path, hint=hint))
         return None
@@ -359,12 +359,9 @@ class _Linker:
         if name is None or name == NONE or name in known:
             return
         suggestion = self.directory.suggest(name, known)
-        article = "an" if kind[0] in "aeiou" else "a"
-        message = f"`{name}` is not {article} {kind} in the manifest" + (
-            f"; did you mean `{suggestion}`?" if suggestion else ""
-        )
+        message = f"unknown {kind} '{name}'" + (f"; did you mean `{suggestion}`?" if suggestion else "")
         names = ", ".join(f"`{other}`" for other in islice(known, NAMES_SHOWN))
-        hint = f"Use a known name, such as {names}. Or add this {kind}." if names else f"Add this {kind}."
+        hint = f"Use an existing name, such as {names}. Or declare this {kind}." if names else f"Declare this {kind}."
         self.problems.append(
             Problem(
                 "MAN004",

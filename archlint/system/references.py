@@ -45,9 +45,9 @@ class Directory:
         """
         local = self._local_matches(system, reference)
         if len(local) > 1:
-            readings = " and ".join(f"a {component.kind}" for component in local)
+            readings = " or ".join(f"a {component.kind}" for component in local)
             return Unresolved(
-                f"`{reference}` is ambiguous: {readings} of this system can be meant", hint="Rename one of them."
+                f"'{reference}' is ambiguous; it could be {readings} in this system", hint="Rename one of them."
             )
         if local:
             return local[0]
@@ -73,13 +73,14 @@ class Directory:
             return self._unresolved(system, reference)
         names = [f"{other.name}/{component}" for component in other.components]
         suggestion = self.suggest(reference, names)
-        message = f"`{reference}` is not in the manifest"
-        ask = f"{other.spec.owner or 'its team'} what has become of it."
+        message = f"'{reference}' is not defined in the manifest"
+        team = f"the '{other.spec.owner}' team" if other.spec.owner else "the owning team"
+        ask = f"{team} what happened to it."
         shown = ", ".join(f"`{name}`" for name in names[:NAMES_SHOWN])
-        hint = f"Use a name of that system: {shown}. Or ask {ask}" if names else f"Ask {ask}"
+        hint = f"Use a name from that system: {shown}. Or ask {ask}" if names else f"Ask {ask}"
         if suggestion:
             return Unresolved(f"{message}; did you mean `{suggestion}`?", tuple(names), hint)
-        return Unresolved(f"{message} of {other.name}", hint=hint)
+        return Unresolved(f"{message} for '{other.name}'", hint=hint)
 
     @staticmethod
     def _local_matches(system: System, reference: str) -> list[Component]:
@@ -95,7 +96,8 @@ class Directory:
         suggestion = self.suggest(reference, self._referable_names(system))
         hint = f"; did you mean `{suggestion}`?" if suggestion else ""
         return Unresolved(
-            f"`{reference}` is not in the manifest{hint}", tuple(self._referable_names(system)) if suggestion else ()
+            f"'{reference}' is not defined in the manifest{hint}",
+            tuple(self._referable_names(system)) if suggestion else (),
         )
 
     def _referable_names(self, system: System) -> Iterator[str]:
@@ -141,11 +143,11 @@ def fix_for_unknown(system: System, *, is_topic: bool) -> str:
     if len(candidates) > NAMES_SHOWN:
         command = " (`archlint import auto .` lists all)" if is_live else ""
         names.append(f"{len(candidates) - NAMES_SHOWN:,} more{command}")
-    start = f"Use a known name: {', '.join(names)}. Or add" if names else "Add"
+    start = f"Use an existing name: {', '.join(names)}. Or add" if names else "Add"
     if is_topic:
-        return f"{start} it under `topics` of its broker, and write `broker/topic`."
-    deployed_hint = ", with `deployed: NAME` if the files call it NAME" if is_live else ""
-    return f"{start} it: under `externals` if others run it, else in its section{deployed_hint}."
+        return f"{start} it under its broker's `topics` and refer to it as `broker/topic`."
+    deployed_hint = " If the deployment files use another name, set `deployed: NAME`." if is_live else ""
+    return f"{start} it to the matching section (`externals` if someone else runs it).{deployed_hint}"
 
 
 def fix_for_topic(system: System, reference: str, near: str) -> str | None:
@@ -163,22 +165,22 @@ def fix_for_topic(system: System, reference: str, near: str) -> str | None:
         technology = system.caches[head].spec.technology if head in system.caches else None
         fields = {"technology": technology} if technology else {}
         line = flow({f"{head}-queues": {**fields, "runs_on": [head], "topics": {topic: {}}}})[1:-1]
-        return f"A queue in a store is a broker. Write `{head}-queues/{topic}`, and add under `brokers`: `{line}`."
+        return f"Declare the queue as a broker by adding `{line}` under `brokers`, then use `{head}-queues/{topic}`."
     brokers = {broker.name: list(broker.spec.topics or ()) for broker in system.brokers.values()}
     if reference.count("/") > 1 or (not brokers and system.document.layers is not None):
         return None
     if not brokers:
         broker, topic = (head, name) if name else ("queues", head)
         section = f"`brokers: {{{broker}: {{topics: {{{topic}: {{}}}}}}}}`"
-        return f"Add the section {section}." if name else f"Write `{broker}/{topic}`, and add the section {section}."
+        return f"Add the section {section}." if name else f"Write `{broker}/{topic}` and add the section {section}."
     intended = meant_topic(reference, brokers, near)
     broker, _, topic = intended.partition("/")
     if topic in brokers[broker]:
         return f"Write `{intended}`."
-    addition = f"`{topic}: {{}}` to `topics` of `{broker}`"
+    addition = f"`{topic}: {{}}` under `topics` in '{broker}'"
     if not brokers[broker]:
-        addition = f"`topics: {{{topic}: {{}}}}` to `{broker}`"
-    return f"Add {addition}." if intended == reference else f"Write `{intended}`, and add {addition}."
+        addition = f"`topics: {{{topic}: {{}}}}` to '{broker}'"
+    return f"Add {addition}." if intended == reference else f"Write `{intended}` and add {addition}."
 
 
 def correction_of_topic(system: System, path: Path, name: str) -> Correction | None:

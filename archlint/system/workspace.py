@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 from archlint.manifest.loading import Loaded, as_corrected
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.text.problems import Problem, Related
+from archlint.phrases import listed
 from archlint.records import dataclass, field, replace
 from archlint.system.build import build_system
 from archlint.system.dependencies import join_replicas
@@ -136,9 +137,9 @@ def _duplicate_system_problem(name: str, first_document: Document) -> Problem:
     first_place = first_document.spans.place_of(("system", "name"), on="value")
     return Problem(
         code="MAN003",
-        message=f"two systems are named `{name}`; the first is in {first_document.name}",
+        message=f"duplicate system name '{name}'; first defined in {first_document.name}",
         path=("system", "name"),
-        related=(Related(f"the first `{name}`", first_place, first_document.name),),
+        related=(Related(f"'{name}' is first defined here", first_place, first_document.name),),
     )
 
 
@@ -156,12 +157,14 @@ def _possible_component_names(data: dict[str, Any] | None) -> Iterator[str]:
 
 def unknown_technology_words(name: str, nearest: Sequence[str]) -> tuple[str, str]:
     """Return the message and the Fix for a technology that the catalogue does not have."""
-    message = f"The catalogue does not have `{name}`, so its limits are not checked"
+    message = f"`{name}` is not in the technology catalogue, so its limits aren't checked"
     if not nearest:
         return message, (
-            "State its limits as `rate_limit` or `ceilings` of the component. "
-            "Or describe it in a file, in a folder that the configuration names under `technologies`."
+            "Declare its limits with `rate_limit` or `ceilings` on the component. "
+            "Or write a technology file and list its folder under `technologies` in the configuration."
         )
-    names = ", ".join(f"`{slug}`" for slug in nearest)
-    remedy = f"If that is meant, write `technology: {nearest[0]}`. `archlint catalog technologies` lists all names."
-    return f"{message}; nearest: {names}", remedy
+    names = listed([f"`{slug}`" for slug in nearest], "or")
+    remedy = (
+        f"If it is a typo, write `technology: {nearest[0]}`. Run `archlint catalog technologies` to list all names."
+    )
+    return f"{message}; did you mean {names}?", remedy

@@ -138,8 +138,8 @@ class Corrector:
         self.tree.add(site.slot, site.meant, {})
         if _is_unnamed_item(item, site.value):
             name = "main" if site.written[-1] == site.meant[-1] else str(site.written[-1])
-            hint = f"Put its fields under a name, such as `{name}:`."
-            self._report_key(site.written, f"`{site.meant[-1]}` must be a mapping of names, not of fields", hint)
+            hint = f"Nest the fields under a name, such as `{name}:`."
+            self._report_key(site.written, f"expected named entries under `{site.meant[-1]}`, got fields", hint)
             self._visit(Site(item, site.value, site.written, (*site.meant, name)))
             return
         for name, value in site.value.items():
@@ -153,8 +153,8 @@ class Corrector:
             self._visit(site)
             return
         name = site.meant[-1]
-        message = f"`{name}` is {messages.thing((section, name))}, not a service"
-        self._report_key(site.written, message, f"Move it to the section `{section}`.")
+        message = f"'{name}' is {messages.thing((section, name))}, not a service"
+        self._report_key(site.written, message, f"Move it to the `{section}` section.")
         self._visit(Site(element(section), site.value, site.written, (section, name)))
 
     def _valid_name(self, site: Site, name: str) -> str:
@@ -163,7 +163,7 @@ class Corrector:
             return name
         valid = as_name(name) or "main"
         correction = Correction((*site.written, name), "key", valid)
-        self._report_key(correction.path, wording.not_a_name(name), f"Write `{valid}`.", correction)
+        self._report_key(correction.path, wording.not_a_name(name), f"Rename it to `{valid}`.", correction)
         return valid
 
     def _visit_list(self, site: Site) -> None:
@@ -179,7 +179,7 @@ class Corrector:
             self._report_wrong_value(site, note)
             self._visit_fields(Site(site.slot, site.value[0], (*site.written, 0), site.meant))
         else:
-            self._report_wrong_value(site, "Remove the dashes: its fields stand directly below it.")
+            self._report_wrong_value(site, "Remove the dashes and put the fields directly under the key.")
             for index, value in enumerate(site.value):
                 if isinstance(value, dict):
                     self._visit_fields(Site(site.slot, value, (*site.written, index), site.meant))
@@ -189,8 +189,8 @@ class Corrector:
         items = [_named_item(site, item, index) for index in range(len(site.value))]
         first_mapping = next(index for index, value in enumerate(site.value) if isinstance(value, dict))
         name = items[first_mapping].meant[-1]
-        advice_end = f" in place of `- name: {name}`" if "name" in site.value[first_mapping] else ", without a dash"
-        self._report_wrong_value(site, f"Write each item under its name: `{name}:`{advice_end}.")
+        advice_end = f" instead of `- name: {name}`" if "name" in site.value[first_mapping] else ", without a dash"
+        self._report_wrong_value(site, f"Use each item's name as its key: `{name}:`{advice_end}.")
         self.tree.add(site.slot, site.meant, {})
         for item_site in items:
             self._visit_item(item_site)
@@ -205,12 +205,12 @@ class Corrector:
             return
         if name_key is None or not all(isinstance(value, dict) for value in site.value.values()):
             self._report_wrong_value(
-                site, "Make it an item: put `- ` before its first field, or `[ ]` around its braces."
+                site, "Make it a list by adding `- ` before the first field, or `[ ]` around the braces."
             )
             self._visit(Site(item, site.value, site.written, self.tree.next_item(site.meant)))
             return
         name = next(iter(site.value))
-        self._report_wrong_value(site, f"Write each as an item: `- {name_key}: {name}` in place of `{name}:`.")
+        self._report_wrong_value(site, f"Write each entry as a list item: `- {name_key}: {name}` instead of `{name}:`.")
         for name, fields in site.value.items():
             self._visit(Site(item, {name_key: name, **fields}, (*site.written, name), self.tree.next_item(site.meant)))
 
@@ -376,10 +376,10 @@ class Corrector:
         """Suggest renaming, moving or merging a misplaced mapping or list, and visit it at its new place."""
         key = str(site.meant[-1])
         if self.tree.at(site.meant) is not ABSENT and isinstance(self.tree.written_value(site.meant), dict | list):
-            self.problems.append(replace(move.problem, hint=f"Move what it holds into `{key}`. {move.note}".strip()))
+            self.problems.append(replace(move.problem, hint=f"Move its contents into `{key}`. {move.note}".strip()))
         elif is_in_place and self.tree.at(site.meant) is ABSENT:
             correction = Correction(site.written, "key", key, move.is_certain)
-            hint = f"Write `{key}:` in place of `{site.written[-1]}:`. {move.note}".strip()
+            hint = f"Replace `{site.written[-1]}:` with `{key}:`. {move.note}".strip()
             self.problems.append(replace(move.problem, hint=hint, correction=correction))
         else:
             self.moves.append(replace(move, is_certain=False))
@@ -391,7 +391,7 @@ class Corrector:
         self.tree.connect((*site.meant, len(self.tree.at(site.meant))), site.written)
         self.tree.add(site.slot, site.meant, items.value)
         self.tree.doubts.add(site.meant)
-        hint = f"Remove it, and add `{flow(items.value).strip('[]')}` to the list `{site.meant[-1]}`."
+        hint = f"Remove it and add `{flow(items.value).strip('[]')}` to the `{site.meant[-1]}` list."
         self.problems.append(replace(move.problem, hint=hint))
 
     def _place_value(self, site: Site, move: Move) -> None:
@@ -405,7 +405,7 @@ class Corrector:
         is_in_place = self.tree.written_path(site.meant[:-1]) == site.written[:-1]
         if not agrees and is_in_place:
             line = flow({site.meant[-1]: self.tree.at(site.meant)})[1:-1]
-            hint = f"Another key here gives `{line}`: keep the one that is right. {move.note}".strip()
+            hint = f"Another key here already sets `{line}`. Keep only the correct one. {move.note}".strip()
             self.problems.append(replace(move.problem, hint=hint))
             return
         if corrected is None and is_in_place and (choice := messages.choice_of_words(site.slot)):
@@ -431,7 +431,7 @@ class Corrector:
             if not isinstance(stated, dict):
                 continue
             if "any_of" in stated and "to" in stated:
-                self._report_key(self.tree.written_path(path), messages.ONE_TARGET_MESSAGE, "Remove `to`, or `any_of`.")
+                self._report_key(self.tree.written_path(path), messages.ONE_TARGET_MESSAGE, "Remove `to` or `any_of`.")
                 self._with_two_targets.append(path)
             for key in needed_keys(slot):
                 if key not in stated and "any_of" not in stated:
@@ -445,7 +445,7 @@ class Corrector:
         self.tree.examples.add(path)
         # The reader has reported a null. And a mapping that a correction made shows the key in its line.
         if self.tree.written_path(path) not in nulls and self.tree.is_written_mapping(path[:-1]):
-            message = f"{messages.thing(path[:-1])} needs `{path[-1]}`"
+            message = f"missing required field `{path[-1]}` in {messages.thing(path[:-1])}"
             problem = Problem("MAN002", message, self.tree.written_path(path[:-1]), "key")
             self.moves.append(Move(problem, path, is_example=path != ("archlint",)))
 

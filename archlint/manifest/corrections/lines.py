@@ -21,7 +21,7 @@ _JSON = re.compile(r'\s*\{\s*"')
 class Move:
     """A problem whose value now stands at `target` of the corrected tree. `other` is a second reading of it.
 
-    `condition` is the start of the Fix of a guess, such as "If you mean ...".
+    `condition` is the start of the Fix of a guess, such as "You may mean ... If so".
     """
 
     problem: Problem
@@ -57,7 +57,7 @@ def with_fix_of_split(split: Split, tree: CorrectedTree) -> Problem:
             replaced.append(tree.written_path(line))
     keys = _listed_keys(dict.fromkeys(replaced))
     here = f"Replace all of {keys} with {listed(shown)}." if shown else f"Remove all of {keys}."
-    sentences = [here, *(f"Write {line}." for line in split.elsewhere), split.note]
+    sentences = [here, *(f"Set {line}." for line in split.elsewhere), split.note]
     return replace(split.problem, hint=" ".join(filter(None, sentences)))
 
 
@@ -71,7 +71,7 @@ def with_fixes(moves: Iterable[Move], tree: CorrectedTree) -> Iterator[Problem]:
         for move in group:
             hint = f"{_instruction(move, line, correction, tree)} {move.note}".strip()
             if move.condition:
-                hint = f"{move.condition}, {hint[0].lower()}{hint[1:]} Else only remove it."
+                hint = f"{move.condition}, {hint[0].lower()}{hint[1:]} Otherwise just remove it."
             yield replace(move.problem, message=_message(move, tree), hint=hint, correction=correction)
 
 
@@ -128,7 +128,7 @@ def _instruction(move: Move, line: Path, correction: Correction, tree: Corrected
     text = correction.text if is_item else _entry_text(line[-1], tree.at(line), tree)
     if len(text) > _LONGEST_LINE:
         return f"Move it to `{'.'.join(map(str, move.target))}`."
-    shown = f"your own value, as in `{text}`" if move.is_example else f"`{text}`"
+    shown = f"your own value, such as `{text}`" if move.is_example else f"`{text}`"
     if move.other is not None and line == move.target and not is_item:
         shown += f", or `{_entry_text(line[-1], move.other, tree)}`"
     if correction.replaces == "entry" and correction.path == move.problem.path[:-1] and not correction.removed:
@@ -137,9 +137,9 @@ def _instruction(move: Move, line: Path, correction: Correction, tree: Corrected
         return f"{'Add' if correction.replaces == 'addition' else 'Write'} {shown}."
     is_same_mapping = all(path[:-1] == correction.path[:-1] for path in correction.removed)
     if correction.replaces == "entry" and is_same_mapping:
-        return f"Write {shown} in place of {_listed_keys([correction.path, *correction.removed])}."
-    replaced = f", in place of `{correction.path[-1]}`" if correction.replaces == "entry" else ""
-    return f"Remove {_listed_keys(correction.removed)}, and write {_place_in_words(line[:-1])}{replaced}: {shown}."
+        return f"Replace {_listed_keys([correction.path, *correction.removed])} with {shown}."
+    replaced = f", replacing `{correction.path[-1]}`" if correction.replaces == "entry" else ""
+    return f"Remove {_listed_keys(correction.removed)} and write {shown} {_place_in_words(line[:-1])}{replaced}."
 
 
 def _listed_keys(paths: Iterable[Path]) -> str:
@@ -150,7 +150,7 @@ def _listed_keys(paths: Iterable[Path]) -> str:
 def _place_in_words(holder: Path) -> str:
     if not holder:
         return "at the top level"
-    return f"in the item of `{holder[-2]}`" if isinstance(holder[-1], int) else f"under `{holder[-1]}`"
+    return f"in the `{holder[-2]}` entry" if isinstance(holder[-1], int) else f"under `{holder[-1]}`"
 
 
 def _entry_text(key: object, value: object, tree: CorrectedTree) -> str:

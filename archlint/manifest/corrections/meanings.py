@@ -321,7 +321,7 @@ def _meanings_elsewhere(entry: Entry) -> Iterator[Meaning]:
             meanings = _guesses_at(element(route), entry)
             yield from (meaning for meaning in meanings if meaning.route[0] not in _EDGE_ONLY_FIELDS)
     if "settings" in holder.fields and _is_setting(entry):
-        yield Meaning(holder, ("settings", entry.key), entry.value, f"It is a setting of {entry.technology}.")
+        yield Meaning(holder, ("settings", entry.key), entry.value, f"This setting is specific to {entry.technology}.")
 
 
 def _guesses_at(holder: Slot, entry: Entry) -> Iterator[Meaning]:
@@ -404,11 +404,11 @@ def _names_a_plan(entry: Entry) -> bool:
 def _as_plan(entry: Entry) -> Meaning:
     """Return the entry as the setting by which its technology names a plan, with the plans if it is none of them."""
     plans = _plans_of(entry)
-    notes = [f"`settings.{plans.key}` states the plan of {entry.technology}."]
+    notes = [f"`settings.{plans.key}` sets the {entry.technology} plan."]
     if entry.key == "tier":
-        notes.append("`tier` says how much the system depends on it.")
+        notes.append("`tier` is how critical the component is.")
     if plans.named(str(entry.value)[:_LONGEST_KEY]) is None:
-        notes.append(f"Its values include {', '.join(plans.names[:_MOST_PLANS])}.")
+        notes.append(f"Plans include {', '.join(plans.names[:_MOST_PLANS])}.")
     return Meaning(entry.holder, ("settings", plans.key), entry.value, " ".join(notes))
 
 

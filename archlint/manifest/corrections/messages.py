@@ -26,28 +26,28 @@ from archlint.records import replace
 
 VERSION = 1
 """The version of the language that this release reads."""
-ONE_TARGET_MESSAGE = "a call names its target once: write either `to` or `any_of`"
+ONE_TARGET_MESSAGE = "a call needs exactly one of `to` and `any_of`"
 _PLACE_BY_KIND = {
-    "calls": "in each item of `calls` that it holds for",
-    "consumes": "in each item of `consumes` that it holds for",
-    "publishes": "in each item of `publishes` that it holds for",
-    "topics": "on each topic that it holds for, under `topics` of the broker",
-    "externals": "on the component that is called",
+    "calls": "in each `calls` entry it applies to",
+    "consumes": "in each `consumes` entry it applies to",
+    "publishes": "in each `publishes` entry it applies to",
+    "topics": "on each topic it applies to, under the broker's `topics`",
+    "externals": "on the component being called",
 }
 _OWNER_BY_KIND = {
-    "calls": " of an outgoing call",
-    "consumes": " of a consumer",
-    "publishes": " of a producer",
-    "topics": " of the topic",
+    "calls": " on an outgoing call",
+    "consumes": " on a consumer",
+    "publishes": " on a producer",
+    "topics": " on the topic",
 }
 _SINGULAR = {
-    "changes": "class of changes",
-    "consumes": "consume",
+    "changes": "change type",
+    "consumes": "`consumes` entry",
     "depends_on": "dependency",
     "externals": "external service",
     "measured": "measurement",
-    "no_effect": "setting without effect",
-    "publishes": "publish",
+    "no_effect": "`no_effect` entry",
+    "publishes": "`publishes` entry",
     "then": "fallback",
 }
 _MAX_LISTED_FIELDS = 10
@@ -57,7 +57,7 @@ _MAX_SIMILAR_FIELDS = 2
 def thing(path: Path) -> str:
     """Return what is at `path` in words: "a service", "a call", or its key, "`retries`"."""
     if not path:
-        return "a manifest"
+        return "the manifest"
     if not is_item(path):
         return f"`{path[-1]}`"
     kind = next(part for part in reversed(path[:-1]) if isinstance(part, str))
@@ -67,7 +67,7 @@ def thing(path: Path) -> str:
 
 def unknown_key(holder: Path, key: str) -> str:
     """Return the message that a key is not a field of its mapping."""
-    return f"`{key}` is not a field of {thing(holder)}" if holder else f"`{key}` is not a section of a manifest"
+    return f"unknown field `{key}` in {thing(holder)}" if holder else f"unknown section `{key}`"
 
 
 def unknown_step(holder: Path, key: str) -> str:
@@ -83,22 +83,24 @@ def no_such_field(holder: Slot, key: str) -> str:
     """Return the Fix of a key for which no field is known. The language may still have one by another name."""
     name = key if ELEMENT_NAME.fullmatch(key) and not holds_credentials(key) else "NAME"
     fields = [holder.fields[field] for field in similar_fields(holder, key)]
-    similar = [f"{_valid_lines(field)} {field.summary}".strip() for field in fields]
+    similar = [
+        f"A similar field, with an example value, is {_valid_lines(field)}. {field.summary}".strip() for field in fields
+    ]
     is_helpful = 0 < len(similar) <= _MAX_SIMILAR_FIELDS and not _listed_fields(holder)
-    look = f"See, with example values, {listed(similar, 'or')}" if is_helpful else ""
-    way_out = f"If none says it, remove it, or keep it as `x-{name}` (keys with `x-` are free)."
-    return " ".join(filter(None, ("This word is not known here.", look, _where_fields_are(holder), way_out)))
+    look = " ".join(similar) if is_helpful else ""
+    way_out = f"If none fits, remove the key, or rename it to `x-{name}` to keep it as a custom field."
+    return " ".join(filter(None, (look, _where_fields_are(holder), way_out)))
 
 
 @cache
 def _where_fields_are(holder: Slot) -> str:
     """Return a sentence with the fields of a mapping, or with the command that lists them."""
     if holder is MANIFEST:
-        return "`archlint explain manifest` shows the sections."
+        return "Run `archlint explain manifest` to list the valid sections."
     if fields := _listed_fields(holder):
-        return f"The main fields, with example values: {'; '.join(map(_valid_lines, fields))}."
+        return f"Main fields, with example values: {'; '.join(map(_valid_lines, fields))}."
     route = ".".join(step for step in holder.route if step != ANY_NAME)
-    return f"`archlint explain {route}` lists the fields."
+    return f"Run `archlint explain {route}` to list the valid fields."
 
 
 def _listed_fields(holder: Slot) -> list[Slot]:
@@ -137,14 +139,15 @@ def condition(meaning: Meaning) -> str:
     if not meaning.is_guess:
         return ""
     owner = _OWNER_BY_KIND.get(meaning.start.kind, "")
-    return f"If you mean `{'.'.join(map(str, meaning.route))}`{owner} {meaning.slot.summary}".strip()
+    suggestion = f"You may mean `{'.'.join(map(str, meaning.route))}`{owner}. {meaning.slot.summary}".strip()
+    return f"{suggestion} If so"
 
 
 def nearest_field(meaning: Meaning) -> str:
     """Return the Fix of a key whose nearest field cannot take its value."""
     line = f"`{_line(meaning.route, example(meaning.slot))}`" if meaning.route[1:] else _valid_lines(meaning.slot)
-    field = f"`{'.'.join(map(str, meaning.route))}` {meaning.slot.summary}".strip()
-    return f"The nearest field is {field} If you mean that, write your own value, as in {line}. Else remove it."
+    field = f"You may mean `{'.'.join(map(str, meaning.route))}`. {meaning.slot.summary}".strip()
+    return f"{field} If so, write your own value, such as {line}. Otherwise remove it."
 
 
 def choice_of_words(slot: Slot) -> str | None:
@@ -154,7 +157,7 @@ def choice_of_words(slot: Slot) -> str | None:
         return None
     start = "" if slot.is_item else f"{slot.kind}: "
     lines = listed([f"`{start}{word}`" for word in dict.fromkeys((*field.choices, *slot.choices))], "or")
-    return " ".join(filter(None, (f"Write the one that is true: {lines}.", field.summary, "If none is, remove it.")))
+    return " ".join(filter(None, (f"Choose {lines}.", field.summary, "If none applies, remove it.")))
 
 
 def meaning_of_field(slot: Slot) -> str:
@@ -177,26 +180,26 @@ def advice(meaning: Meaning) -> str:
     value = example(meaning.slot) if carried is None else carried.value
     line = line_elsewhere(replace(meaning, value=value))
     if carried is None:
-        line = f"your own value, as in {line}"
+        line = f"your own value, such as {line}"
     if meaning.is_guess:
-        return f"Remove it here. {condition(meaning)}, write {line}. {meaning.note}".strip()
-    return f"Remove it here, and write {line}. {meaning.note}".strip()
+        return f"Remove it here. {condition(meaning)}, set {line}. {meaning.note}".strip()
+    return f"Remove it here and set {line}. {meaning.note}".strip()
 
 
 def line_elsewhere(meaning: Meaning) -> str:
     """Return the line of a field of other elements, and where it goes."""
     kind = meaning.start.kind
-    place = _PLACE_BY_KIND.get(kind, f"on each item of `{kind}` that it holds for")
+    place = _PLACE_BY_KIND.get(kind, f"on each `{kind}` entry it applies to")
     return f"`{_line(meaning.route, meaning.value)}` {place}"
 
 
 def stated_twice(target: Path) -> str:
-    return f"`{target[-1]}` is stated twice: keep the right value."
+    return f"`{target[-1]}` is set twice, so keep only the correct value."
 
 
 def left_out(keys: Sequence[str]) -> str:
     """Return the sentence that names the keys of a block that its replacement does not state."""
-    return f"This leaves out {listed([f'`{key}`' for key in keys], 'and')}." if keys else ""
+    return f"This drops {listed([f'`{key}`' for key in keys], 'and')}." if keys else ""
 
 
 def wrong_value(slot: Slot, value: object, written: Path, meant: Path) -> Problem:
@@ -204,13 +207,13 @@ def wrong_value(slot: Slot, value: object, written: Path, meant: Path) -> Proble
     label = thing(meant) if slot.is_item and slot.fields else wording.label(meant)
     error = _error_of_figure(slot, value)
     if meant == ("archlint",):
-        message = f"`archlint` is the version of the language; this release reads {VERSION}, not {plain(value)}"
+        message = f"`archlint` is the manifest format version; expected {VERSION}, got {plain(value)}"
     elif isinstance(error, UnitError) and error.example:
         message = f"{label}: {error.fault}"  # the hint has a better example
     elif error is not None:
         message = f"{label}: {error}"
     else:
-        message = f"{label} must be {listed(_alternatives(slot), 'or')}, not {_refused_value_in_words(slot, value)}"
+        message = f"{label} must be {listed(_alternatives(slot), 'or')}, got {_refused_value_in_words(slot, value)}"
     if isinstance(error, UnitError) and error.kind == "unit":
         # For an amount of money, such as `30 USD/month`, only the Fix shows what to write.
         values = tuple(suggested for suggested in error.values if " " not in suggested)
@@ -251,14 +254,14 @@ def _alternatives(slot: Slot) -> list[str]:
     elif slot.is_flag:
         kinds.append("true or false")
     elif slot.plan == ("date",):
-        kinds.append("a date as YYYY-MM-DD")
+        kinds.append("a date (YYYY-MM-DD)")
     elif slot.plan == ("setting",):
-        kinds.append("text, a number, true or false")
+        kinds.append("a string, a number, true or false")
     kinds += [f"`{choice}`" for choice in slot.choices]
     if slot.list_item:
         kinds.append(f"a list of {slot.plan[2]}" if slot.plan[0] == "list" and slot.plan[2] else "a list")
     if slot.named_item:
-        kinds.append("a mapping of names")
+        kinds.append("a mapping keyed by name")
     if slot.fields:
         kinds.append("a mapping")
     return list(dict.fromkeys(kinds))

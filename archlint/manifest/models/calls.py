@@ -254,7 +254,7 @@ class CallSpec(CallFields):
     def _validate_targets(self) -> Self:
         """Require exactly one of `to` and `any_of`, and turn `to: {any_of: ...}` into `any_of`."""
         if (self.to is None) == (self.any_of is None):
-            raise refusal("a call names its target once: write either `to` or `any_of`")
+            raise refusal("a call needs exactly one of `to` and `any_of`")
         if isinstance(self.to, AnyOfSpec):
             # `to: {any_of: [...]}` and `any_of: [...]` mean the same; readers of the model meet one slot.
             self.__dict__.update(to=None, any_of=self.to.any_of)

@@ -37,8 +37,8 @@ MAX_EXPANDED: Final = 100_000
 manifest of 10,000 services holds 400,000 nodes, and the size of the file bounds them."""
 
 _START: Final = Place(1, 1, 1, 1)
-_NO_TAGS = "a manifest has no YAML tags; remove the tag"
-_NULL_ADVICE = "write one, or leave it out"
+_NO_TAGS = "YAML tags aren't supported; remove the tag"
+_NULL_ADVICE = "add a value or remove it"
 
 
 class _UnreadableError(Exception):
@@ -133,13 +133,13 @@ class ManifestTreeBuilder:
         """Return the top-level mapping. Report an empty file or another kind of value, and return None."""
         if not root or root[0] is None:
             has_comments = any(line.lstrip().startswith("#") for line in self.text.splitlines())
-            description = "holds only comments" if has_comments else "is empty"
-            self._report_no_mapping(f"the file {description}; a manifest begins with `archlint: 1`", _START)
+            description = "contains only comments" if has_comments else "is empty"
+            self._report_no_mapping(f"the file {description}; a manifest starts with `archlint: 1`", _START)
             return None
         if isinstance(root[0], dict):
             return root[0]
         description = "a list" if isinstance(root[0], list) else "a single value"
-        message = f"the top level is {description}; it must be a mapping that begins with `archlint: 1`"
+        message = f"the top level is {description}; expected a mapping that starts with `archlint: 1`"
         self._report_no_mapping(message, self.spans.place_of(()))
         return None
 
@@ -200,7 +200,7 @@ class ManifestTreeBuilder:
             return
         start = event.start_mark.index
         place = self.spans.lines.place(start, start + 3)
-        self._report("MAN001", "the file has more than one document; write one manifest per file", (), place)
+        self._report("MAN001", "the file has multiple YAML documents; use one file per manifest", (), place)
         raise _UnreadableError
 
     def _report(
@@ -250,7 +250,7 @@ class ManifestTreeBuilder:
             self._duplicates.append((len(self.nodes.starts) - 1, node, text, path))
             return self._mark_for_removal(_Dropped(text), node)
         if is_plain and not isinstance(self._plain[text], str):
-            message = f"`{text}` is not a name: keys are names; quote it" if text else "a key is empty"
+            message = f"the key `{text}` is not a string; quote it" if text else "empty key"
             self._report("MAN002", message, self._next_value_path(container, text), self._last_node_place(), "key")
         elif is_extension(text):
             path = self._next_value_path(container, text)
@@ -268,8 +268,8 @@ class ManifestTreeBuilder:
     def _report_duplicate_keys(self) -> None:
         for key, mapping, name, path in self._duplicates:
             first = self.spans.first_key(mapping, name)
-            related = () if first is None else (Related("first written here", self.spans.node_place(first)),)
-            message = f"`{name}` appears twice in the same mapping"
+            related = () if first is None else (Related("first defined here", self.spans.node_place(first)),)
+            message = f"duplicate key `{name}`"
             self._report("MAN003", message, path, self.spans.node_place(key), "key", related)
 
     # -- values
@@ -306,8 +306,8 @@ class ManifestTreeBuilder:
             return
         self.nulls.append(path)
         place = self.spans.null_place(len(self.nodes.starts) - 1, key is not None)
-        message = f"`{path[-1]}` has no value" if key is not None else "an item of a list has no value"
-        self._report("MAN002", f"{message}: {_NULL_ADVICE}", path, place, "value")
+        message = f"`{path[-1]}` has no value" if key is not None else "a list item has no value"
+        self._report("MAN002", f"{message}; {_NULL_ADVICE}", path, place, "value")
         if key is None:
             self.nodes.skipped.add(len(self.nodes.starts) - 1)
         else:
@@ -336,7 +336,7 @@ class ManifestTreeBuilder:
         if is_mapping:
             nodes.mappings.add(entered)
         if len(self._stack) >= MAX_DEPTH:
-            self._stop_reading(f"nested deeper than {MAX_DEPTH} levels", self._next_value_path(container, key))
+            self._stop_reading(f"nested more than {MAX_DEPTH} levels deep", self._next_value_path(container, key))
         if key is _AWAITING_KEY:
             key = self._mark_for_removal(_Unnamed(self._collection_as_key(container, node)), node)
         value: Any = {} if is_mapping else []
@@ -351,7 +351,7 @@ class ManifestTreeBuilder:
 
     def _collection_as_key(self, container: Any, node: int) -> _Key:
         """Report a mapping or list that is written as a key, and return a placeholder key."""
-        message = "a key must be a name, not a mapping or a list"
+        message = "a key must be a string, not a mapping or a list"
         self._report("MAN001", message, self._next_value_path(container, "?"), self._last_node_place(), "key")
         return self._mark_for_removal(_Dropped("?"), node)
 
@@ -389,7 +389,7 @@ class ManifestTreeBuilder:
                 for name, value in source.items():
                     container.setdefault(name, value)
             elif source is not None:
-                message = "`<<` takes an alias of a mapping, or a list of such aliases"
+                message = "`<<` expects an alias to a mapping, or a list of such aliases"
                 self.problems.append(Problem("MAN002", message, (*path, "<<"), "key"))
         move_merged(self.extensions, path, own_keys, isinstance(merged, list))
 
@@ -403,11 +403,11 @@ class ManifestTreeBuilder:
         anchor = self._anchors.get(event.anchor)
         path = self._next_value_path(container, f"*{event.anchor}" if key is _AWAITING_KEY else key)
         if anchor is None:
-            message = f"`*{event.anchor}` has no `&{event.anchor}` before it"
+            message = f"undefined alias `*{event.anchor}`; define `&{event.anchor}` before using it"
             self._report("MAN001", message, path, self._last_node_place())
             return self._skip_node(container, key, node)
         if anchor.open:
-            self._stop_reading(f"`*{event.anchor}` contains itself", path)
+            self._stop_reading(f"the alias `*{event.anchor}` refers to itself", path)
         self.nodes.targets[alias] = anchor.node
         if key is _AWAITING_KEY:
             return self._alias_as_key(anchor, container, node)
@@ -439,14 +439,14 @@ class ManifestTreeBuilder:
         """Return a copy of an anchor's value for an alias. Stop reading if aliases exceed the size or depth limit."""
         self._expanded += anchor.size
         if self._expanded > MAX_EXPANDED:
-            self._stop_reading(f"aliases add more than {MAX_EXPANDED:,} values", path)
+            self._stop_reading(f"aliases expand to more than {MAX_EXPANDED:,} values", path)
         is_in_extension = self._is_in_extension(path)
         if not is_in_extension and not anchor.raw:
             for extension_path, value in self.extensions[anchor.first_extension : anchor.last_extension]:
                 self.extensions.append((path + extension_path[len(anchor.path) :], value))
         copy = Copy(anchor.value, path, MAX_DEPTH - len(self._stack), anchor.raw and not is_in_extension)
         if copy.too_deep:
-            self._stop_reading(f"aliases are nested deeper than {MAX_DEPTH} levels", path)
+            self._stop_reading(f"aliases are nested more than {MAX_DEPTH} levels deep", path)
         self.extensions += copy.extensions
         if copy.nulls:
             self._report_nulls_in_copy(copy.nulls)
@@ -454,11 +454,11 @@ class ManifestTreeBuilder:
 
     def _report_nulls_in_copy(self, nulls: list[Path]) -> None:
         anchor = self.spans.anchor_place(len(self.nodes.starts) - 1)
-        related = (Related("it means this", anchor),) if anchor else ()
+        related = (Related("anchor defined here", anchor),) if anchor else ()
         for path in map(without_merges, nulls):
             self.nulls.append(path)
             self._report(
-                "MAN002", f"`{path[-1]}` has no value: {_NULL_ADVICE}", path, self._last_node_place(), related=related
+                "MAN002", f"`{path[-1]}` has no value; {_NULL_ADVICE}", path, self._last_node_place(), related=related
             )
 
     def _stop_reading(self, message: str, path: Path) -> NoReturn:

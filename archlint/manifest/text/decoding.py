@@ -30,7 +30,7 @@ def decode(source: bytes) -> tuple[str, Problem | None]:
     With a problem, the text is only good for showing.
     """
     if len(source) > MAX_BYTES:
-        message = f"the file is larger than {MAX_BYTES // 1024 // 1024} MiB, the limit for a manifest"
+        message = f"the file exceeds the {MAX_BYTES // 1024 // 1024} MiB manifest size limit"
         return "", Problem("MAN006", message, (), "place", _START)
     return decode_text(source)
 
@@ -42,10 +42,10 @@ def decode_text(source: bytes) -> tuple[str, Problem | None]:
             try:
                 return source.decode(encoding), None
             except UnicodeDecodeError:
-                message = f"the file begins as {encoding.upper()} and continues as something else; save it as UTF-8"
+                message = f"the file mixes {encoding.upper()} with another encoding; save it as UTF-8"
                 return "", Problem("MAN001", message, (), "place", _START)
     if unmarked := _unmarked_encoding(source):
-        message = f"the file is encoded as {unmarked}, write UTF-8"
+        message = f"the file is encoded as {unmarked}; save it as UTF-8"
         return "", Problem("MAN001", message, (), "place", _START)
     source = source.removeprefix(_BOM)
     try:
@@ -78,5 +78,5 @@ def _unmarked_encoding(source: bytes) -> str | None:
 def _not_utf8_problem(source: bytes, index: int) -> Problem:
     before = source[:index].decode()
     line, column = Lines(before).position(len(before))
-    message = f"byte 0x{source[index]:02X} is not UTF-8; save the file as UTF-8"
+    message = f"byte 0x{source[index]:02X} is not valid UTF-8; save the file as UTF-8"
     return Problem("MAN001", message, (), "place", Place(line, column, line, column + 1))

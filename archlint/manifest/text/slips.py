@@ -70,7 +70,7 @@ def _invisible_character_problem(problem: Problem, lines: list[str], nearby: ran
     for line in nearby:
         if match := _INVISIBLE.search(lines[line - 1].partition(" #")[0]):
             name = unicodedata.name(match[0], "control character").lower()
-            message = f"an invisible character, U+{ord(match[0]):04X} ({name}): replace it with a space, or remove it"
+            message = f"invisible character U+{ord(match[0]):04X} ({name}); remove it or replace it with a space"
             return _replace_problem(problem, "MAN001", message, line, match.span())
     return None
 
@@ -83,7 +83,7 @@ def _typo_problem(problem: Problem, lines: list[str], value: object) -> Problem 
     if problem.code == "MAN001" and (
         conflict_lines := [line_number for line_number, line in enumerate(lines, 1) if _CONFLICT.match(line)]
     ):
-        message = "a merge has left a conflict: keep one side, and remove the marks"
+        message = "unresolved merge conflict; keep one side and remove the conflict markers"
         return _replace_problem(problem, "MAN001", message, conflict_lines[0], (0, 7))
     problem_line = min(problem.place.line, len(lines))
     nearby = (
@@ -108,16 +108,18 @@ def _typo_problem(problem: Problem, lines: list[str], value: object) -> Problem 
         if match.start() <= column <= match.end():
             plain_number = re.sub(r"(?<=[0-9])[ '\u2019_.](?=[0-9]{3})", "", match[0])
             return _replace_problem(
-                problem, "MAN005", f"`{match[0]}` parts thousands: write {plain_number}", problem_line, match.span()
+                problem,
+                "MAN005",
+                f"`{match[0]}` has a thousands separator; write {plain_number}",
+                problem_line,
+                match.span(),
             )
     for match in _NO_SPACE_IN_BRACES.finditer(lines[problem_line - 1] if lines and problem.code == "MAN002" else ""):
         if match.start() <= column <= match.end():
-            return _replace_problem(
-                problem, "MAN001", f"a space is missing after `{match[1]}`", problem_line, match.span(1)
-            )
+            return _replace_problem(problem, "MAN001", f"missing space after `{match[1]}`", problem_line, match.span(1))
     for line_number in nearby if problem.code != "MAN005" else ():
         if key := _NO_SPACE.match(lines[line_number - 1]):
-            return _replace_problem(problem, "MAN001", f"a space is missing after `{key[1]}`", line_number, key.span(1))
+            return _replace_problem(problem, "MAN001", f"missing space after `{key[1]}`", line_number, key.span(1))
     return None
 
 
@@ -133,12 +135,12 @@ def on_point(text: str) -> str | None:
     if match is None:
         return None
     whole, decimals, unit = match.groups()
-    return f"`{text}` has two readings: write {whole}{decimals}{unit} or {float(f'{whole}.{decimals}'):g}{unit}"
+    return f"`{text}` is ambiguous; write {whole}{decimals}{unit} or {float(f'{whole}.{decimals}'):g}{unit}"
 
 
 def on_comma(text: str) -> str:
     """Return the message for a number with a comma, with the spellings that it may mean."""
-    return f"`{text}` has a comma: write {' or '.join(without_comma(text))}"
+    return f"`{text}` contains a comma; write {' or '.join(without_comma(text))}"
 
 
 def without_comma(text: str) -> Iterator[str]:

@@ -16,33 +16,33 @@ _CONTROL = "[^\t\n\r\x20-\x7e\x85\xa0-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]"
 _TAB_INDENT = re.compile(r"[ ]*(?:-[ ]+)*(\t)")
 
 _PLAIN_MESSAGES = (
-    ("mapping values are not allowed", "`:` is not allowed here: quote the text, or check the indentation"),
-    ("could not find expected ':'", "a key is not followed by `: `"),
-    ("block sequence entries are not allowed", "a list item (`- `) is not allowed here: begin a new line"),
-    ("found unexpected document indicator", "a quoted text has no closing quote before a line of `---`"),
-    ("found unknown escape character", "unknown escape in a text in double quotes: use single quotes"),
-    ("did not find expected hexdecimal number", "an escape in double quotes has too few hexadecimal digits"),
-    ("found invalid Unicode character escape code", "an escape in double quotes is no character"),
-    ("did not find expected alphabetic or numeric", "a text beginning `&` or `*` needs quotes"),
-    ("did not find expected comment or line break", "after `|` or `>` the text begins on the next line"),
-    ("did not find expected key", "a key was expected here: check the indentation and the quotes"),
-    ("expected <block end>", "a key or a list item was expected here: check the indentation"),
-    ("did not find expected '-' indicator", "a list item (`- `) was expected here: check the indentation"),
-    ("expected ',' or ']'", "`,` or `]` was expected here: the list in brackets is not closed"),
-    ("expected ',' or '}'", "`,` or `}` was expected here: the mapping in braces is not closed"),
-    ("did not find expected node content", "a value was expected here"),
-    ("did not find expected <document start>", "text after the end of the manifest"),
-    ("found undefined tag handle", "a manifest has no YAML tags; remove the tag"),
-    ("found incompatible YAML document", "%YAML names an unknown version; remove the line"),
-    ("found duplicate %", "a % directive is written twice"),
+    ("mapping values are not allowed", "unexpected `:`; quote the value or check the indentation"),
+    ("could not find expected ':'", "expected `: ` after the key"),
+    ("block sequence entries are not allowed", "unexpected list item (`- `); start it on a new line"),
+    ("found unexpected document indicator", "missing closing quote before `---`"),
+    ("found unknown escape character", "unknown escape sequence in a double-quoted string; use single quotes"),
+    ("did not find expected hexdecimal number", "too few hex digits in an escape sequence"),
+    ("found invalid Unicode character escape code", "invalid Unicode escape sequence"),
+    ("did not find expected alphabetic or numeric", "a string starting with `&` or `*` must be quoted"),
+    ("did not find expected comment or line break", "text after `|` or `>` must start on the next line"),
+    ("did not find expected key", "expected a key; check the indentation and quotes"),
+    ("expected <block end>", "expected a key or list item; check the indentation"),
+    ("did not find expected '-' indicator", "expected a list item (`- `); check the indentation"),
+    ("expected ',' or ']'", "unclosed `[`; expected `,` or `]`"),
+    ("expected ',' or '}'", "unclosed `{`; expected `,` or `}`"),
+    ("did not find expected node content", "expected a value"),
+    ("did not find expected <document start>", "unexpected text after the end of the manifest"),
+    ("found undefined tag handle", "YAML tags aren't supported; remove the tag"),
+    ("found incompatible YAML document", "unsupported %YAML version; remove the line"),
+    ("found duplicate %", "duplicate % directive"),
     ("found unknown directive name", "unknown % directive"),
 )
 _UNCLOSED_ERRORS = ("could not find expected ':'", "found unexpected end of stream", "unexpected document indicator")
 _OPENING_MESSAGES = (
-    ("block mapping", "the mapping begins here"),
-    ("flow mapping", "the braces are opened here"),
-    ("flow sequence", "the brackets are opened here"),
-    ("block collection", "the list begins here"),
+    ("block mapping", "the mapping starts here"),
+    ("flow mapping", "`{` opened here"),
+    ("flow sequence", "`[` opened here"),
+    ("block collection", "the list starts here"),
 )
 
 
@@ -54,10 +54,10 @@ def syntax_problem(error: yaml.YAMLError, text: str) -> Problem:
     index = _error_index(error, text)
     place = lines.place(index, _token_end(text, index))
     if "nesting depth" in (error.problem or ""):
-        return Problem("MAN006", f"nested deeper than {MAX_DEPTH} levels", (), "place", place)
+        return Problem("MAN006", f"nested more than {MAX_DEPTH} levels deep", (), "place", place)
     tab = _indenting_tab(index, text, lines)
     if tab is not None:
-        message = "a tab is used for indentation; write spaces"
+        message = "tab used for indentation; use spaces"
         return Problem("MAN001", message, (), "place", lines.place(tab, tab + 1))
     related = _opening_places(error, text, lines)
     return Problem("MAN001", _plain_message(error, text[index : index + 1]), (), "place", place, related)
@@ -81,7 +81,7 @@ def _problem_without_mark(error: yaml.YAMLError, text: str, lines: Lines) -> Pro
     """Return the problem for an error that has no position, which is usually a control character."""
     match = re.search(_CONTROL, text)
     if match is None:
-        return Problem("MAN001", f"not YAML: {error}", (), "place", Place(1, 1, 1, 1))
+        return Problem("MAN001", f"invalid YAML: {error}", (), "place", Place(1, 1, 1, 1))
     message = f"control character U+{ord(match[0]):04X} is not allowed in a manifest"
     return Problem("MAN001", message, (), "place", lines.place(*match.span()))
 
@@ -96,19 +96,19 @@ def _indenting_tab(index: int, text: str, lines: Lines) -> int | None:
 def _plain_message(error: yaml.MarkedYAMLError, character: str) -> str:
     problem = error.problem or ""
     if "cannot start any token" in problem:
-        return _BAD_START_MESSAGES.get(character, f"a text cannot begin with `{character}`; quote it")
+        return _BAD_START_MESSAGES.get(character, f"a string starting with `{character}` must be quoted")
     if "unexpected end of stream" in problem:
-        return "a quoted text has no closing quote"
+        return "missing closing quote"
     for part, words in _PLAIN_MESSAGES:
         if part in problem:
             return words
     context = f" {error.context}" if error.context else ""
-    return f"not YAML: {problem}{context}"
+    return f"invalid YAML: {problem}{context}"
 
 
 _BAD_START_MESSAGES = {
-    "\t": "a tab is not allowed here; write spaces",
-    "`": "a text cannot begin with a backtick; quote it",
+    "\t": "tabs aren't allowed here; use spaces",
+    "`": "a string starting with a backtick must be quoted",
 }
 
 
