@@ -27,7 +27,7 @@ class Extension:
 
     def __post_init__(self) -> None:
         if not re.match(_NAME_PATTERN, self.name):
-            raise ValueError(f"{self.name!r} is not the name of a block: `x-` and lower-case words joined by hyphens")
+            raise ValueError(f"invalid block name {self.name!r}; expected `x-` and lower-case words joined by hyphens")
 
     def of(self, element: Element) -> Any:
         """Return this block of the element as the manifest writes it, or None if it is not stated.

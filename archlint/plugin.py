@@ -225,7 +225,7 @@ def quantity(text: object) -> float:
             return parse_quantity(text, dimension)
         except UnitError:
             continue
-    raise ValueError(f"{text!r} is no quantity; write one such as 450ms, 1.2k/s, 4KiB, 99.9% or 300 USD/month")
+    raise ValueError(f"expected a quantity such as 450ms, 1.2k/s, 4KiB, 99.9% or 300 USD/month, got {text!r}")
 
 
 _DIMENSIONS_WITH_UNIT: tuple[Dimension, ...] = (
@@ -372,13 +372,13 @@ class Finding:
 
     def __post_init__(self) -> None:
         if not isinstance(self.at, Element):
-            raise TypeError(f"a finding needs a place: `at` is {type(self.at).__name__}, not an element")
+            raise TypeError(f"a finding's `at` must be an element, got {type(self.at).__name__}")
         if isinstance(self.shares, str):  # each of its letters would join findings
-            raise TypeError("`shares` is a tuple of texts, not one text")
+            raise TypeError("`shares` must be a tuple of strings, not a string")
         if isinstance(self.also_assumes, str):
-            raise TypeError("`also_assumes` is a tuple of texts, not one text")
+            raise TypeError("`also_assumes` must be a tuple of strings, not a string")
         if self.traits != () and not _are_traits(self.traits):
-            raise TypeError("`traits` is a tuple of members of `Trait`")
+            raise TypeError("`traits` must be a tuple of `Trait` members")
 
 
 def _are_traits(traits: object) -> bool:
@@ -532,20 +532,22 @@ def check(
     Raises ValueError for a malformed code, name or function: a defect of the plug-in, found at import.
     """
     if not _CODE.match(code):
-        raise ValueError(f"{code!r} is not a code: three capital letters and three digits, such as ACM001")
+        raise ValueError(f"invalid code {code!r}; expected three capital letters and three digits, such as ACM001")
     if harm not in range(6) or when not in range(5):
-        raise ValueError(f"{code}: harm is 0 to 5, and when is 0 to 4")
+        raise ValueError(f"{code}: `harm` must be 0 to 5, and `when` must be 0 to 4")
     if not all(map(_CAUSE.match, causes)):
-        raise ValueError(f"{code}: a cause is component.NAME; or of a call, target, publisher, broker or system")
+        raise ValueError(
+            f"{code}: a cause must be KIND.NAME, where KIND is component, call, target, publisher, broker or system"
+        )
     _refuse_unknown_traits(code, traits, limit_kind, asks)
     if malformed := [text for text in (name, *(rules or ())) if not _NAME.match(text)]:
-        raise ValueError(f"{malformed[0]!r} is not the name of a check: lower-case words joined by hyphens")
+        raise ValueError(f"invalid check name {malformed[0]!r}; expected lower-case words joined by hyphens")
 
     def attach(function: F) -> F:
         """Store the `Check` as the attribute `check` of the function, and return the function."""
         subject = _subject_of(function)
         if not (function.__doc__ or "").strip():
-            raise ValueError(f"{code} has no documentation: its docstring is its page")
+            raise ValueError(f"{code} needs a docstring, which becomes its documentation page")
         function.check = Check(  # type: ignore[attr-defined]
             code=code,
             name=name,
@@ -580,11 +582,11 @@ def check(
 
 def _refuse_unknown_traits(code: str, traits: object, limit_kind: object, asks: object) -> None:
     if not _are_traits(traits):
-        raise ValueError(f"{code}: `traits` is a tuple of members of `Trait`")
+        raise ValueError(f"{code}: `traits` must be a tuple of `Trait` members")
     if limit_kind is not None and limit_kind not in get_args(LimitKind):
-        raise ValueError(f"{code}: `limit_kind` is one of {', '.join(get_args(LimitKind))}")
+        raise ValueError(f"{code}: `limit_kind` must be one of {', '.join(get_args(LimitKind))}")
     if asks is not None and asks not in get_args(OpenField):
-        raise ValueError(f"{code}: `asks` is one of {', '.join(get_args(OpenField))}")
+        raise ValueError(f"{code}: `asks` must be one of {', '.join(get_args(OpenField))}")
 
 
 def _annotations_of(function: CheckFunction) -> dict[str, Any]:
@@ -600,7 +602,7 @@ def _subject_of(function: CheckFunction) -> str:
     for parameter, annotation in _annotations_of(function).items():
         if parameter != "return":
             return _kinds_in(annotation)
-    raise ValueError(f"{function.__name__} says with no annotation what it visits")
+    raise ValueError(f"{function.__name__} needs a type annotation for the element it checks")
 
 
 def _kinds_in(annotation: object) -> str:

@@ -127,14 +127,14 @@ def _cases_in_check_folder(folder: Path, registry: Registry | None) -> Iterator[
             expectations.discard(manifest.with_name(f"{manifest.stem}{EXPECTED}.yaml"))
             yield _load_case(manifest, registry)
     for orphan in sorted(expectations):
-        raise Mismatch(f"{orphan}: no fixture has this name")
+        raise Mismatch(f"{orphan}: no matching fixture")
 
 
 def _load_case(manifest: Path, registry: Registry | None) -> Case:
     """Return the case of a fixture's manifest, with the expectation from the file next to it."""
     fires = manifest.name.startswith("risky")
     if not fires and not manifest.name.startswith(("safe", "unknown")):
-        raise Mismatch(f"{manifest}: a fixture is named risky*.yaml or safe*.yaml, or unknown*.yaml")
+        raise Mismatch(f"{manifest}: fixtures must be named risky*.yaml, safe*.yaml or unknown*.yaml")
     expected = _read_expectation(manifest.with_name(f"{manifest.stem}{EXPECTED}.yaml"))
     return Case(
         code=manifest.parent.name,
@@ -153,13 +153,13 @@ def _read_expectation(file: Path) -> dict[str, Any]:
     try:
         content = (yaml.load(file.read_text(encoding="utf-8"), LOADER) if file.exists() else None) or {}
     except yaml.YAMLError as error:
-        raise Mismatch(f"{file}: is not valid YAML; a route with brackets needs quotes. {error}") from None
+        raise Mismatch(f"{file}: invalid YAML; paths with brackets must be quoted. {error}") from None
     # Refuse unknown fields: a misspelt one would be a figure that nobody compares.
     if not isinstance(content, dict) or not content.keys() <= {"today", "profile", "select", "findings"}:
-        raise Mismatch(f"{file}: has something other than `today`, `profile`, `select` and `findings`")
+        raise Mismatch(f"{file}: expected a mapping with only `today`, `profile`, `select` and `findings`")
     for number, finding in enumerate(content.get("findings") or (), start=1):
         if problem := _problem_with_keys(finding):
-            allowed = f"a finding states {sorted(_REQUIRED)}, and of {sorted(_COMPARED)} what it has"
+            allowed = f"required keys: {sorted(_REQUIRED)}, allowed keys: {sorted(_COMPARED)}"
             raise Mismatch(f"{file}: finding {number} {problem}; {allowed}")
     return content
 
@@ -289,14 +289,14 @@ def _require_valid_manifest(code: str, report: Report) -> None:
 def _not_evaluated_note(code: str, report: Report) -> str:
     """Return a note on the fields that the check needed and did not find, or "" if it could judge everything."""
     missing = [group.needs for group in report.not_evaluated if group.code == code]
-    return f"not evaluated: {missing} are not stated; " if missing else ""
+    return f"not evaluated: {missing} are not set; " if missing else ""
 
 
 def verify(case: Case) -> None:
     """Raise Mismatch unless the check reports exactly what the fixture expects."""
     registry = case.registry if case.registry is not None else load_registry()
     if case.code not in MANIFEST_ERRORS and getattr(registry.find(case.code), "code", None) != case.code:
-        raise Mismatch(f"{case}: there is no check {case.code}")
+        raise Mismatch(f"{case}: unknown check {case.code}")
     if case.fires and not case.findings:
         raise Mismatch(f"{case}: its .expected.yaml is missing, or expects no finding")
     report = lint(
@@ -325,7 +325,7 @@ def _verify_safe_or_unknown(case: Case, report: Report) -> None:
     unknown = [group.needs for group in report.not_evaluated if group.code == case.code]
     if case.manifest.name.startswith("unknown"):
         if not unknown:
-            raise Mismatch(f"{case}: the check calls it safe; it has to raise Unknown")
+            raise Mismatch(f"{case}: the check passed, but was expected to raise Unknown")
     # A check that could not judge the manifest has not passed it.
     elif unknown:
         raise Mismatch(f"{case}: not evaluated, because it needs {unknown}")
@@ -369,7 +369,7 @@ def undocumented(check: Check | ManifestError) -> Iterator[str]:
     """Yield a message for each part that is missing or malformed in the documentation of a check."""
     page = page_of(check)
     if not page.summary.endswith("."):
-        yield "the summary is no sentence"
+        yield "the summary must end with a full stop"
     for heading in SECTIONS:
         if not page.sections[heading]:
             yield f"the section `{heading}:` is missing"
@@ -390,7 +390,7 @@ def examples_fail(check: Check | ManifestError, registry: Registry | None = None
             f"{f.code} {f.message}" for f in report.findings if f.code in MANIFEST_ERRORS and f.code != check.code
         ]
         if errors:
-            yield f"`{heading}:` is no valid manifest: {errors}"
+            yield f"`{heading}:` is not a valid manifest: {errors}"
         fired = any(finding.code == check.code for finding in report.findings)
         if should_fire and not fired:  # an absence that the standard profile asks about
             strict = lint(text, registry=registry, profile="strict")

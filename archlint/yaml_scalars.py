@@ -59,7 +59,7 @@ def tagged(text: str, tag: str) -> Scalar:
         return float(value)
     expected_type = _KINDS.get(kind)
     if expected_type is None:
-        raise ValueError(f"a scalar cannot be tagged !!{kind}")
+        raise ValueError(f"the tag !!{kind} is not valid on a scalar")
     if type(value) is not expected_type:
         raise ValueError(f"`{text}` is not {_KIND_IN_WORDS[kind]}")
     return value

@@ -155,7 +155,9 @@ def _run(context: click.Context, options: dict[str, Any], must_exist: bool = Tru
     """Read the baseline and run the checks. Raises UsageError."""
     for option, name in (("overrides", "--set"), ("scale_load", "--scale-load")):
         if options.pop(option):
-            raise UsageError(f"a baseline accepts what the manifests say, not what {name} assumes; leave it out")
+            raise UsageError(
+                f"{name} can't be used here, because a baseline records findings for the manifests as written"
+            )
     from archlint.files.belonging import tracked_tree
 
     # The entries of a system that a sparse checkout leaves out are not stale.
@@ -164,7 +166,7 @@ def _run(context: click.Context, options: dict[str, Any], must_exist: bool = Tru
 
     file = settings.baseline() or DEFAULT_FILE
     if file == STANDARD_INPUT:
-        raise UsageError("a baseline is a file that is read and written again; for one named `-` write ./-")
+        raise UsageError("the baseline must be a file, not a stream; for a file named `-`, use ./-")
     baseline = _read_baseline(file, must_exist)
     format, output = options.pop("format"), options.pop("output")
     source, further = options.pop("source"), options.pop("further")
@@ -233,9 +235,9 @@ def _run_checks(request: Request, source: str | None) -> Report:
     report = run(request)
     print_source_errors(report)
     if report.gaps:
-        raise UsageError(f"{report.gaps[0]}; `archlint check{f' --from {source}' if source else ''}` says why")
+        raise UsageError(f"{report.gaps[0]}; run `archlint check{f' --from {source}' if source else ''}` for details")
     if report.source_errors:
-        raise UsageError("a baseline is of all that the sources say; fix the files that cannot be read")
+        raise UsageError("a baseline must cover all source files; fix the unreadable ones first")
     return report
 
 
@@ -277,7 +279,7 @@ def _update_baseline(action: str, run: _Run, change: Callable[[Comparison], Upda
     from archlint.report.findings.comparison import as_change
 
     if run.report.faults:
-        to_stderr(f"{run.baseline.name} is not {action}, because not every check has run")
+        to_stderr(f"{run.baseline.name} was not {action} because some checks couldn't run")
         return _report_faults(run.report)
     file = run.baseline.file
     with locked_for_update(file):

@@ -53,9 +53,9 @@ def command(
     from archlint.report.pages.listing import COLUMNS, as_json, as_table
 
     if recognised and kind != "patterns":
-        raise UsageError("--recognised belongs to `catalog patterns`")
+        raise UsageError("--recognised only applies to `catalog patterns`")
     if names and not recognised and (kind != "limits" or len(names) > 1):
-        raise UsageError(f"`{names[-1]}` is one argument too many: only `catalog limits` takes a technology")
+        raise UsageError(f"unexpected argument `{names[-1]}`; only `catalog limits` takes a technology, and only one")
     lists = _CatalogLists(rules, names[0] if names else None)
     try:
         items = _recognised_patterns(names) if recognised else lists.counts() if kind is None else _ITEMS[kind](lists)
@@ -124,7 +124,7 @@ class _CatalogLists:
         if name is not None and catalogue.technology(name) is None:
             raise UsageError(unknown_technology(name, catalogue))
         if name is not None and not catalogue.limits(name):
-            raise UsageError(f"`{name}` is a technology, but none of its limits is known")
+            raise UsageError(f"the catalogue has no limits for `{name}`")
         slugs = catalogue.slugs() if name is None else (name,)
         items = [limit_item(limit) for slug in slugs for limit in catalogue.limits(slug)]
         return sorted(items, key=lambda item: item["value"] is None)  # as in JSON, those without a figure come last

@@ -23,8 +23,8 @@ _QUOTED = re.compile(r"'[^']*'|\"[^\"]*\"|`[^`]*`")
 def crash_report(error: BaseException, arguments: Sequence[str]) -> str:
     return "\n".join(
         (
-            "error: archlint failed; this is a defect of archlint, not of a manifest",
-            "please report it with the lines below",
+            "error: archlint crashed; this is a bug in archlint, not a problem with your manifest",
+            "please report it and include the lines below",
             "",
             "```text",
             f"archlint {VERSION}, Python {platform.python_version()}, {sys.platform}",

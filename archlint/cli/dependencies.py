@@ -14,8 +14,8 @@ def broken_dependency(error: BaseException) -> str | None:
         return None
     reason = " ".join(str(error).split())
     return (
-        f"the Python package `{package}` does not load: {type(error).__name__}: {reason}; "
-        "install archlint again, in a new environment"
+        f"failed to import the Python package `{package}`: {type(error).__name__}: {reason}; "
+        "reinstall archlint in a fresh environment"
     )
 
 

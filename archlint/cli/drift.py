@@ -73,7 +73,9 @@ def command(
 
     files, monitoring = split_files_and_monitoring(requested_sources(source, paths, further), [manifest])
     if names and not files:
-        raise UsageError("--map is for files; for Prometheus, state metrics.components.NAME.name in archlint.toml")
+        raise UsageError(
+            "--map only applies to files; for Prometheus, set metrics.components.NAME.name in archlint.toml"
+        )
     measured = None if monitoring is None else partial(_drift_from_monitoring, monitoring)
     request = live_request(manifest, tree_of_hook())
     try:
@@ -111,7 +113,7 @@ def _drift_from_monitoring(monitoring: Monitoring, manifest: Loaded) -> list[Dri
         figures = monitoring.figures(system)
     show_notes(monitoring.notes)
     if not figures:
-        raise UsageError("no metrics match a component of the manifest: there is nothing to compare with")
+        raise UsageError("no metrics match any component in the manifest, so there is nothing to compare")
     return drift_from(system, figures, monitoring.edges(system))
 
 
@@ -121,6 +123,6 @@ def _parse_name_map(pairs: tuple[str, ...]) -> dict[str, str]:
     for pair in pairs:
         name, equals, source_name = pair.partition("=")
         if not (name and equals and source_name):
-            raise UsageError(f"--map {pair}: write NAME=OTHER, such as cart=cartservice")
+            raise UsageError(f"--map {pair}: expected NAME=OTHER, such as cart=cartservice")
         names[name] = source_name
     return names

@@ -52,7 +52,7 @@ def command(
     from archlint.engine.teams.exporting import export_text
 
     if "-" in paths:
-        raise UsageError("export reads no standard input; name the manifest")
+        raise UsageError("export can't read standard input; pass the path to a manifest")
     settings = RunSettings(context)
     request = Request(
         today=today or datetime.date.today(),
@@ -65,7 +65,7 @@ def command(
     request, source = _only_manifest(request, output)
     workspace = open_workspace(context, replace(request, paths=(source.name,)), with_others=False)
     if reason := next(iter((*workspace.mistakes.gaps, *workspace.mistakes.source_errors)), ""):
-        raise UsageError(f"nothing is exported, because the deployment files give no whole system: {reason}")
+        raise UsageError(f"can't export, because the deployment files don't describe a complete system: {reason}")
     (system,) = workspace.analyses.systems.values()
     checked = replace(request, paths=(source.name,), baseline=settings.baseline(), rules=settings.rules())
     accepted, gaps = _accepted_risks(checked, system.name, output)
@@ -92,12 +92,12 @@ def _accepted_risks(request: Request, system: str, output: str | None) -> tuple[
         if output is not None and any(unread.is_path for unread in report.unread_systems):
             report = run(replace(request, other_paths=(os.path.dirname(os.path.abspath(output)),)))
     except UsageError as error:
-        return [], [f"the export lists no accepted risk, because the checks cannot run: {error}"]
+        return [], [f"the export omits accepted risks because the checks couldn't run: {error}"]
     accepted = [risk for risk in report.accepted if risk.accepted_in == system]
     unread = [unread.name for unread in report.unread_systems if unread.linked_to and not unread.is_path]
     if not unread:
         return accepted, []
-    return accepted, [f"the export lists no risk that you accept in {listed(unread, most=4)}, which was not read"]
+    return accepted, [f"the export omits risks accepted in {listed(unread, most=4)}, which couldn't be read"]
 
 
 def _only_manifest(request: Request, output: str | None) -> tuple[Request, Source]:
@@ -112,11 +112,11 @@ def _only_manifest(request: Request, output: str | None) -> tuple[Request, Sourc
     # An earlier export may lie next to its source.
     sources = [source for source in sources if not _is_same_file(source.name, output)]
     if not sources:
-        raise UsageError(f"cannot write {output}: the run reads it; name another place")
+        raise UsageError(f"cannot write {output}: it is an input to this run; choose another path")
     if len(sources) > 1:
         names = listed([source.name for source in sources], most=4)
         command = shell_words("archlint", "export", sources[0].name)
-        raise UsageError(f"an export has one system, and there are {names}; name one: {command}")
+        raise UsageError(f"can only export one system at a time, but found {names}; pick one: {command}")
     return request, sources[0]
 
 
@@ -136,7 +136,7 @@ def _refuse_other_file(path: str, system: str) -> None:
         return
     earlier = Described(read_source(Path(path)))
     if earlier.text.strip() and (export_date(earlier.loaded.document) is None or earlier.name != system):
-        raise UsageError(f"nothing is written: {path} is no export of {system}. Name another place, or delete it")
+        raise UsageError(f"won't overwrite {path}, which isn't an export of '{system}'; delete it or use another path")
 
 
 def _notes(system: System, catalogue: Catalogue, of_plugins: Container[str], output: str | None) -> Iterator[str]:
@@ -144,14 +144,14 @@ def _notes(system: System, catalogue: Catalogue, of_plugins: Container[str], out
     from archlint.engine.teams.exporting import settings_left_out
 
     if keys := settings_left_out(system.document, catalogue, of_plugins):
-        yield f"settings that no check reads, or that may be secret, are left out: {listed(keys, most=len(keys))}"
+        yield f"omitted settings that no check uses or that may be sensitive: {listed(keys, most=len(keys))}"
     if output is not None and not is_manifest(os.path.basename(output)):
-        yield f"a folder in `others` gives only files that are named like {system.name}.archlint.yaml"
+        yield f"to be found in an `others` folder, the file needs a name like {system.name}.archlint.yaml"
     if system.spec.owner is None:
-        yield f"{system.name} states no owner, so a finding cannot say whom to ask: state `system.owner`"
+        yield f"'{system.name}' doesn't set `system.owner`, so findings can't say who to contact"
     technologies = (getattr(component.spec, "technology", None) for component in system.components.values())
     if custom := sorted({name for name in technologies if name and catalogue.is_custom(name)}):
         yield (
-            f"the export names {listed(custom)}, but does not have what your `technologies` say about that: "
+            f"the export uses {listed(custom)} but doesn't include your custom `technologies` files; "
             "other teams need the same files to check these limits"
         )

@@ -32,6 +32,6 @@ def hints(place: Path) -> list[str]:
     """Return the lines that suggest the next commands for a folder without a manifest."""
     where = "" if place == Path() else f" {shell_words(str(place))}"
     return [
-        f"`archlint check --from auto{where or ' .'}` judges the files that deploy your system, as they are;",
-        f"`archlint init --live{where}` writes a short manifest for what they cannot say, such as the load.",
+        f"Run `archlint check --from auto{where or ' .'}` to check your deployment files directly.",
+        f"Run `archlint init --live{where}` to create a short manifest for what they don't cover, such as load.",
     ]

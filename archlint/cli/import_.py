@@ -76,9 +76,9 @@ def command(
     from archlint.importers.importing import import_sources
 
     if is_written and into is None:
-        raise UsageError("--write adds to a manifest: name it with --into")
+        raise UsageError("--write requires --into MANIFEST")
     if into is not None and (format != "text" or output is not None):
-        raise UsageError("--into shows a difference, on standard output: leave --format and --output out")
+        raise UsageError("--into prints a diff to standard output and can't be used with --format or --output")
     stdin = sys.stdin.buffer.read() if STANDARD_INPUT in paths else None
     files, monitoring = split_files_and_monitoring(requested_sources(source, paths, further), [into] if into else [])
     if into is not None and not files:
@@ -113,7 +113,7 @@ def _with_measured_figures(text: str, name: str, monitoring: Monitoring, request
 
     manifest = load(text.encode(), name)
     if manifest.manifest is None:
-        raise UsageError(f"{name} is not a valid manifest, and cannot be measured: {manifest.problems[0].message}")
+        raise UsageError(f"can't measure {name} because the manifest is invalid: {manifest.problems[0].message}")
     try:
         with progress(monitoring.progress_line):
             update = updated(manifest, monitoring, request)
@@ -121,7 +121,7 @@ def _with_measured_figures(text: str, name: str, monitoring: Monitoring, request
         raise UsageError(str(error)) from error
     show_notes(update.notes)
     if not update.measured:
-        raise UsageError("no metrics match a component: nothing was measured")
+        raise UsageError("no metrics match any component, so nothing was measured")
     return update.manifest
 
 
@@ -143,7 +143,7 @@ def _merge_into_manifest(imported: Imported | None, monitoring: Monitoring | Non
     source = read_source(Path(into))
     loaded = load(source.content, source.name)
     if loaded.manifest is None:
-        raise UsageError(f"{source.name} is not a valid manifest: {loaded.problems[0].message}; see archlint check")
+        raise UsageError(f"{source.name} is not a valid manifest: {loaded.problems[0].message} (see `archlint check`)")
     request = live_request(into)
     joined, draft = join_with_files(loaded, request)
     try:
@@ -161,14 +161,14 @@ def _merge_into_manifest(imported: Imported | None, monitoring: Monitoring | Non
     to_stdout(difference(loaded.document, text))
     if merged.left_out:
         routes = ", ".join(merged.left_out)
-        to_stderr(visible(f"note: left out, because an alias of {source.name} shares the place: {routes}"))
+        to_stderr(visible(f"note: skipped paths that {source.name} shares through a YAML alias: {routes}"))
     for line in contradictions(loaded, imported) if imported else ():
         to_stderr(visible(line))
     if is_written and text != loaded.document.text:
         refuse_read_only(into)
         to_file(into, text, mark=source.content.startswith(BOM_UTF8))
     elif text != loaded.document.text:
-        to_stderr(f"nothing is written; --write adds this to {source.name}")
+        to_stderr(f"dry run; use --write to add this to {source.name}")
     return exit_codes.FINDINGS if imported and imported.errors else exit_codes.CLEAN
 
 

@@ -53,18 +53,18 @@ def command(
     """
     target = os.path.normpath(os.path.join(folder, MANIFEST))
     if os.path.lexists(target):
-        how = f"`archlint import SOURCE PATH --into {shell_words(target)}` adds to it"
+        how = f"to add to it, run `archlint import SOURCE PATH --into {shell_words(target)}`"
         how = "to make it live, set `from: auto` and run `archlint check --fix`" if live else how
-        raise UsageError(f"{target} exists; {how}")
+        raise UsageError(f"{target} already exists; {how}")
     if empty and (sources or live):
-        raise UsageError(f"--empty drafts from nothing; leave {'--live' if live else '--from'} out")
+        raise UsageError(f"--empty can't be used with {'--live' if live else '--from'}")
     if live:
         text = _live_manifest_text(folder, sources, name, objective)
         to_file(target, _write_schema(folder) + text)
         if objective is None:
             to_stderr(
-                "note: it states no objective, so single points of failure are only information. "
-                "To judge as `--objective 99.9%` does, add `slo: 99.9%` to `system`"
+                "note: the manifest sets no SLO, so single points of failure are only reported as info. "
+                "Add `slo: 99.9%` under `system` for the same effect as `--objective 99.9%`"
             )
         to_stdout(visible(f"wrote {target}; answer its questions, then: archlint check {shell_words(target)}") + "\n")
         return exit_codes.CLEAN
@@ -88,9 +88,7 @@ def _live_manifest_text(folder: str, sources: tuple[str, ...], name: str | None,
         to_stderr(visible(str(remark)))
     print_inventory(imported)
     if not any(source in DEPLOYED for source in imported.source_of.values()):
-        raise UsageError(
-            f"no file below {folder} that deploys a component was read; `archlint init` writes a manifest to fill in"
-        )
+        raise UsageError(f"no deployed components found in {folder}; run `archlint init` to create a manifest template")
 
     def redraft(call: StatedCall) -> Imported:
         """Import the files again, as if the manifest stated this call."""
@@ -114,7 +112,7 @@ def _from_value(folder: str, sources: tuple[str, ...]) -> str | dict[str, object
     }.items():
         for file in files:
             if reason := why_outside(file, root_of(folder)):
-                raise UsageError(f"{file} {reason}; a live manifest reads only files of its repository")
+                raise UsageError(f"{file} {reason}; a live manifest can only read files in its own repository")
         fields |= {key: [relative_path(file, folder) for file in files]} if files else {}
     return sources[0] if len(fields) == len(sources) == 1 else fields or "auto"
 
@@ -134,10 +132,10 @@ def _write_copied_manifest(
             tell(imported)
             text = drafted_text(imported) if imported.components else None
     to_file(target, _write_schema(folder) + (text or _starter(folder, name)))
-    remark = "" if text else ", to be filled in"
+    remark = "" if text else " (a template to fill in)"
     to_stdout(visible(f"wrote {target}{remark}; next: archlint check {shell_words(target)}") + "\n")
     if text:
-        to_stderr("note: this copy goes stale as the files change; `archlint init --live` copies nothing")
+        to_stderr("note: this snapshot goes stale as your files change; `archlint init --live` stays in sync")
     return exit_codes.CLEAN
 
 
@@ -148,7 +146,7 @@ def _confirm_draft(imported: Imported) -> bool:
     if not imported.components or not (sys.stdin.isatty() and sys.stdout.isatty()):
         return True
     sources = " and ".join(imported.sources)
-    return click.confirm(f"Draft {MANIFEST} from {sources}? (No: an empty manifest to fill in.)", default=True)
+    return click.confirm(f"Generate {MANIFEST} from {sources}? (No creates an empty template.)", default=True)
 
 
 def _starter(folder: str, name: str | None) -> str:
@@ -168,7 +166,7 @@ def _write_schema(folder: str) -> str:
     if not os.path.lexists(target):
         to_file(target, for_editors())
         to_stderr(
-            f"note: {SCHEMA} is only for editors: do not commit it, add it to .gitignore. "
-            "`archlint schema --draft 7` prints it again"
+            f"note: {SCHEMA} is only for editors, so add it to .gitignore. "
+            "Regenerate it with `archlint schema --draft 7`"
         )
     return f"# yaml-language-server: $schema=./{SCHEMA}\n"

@@ -66,7 +66,7 @@ class LazyGroup(click.Group):
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
         if args and args[0] not in COMMANDS and not args[0].startswith("-"):
-            raise click.UsageError(f"no command `{args[0]}`{_suggestion(args[0])}", ctx)
+            raise click.UsageError(f"unknown command `{args[0]}`{_suggestion(args[0])}", ctx)
         return super().resolve_command(ctx, args)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
@@ -81,7 +81,7 @@ def _suggestion(name: str) -> str:
     from difflib import get_close_matches
 
     similar = get_close_matches(name, COMMANDS, n=1)
-    return f"; did you mean `{similar[0]}`?" if similar else f"; choose one of {', '.join(COMMANDS)}"
+    return f"; did you mean `{similar[0]}`?" if similar else f"; expected one of {', '.join(COMMANDS)}"
 
 
 def _show_version(context: click.Context, option: click.Parameter, is_requested: bool) -> None:

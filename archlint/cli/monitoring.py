@@ -49,13 +49,13 @@ def split_files_and_monitoring(asked: Sequence[Asked], places: Sequence[str]) ->
     files = [requested for requested in asked if requested.source != PROMETHEUS]
     addresses = [path for requested in asked if requested.source == PROMETHEUS for path in requested.paths]
     if len(addresses) > 1:
-        raise UsageError("prometheus takes one address; name files with --with SOURCE=PATH")
+        raise UsageError("prometheus takes a single URL; add files with --with SOURCE=PATH")
     if addresses:
         return files, _monitoring_of_options(
             addresses[0], options, [*places, *(path for requested in files for path in requested.paths)]
         )
     if name := next((name for name in _OPTIONS if options[name] is not None), None):
-        raise UsageError(f"--{name.replace('_', '-')} goes with the source prometheus")
+        raise UsageError(f"--{name.replace('_', '-')} requires the prometheus source")
     return files, None
 
 
@@ -108,7 +108,7 @@ def _parse_seconds(option: str, text: str, shortest: str, longest: str) -> float
             return seconds
     except UnitError:
         pass
-    raise UsageError(f"{option} {text}: write a duration from {shortest} to {longest}, with its unit")
+    raise UsageError(f"{option} {text}: expected a duration from {shortest} to {longest}, including the unit")
 
 
 def _window(length: str, until: str | None) -> Span:
@@ -126,5 +126,5 @@ def _window(length: str, until: str | None) -> Span:
             moment = datetime.fromtimestamp(int(until), UTC) if until.isdecimal() else datetime.fromisoformat(until)
             end = int(moment.replace(tzinfo=moment.tzinfo or UTC).timestamp())
     except (ValueError, OverflowError, OSError) as error:
-        raise UsageError(f"--until {until}: write a time such as 2026-11-15T12:00:00Z") from error
+        raise UsageError(f"--until {until}: expected a timestamp such as 2026-11-15T12:00:00Z") from error
     return Span(end - round(seconds / unit) * unit, end)

@@ -15,7 +15,7 @@ from archlint.report import FORMATS
 
 COLOR_CHOICES = ("auto", "always", "never")
 STANDARD_OUTPUT = "-"
-_NO_NAME = "the name is empty; is a variable not set?"
+_NO_NAME = "the name is empty; check for an unset shell variable"
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -33,8 +33,8 @@ def output_of(text: str) -> Output:
     format, equals, file = text.partition("=")
     if text in FORMATS:
         raise click.BadParameter(
-            f"`{text}` is a format: write `-o {text}=FILE` for a file, or `--format {text}`; "
-            f"for a file of that name write ./{text}"
+            f"`{text}` is a format, so use `--format {text}` or `-o {text}=FILE`; "
+            f"for a file with that name, use ./{text}"
         )
     if not text:
         raise click.BadParameter(_NO_NAME)
@@ -42,9 +42,11 @@ def output_of(text: str) -> Output:
         return Output(text)
     if format not in FORMATS:
         format_names = ", ".join(FORMATS)
-        raise click.BadParameter(f"`{format}` is no format ({format_names}); for a file of that name write ./{text}")
+        raise click.BadParameter(
+            f"unknown format `{format}` (expected one of {format_names}); for a file with that name, use ./{text}"
+        )
     if not file:
-        raise click.BadParameter(f"`{text}` names no file")
+        raise click.BadParameter(f"missing file name after `{text}`")
     return Output(file, format)
 
 
@@ -67,7 +69,7 @@ def expand_pattern(path: str, reads_manifests: bool = True) -> list[str]:
 
     matches = sorted(glob(path, recursive=True))
     if not matches:
-        raise UsageError(f"{path}: no file or folder matches")
+        raise UsageError(f"{path}: no matching file or folder")
     places = [match for match in matches if os.path.isdir(match) or is_manifest(os.path.basename(match))]
     return places if reads_manifests and places else matches
 
@@ -89,7 +91,7 @@ def date_of(text: str) -> datetime.date:
     try:
         return day(text)
     except ValueError as error:
-        raise click.BadParameter(f"`{text}` is no date; write one as 2026-11-15") from error
+        raise click.BadParameter(f"expected a date such as 2026-11-15, got `{text}`") from error
 
 
 def parse_output_file(context: click.Context, option: click.Parameter | None, file: str | None) -> str | None:
@@ -103,7 +105,7 @@ def parse_output_file(context: click.Context, option: click.Parameter | None, fi
     # `-o json` chooses the format in kubectl and other tools.
     if file in formats:
         raise click.BadParameter(
-            f"`{file}` is a format: write `--format {file}`; for a file of that name write ./{file}"
+            f"`{file}` is a format, so use `--format {file}`; for a file with that name, use ./{file}"
         )
     return None if file == STANDARD_OUTPUT else file
 

@@ -42,4 +42,4 @@ def _read_schema(kind: str, draft: str) -> str:
         with open(os.path.join(folder, kind + _SUFFIXES[draft]), encoding="utf-8") as stream:
             return stream.read()
     except FileNotFoundError as error:
-        raise UsageError(f"there is no schema of `{kind}` in draft {draft}") from error
+        raise UsageError(f"the `{kind}` schema isn't available in draft {draft}") from error

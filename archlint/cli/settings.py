@@ -152,7 +152,7 @@ class RunSettings:
         if stated is None:
             return None
         if not str(stated.value).startswith(("https://", "http://")):
-            raise UsageError(f"{stated.origin}: `manual` is the address of a site and begins with https://")
+            raise UsageError(f"{stated.origin}: `manual` must be a URL starting with https://")
         return str(stated.value)
 
     def exclude(self) -> tuple[Rules, ...]:
@@ -203,7 +203,7 @@ class RunSettings:
                     keys_by_file.setdefault(stated.file.path, set()).add(f"`{stated.path[0]}`")
         for file, keys in keys_by_file.items():
             names = ", ".join(sorted(keys))
-            yield f"this run leaves out {names} of {shown_path(file)}: run in that project's folder"
+            yield f"this run ignores {names} in {shown_path(file)}; run archlint from that project's folder instead"
 
     def _is_in_effect(self, stated: Stated) -> bool:
         """Return whether this run has the value that a configuration states for one of `_DECIDING_KEYS`."""
@@ -329,7 +329,7 @@ def _configured_folder(stated: Stated, text: str, *below: int) -> Path:
     """Return the path of a configured folder. Raises an error if it is missing, or has a link out of the repository."""
     path = Path(stated.located(text))
     if not path.is_dir():
-        raise stated.error(f"`{text}` is no folder", *below)
+        raise stated.error(f"`{text}` is not a folder", *below)
     for file in sorted(path.glob("*.y*ml")):
         if file.is_symlink():
             _refuse_outside(stated, file, *below)
@@ -349,7 +349,7 @@ def _refuse_outside(stated: Stated, file: Path, *below: int) -> None:
 
 def settings_as_text(run: Iterable[tuple[str, Any, str]], manifests: Iterable[tuple[list[str], Any]]) -> str:
     """Return the settings of the run, then each set of manifest settings with the manifests that it is for."""
-    lines = ["# the run", *_setting_lines(run)]
+    lines = ["# run settings", *_setting_lines(run)]
     for names, settings in manifests:
         lines += ["", *(f"# {name}" for name in names), *_setting_lines(settings)]
     return "\n".join(lines) + "\n"

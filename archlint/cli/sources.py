@@ -95,7 +95,9 @@ def _chosen_environment() -> str | None:
     """Return the name that --env gives, or None. Raises UsageError for a list."""
     name: str | None = click.get_current_context().params["env"]
     if name and "," in name:
-        raise UsageError('--env takes one name: run once for each, or write `env = ["a", "b"]` in the configuration')
+        raise UsageError(
+            '--env takes one name; run once per environment, or set `env = ["a", "b"]` in the configuration'
+        )
     return with_slashes(name) if name else None
 
 
@@ -111,7 +113,7 @@ def _parse_objective(text: str | None) -> str | None:
             return percentage
     except UnitError:
         pass
-    raise UsageError(f"--objective {text}: write a percentage below 100%, such as 99.9%")
+    raise UsageError(f"--objective {text}: expected a percentage below 100%, such as 99.9%")
 
 
 def without_manifest(error: NoManifestError) -> click.exceptions.Exit:
@@ -125,10 +127,10 @@ def without_manifest(error: NoManifestError) -> click.exceptions.Exit:
 def objective_for(objective: str | None, source: str | None) -> str | None:
     """Return the objective unchanged. Raises UsageError if an option that needs --from is given without it."""
     if objective is not None and source is None:
-        raise UsageError("--objective goes with --from: a manifest states the objectives of its flows itself")
+        raise UsageError("--objective requires --from; in a manifest, set `slo` on each flow instead")
     options = click.get_current_context().params
     if source is None and (name := next((name for name in _CHOICES_OF_FILES if options[name]), None)):
-        raise UsageError(f"--{name.replace('_', '-')} goes with --from: a live manifest states it under `from`")
+        raise UsageError(f"--{name.replace('_', '-')} requires --from; in a live manifest, set it under `from`")
     return objective
 
 
@@ -138,17 +140,17 @@ def requested_sources(source: str | None, paths: tuple[str, ...], further: tuple
     from archlint.importers.importing import Asked
 
     if source is None:
-        raise UsageError("--with adds to a source: name the first with --from SOURCE")
+        raise UsageError("--with requires --from SOURCE")
     sources = [Asked(source, paths)]
     for text in further:
         name, equals, path = text.partition("=")
         if not equals or not path or "://" in name:
             raise UsageError(
-                f"--with {'URL' if '://' in text else text}: write SOURCE=PATH, such as backstage=catalog-info.yaml"
+                f"--with {'URL' if '://' in text else text}: expected SOURCE=PATH, such as backstage=catalog-info.yaml"
             )
         sources.append(Asked(name, (path,)))
     if any("://" in path for requested in sources if requested.source != PROMETHEUS for path in requested.paths):
-        raise UsageError("only the source prometheus takes a URL; all others read files")
+        raise UsageError("only the prometheus source accepts a URL; the others read files")
     return sources
 
 
@@ -157,7 +159,7 @@ def tell(imported: Imported) -> None:
     for remark in imported.shown_remarks:
         to_stderr(visible(str(remark)))
     if not imported.components:
-        to_stderr("note: nothing that was read describes a component")
+        to_stderr("note: no components found in the input files")
     print_inventory(imported)
 
 
@@ -206,9 +208,9 @@ def with_sources(request: Request, source: str | None, further: tuple[str, ...],
     from archlint.engine.request import FromFiles, with_files
 
     if request.workspace:
-        raise UsageError("--workspace is about manifests; it does not go with --from")
+        raise UsageError("--workspace only applies to manifests and can't be used with --from")
     if request.other_paths:
-        raise UsageError("--others needs a manifest, which names the system; `archlint init --live` starts one")
+        raise UsageError("--others requires a manifest that names your system; create one with `archlint init --live`")
     sources = requested_sources(source, request.paths or (".",), further)
     return with_files(request, FromFiles(tuple(sources), objective, chosen_for(request.paths, request.revision)))
 
@@ -233,7 +235,7 @@ def print_gaps(report: Report) -> None:
         for line in what_was_not_read(report.inventory):
             to_stderr(line)
     if report.gaps:
-        raise UsageError(f"no answer: {report.gaps[0]}")
+        raise UsageError(f"can't analyse the system: {report.gaps[0]}")
 
 
 def live_request(manifest: str, tree: Tree = DISK) -> Request:

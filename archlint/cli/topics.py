@@ -120,8 +120,8 @@ def unknown_technology(name: str, catalogue: Catalogue) -> str:
     """Return the message for an unknown technology, with a similar name if there is one."""
     similar = catalogue.similar(name)
     if similar:
-        return f"no technology `{name}`; did you mean `{similar[0]}`?"
-    return f"no technology `{name}`; `archlint catalog technologies` lists them"
+        return f"unknown technology `{name}`; did you mean `{similar[0]}`?"
+    return f"unknown technology `{name}`; run `archlint catalog technologies` for a list"
 
 
 def _check_page(topic: str, registry: Registry) -> Explanation | None:
@@ -212,22 +212,22 @@ def _unknown_topic_message(topic: str, catalogue: Catalogue, registry: Registry)
         return message
     head, slash, limit = lowered.partition("/")
     if slash and (registry.find(head) or registry.find(head.upper())):
-        return f"no topic `{topic}`; did you mean `{registry.suggest(lowered)}`?"
+        return f"unknown topic `{topic}`; did you mean `{registry.suggest(lowered)}`?"
     technology = catalogue.technology(head) if slash else None
     if technology is not None:
         similar_limits = get_close_matches(
             limit, [known_limit.id for known_limit in technology.limits], n=1, cutoff=0.5
         )
         if not similar_limits:
-            return f"no limit `{limit}` of `{head}`; `archlint explain {head}` lists them"
-        return f"no topic `{topic}`; did you mean `{technology.slug}/{similar_limits[0]}`?"
+            return f"unknown limit `{limit}` for `{head}`; run `archlint explain {head}` for a list"
+        return f"unknown topic `{topic}`; did you mean `{technology.slug}/{similar_limits[0]}`?"
     similar = get_close_matches(lowered, names, n=1, cutoff=0.8 if slash else 0.6)
     similar = similar or get_close_matches(head, names, n=1)
     if similar:
-        return f"no topic `{topic}`; did you mean `{names[similar[0]]}`?"
+        return f"unknown topic `{topic}`; did you mean `{names[similar[0]]}`?"
     return (
-        f"no topic `{topic}`; `archlint explain manifest` shows the language; "
-        "`archlint catalog` tells what kinds there are, and `archlint catalog KIND` lists one"
+        f"unknown topic `{topic}`. Run `archlint explain manifest` for the manifest format, "
+        "`archlint catalog` for the kinds of topic, or `archlint catalog KIND` to list one kind"
     )
 
 

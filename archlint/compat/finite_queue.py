@@ -27,7 +27,7 @@ class MMcK:
     def __init__(self, arrival_rate: float, service_time: float, servers: int, room: int) -> None:
         MMc(arrival_rate, service_time, servers)
         if not isinstance(room, int) or room < servers:
-            raise ValueError(f"room must be a whole number from {servers} on, not {room}")
+            raise ValueError(f"room must be a whole number of at least {servers}, got {room}")
         self.arrival_rate = arrival_rate
         self.service_time = service_time
         self.servers = servers

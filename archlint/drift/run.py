@@ -63,7 +63,7 @@ def find_drift(
     stated, joined = join_with_files(written, request) if request else (written, None)
     unknown = [name for name in names if name not in _component_names(stated)]
     if unknown:
-        raise UsageError(f"--map {unknown[0]}={names[unknown[0]]}: the manifest has no component `{unknown[0]}`")
+        raise UsageError(f"--map {unknown[0]}={names[unknown[0]]}: the manifest has no component '{unknown[0]}'")
     reusable = (
         joined.imported
         if joined is not None and _is_same_import(joined.imported, sources, choice or Choice())
@@ -101,7 +101,7 @@ def _drift_from_files(
         why = f"; {imported.errors[0]}" if imported.errors else ""
         if unread := imported.inventory.of("unread") if imported.inventory else ():
             why += f"; not read: {unread[0].form} {unread[0].path} ({unread[0].advice or unread[0].reason})"
-        raise UsageError(f"nothing that was read describes a component: there is nothing to compare with{why}")
+        raise UsageError(f"no components found in the input files, so there is nothing to compare{why}")
     if joined is not None and _contributing_files(imported) <= {file.name for file in joined.imported.files}:
         drifts = list(live_manifest_drift(joined.document, joined.finished))
     else:
@@ -166,7 +166,7 @@ def _only_manifest(manifest: str, tree: Tree) -> Path:
     if len(manifests) == 1:
         return manifests[0]
     count_text = "no manifest" if not manifests else f"{len(manifests)} manifests"
-    raise UsageError(f"{count_text} below {manifest}; name the one to compare")
+    raise UsageError(f"found {count_text} in {manifest}; specify the one to compare")
 
 
 def _component_names(loaded: Loaded) -> set[str]:

@@ -77,7 +77,9 @@ def fixes_of_copies(sources: Iterable[Source], request: Request, report: Report)
         text = without_copies(written, joined.layers, in_use if _is_complete_run(report) else None)
         if text != written.text:
             place = written.spans.place_of((FROM,), "key")
-            yield Fix("Remove what is copied from the files", place, Edit(source.name, 0, len(written.text), text))
+            yield Fix(
+                "Remove values copied from the deployment files", place, Edit(source.name, 0, len(written.text), text)
+            )
 
 
 def _is_complete_run(report: Report) -> bool:
@@ -98,7 +100,7 @@ def fixes_of_ignores(report: Report) -> Iterator[Fix]:
     for (file, place), findings in unused.items():
         names = [finding.key for finding in findings]
         start, end, text = _ignore_removal(names, place, report.sources[file])
-        yield Fix(f"Remove the unused ignore of {', '.join(names)}", place, Edit(file, start, end, text))
+        yield Fix(f"Remove the unused ignore for {', '.join(names)}", place, Edit(file, start, end, text))
 
 
 def _ignore_removal(unused: list[str], place: Place, text: str) -> tuple[int, int, str]:

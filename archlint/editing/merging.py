@@ -83,10 +83,10 @@ def verified(document: Document, text: str, changed: Collection[Path] = ()) -> L
     loaded = load(text.encode(), document.name)
     if loaded.manifest is None:
         problem = loaded.problems[0]
-        raise MergeError(f"{document.name} would not be valid with what was found: {problem.message}")
+        raise MergeError(f"the imported values would make {document.name} invalid: {problem.message}")
     for path, value in _leaves(document.data, ()):
         if path not in changed and value_at(loaded.document.data, path) != value:
-            raise MergeError(f"{document.name} would change at {'.'.join(map(str, path))}; merge it by hand")
+            raise MergeError(f"merging would change {'.'.join(map(str, path))} in {document.name}; merge it by hand")
     return loaded
 
 

@@ -32,7 +32,7 @@ from archlint.manifest.text.decoding import decode_text
 from archlint.manifest.text.problems import Path as TreePath
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.manifest.wording import NAME
+from archlint.manifest.wording import not_a_name
 from archlint.records import replace
 
 _BEING_TYPED = re.compile(r"[A-Za-z0-9._/-]{0,200}\Z")
@@ -132,16 +132,16 @@ class Project:
         )
         drafted = dict(self._drafted_symbols(defining)) if defining else {}
         if slash and symbol in drafted:
-            raise UsageError(f"the deployment files name the topic `{symbol.name}`; rename it there")
+            raise UsageError(f"the topic '{symbol.name}' is defined in the deployment files; rename it there")
         if symbol not in drafted and not any(use.is_definition for use in uses):
-            raise UsageError(f"no manifest of this folder defines `{symbol.name}`")
+            raise UsageError(f"no manifest in this folder defines '{symbol.name}'")
         if not ELEMENT_NAME.fullmatch(name) or name == "none" or read(f"a: {name}".encode(), "").data != {"a": name}:
-            raise UsageError(f"`{name}` is not a name; {NAME}")
+            raise UsageError(not_a_name(name))
         if name != old_name and (new_symbol in drafted or any(use.is_definition for use in self.uses_of(new_symbol))):
-            raise UsageError(f"a {symbol.kind} is already named `{name}`")
+            raise UsageError(f"a {symbol.kind} named '{name}' already exists")
         for document in map(_parse_cached, self._sources.values()):
             if document.data is None and old_name in document.text:
-                raise UsageError(f"{document.name} cannot be read and may use `{old_name}`; correct it first")
+                raise UsageError(f"{document.name} can't be read and may refer to '{old_name}'; fix it first")
         edits = [Edit(use.file, use.start, use.end, name) for use in uses]
         if defining is None or symbol not in drafted or name == old_name:
             return edits
@@ -228,5 +228,5 @@ def _deployed_as(name: str, manifest: Document, edits: Sequence[Edit], component
     except MergeError as error:
         raise UsageError(str(error)) from error
     if with_deployed.left_out:
-        raise UsageError(f"an alias shares the fields of `{name}`; add `deployed: {name}` by hand")
+        raise UsageError(f"'{name}' shares its fields through a YAML alias; add `deployed: {name}` by hand")
     return Edit(manifest.name, 0, len(manifest.text), with_deployed.manifest.document.text)

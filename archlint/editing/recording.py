@@ -89,5 +89,5 @@ def _load_valid(text: str, name: str) -> Document:
     """Return the document of a text. Raises UsageError if it is not a valid manifest."""
     loaded = load(text.encode(), name)
     if loaded.manifest is None:
-        raise UsageError(f"{name} would not be valid with the dates: {loaded.problems[0].message}")
+        raise UsageError(f"recording the dates would make {name} invalid: {loaded.problems[0].message}")
     return loaded.document

@@ -121,7 +121,7 @@ def _load_plugin(entry: EntryPoint, owners: Mapping[str, EntryPoint]) -> PluginC
     """Import a plug-in and return its checks and blocks. Raises PluginError if it ships nothing, or for a clash."""
     contents = _collect_definitions(entry, load_modules(entry), owners)
     if not contents.checks and not contents.extensions and configuration_of(entry) is None:
-        raise PluginError(entry, f"`{entry.value}` defines no check; name the modules whose text holds them")
+        raise PluginError(entry, f"`{entry.value}` defines no checks; list the modules where they are defined")
     return contents
 
 
@@ -148,11 +148,11 @@ def _refuse_clash(entry: EntryPoint, key: str, owner: EntryPoint | None, is_dupl
     """Raise PluginError if the key is reserved, belongs to another plug-in, or is used twice in this plug-in."""
     kind = "block" if key.startswith("x-") else "check"
     if key in MANIFEST_ERROR_NAMES:
-        raise PluginError(entry, f"`{key}` belongs to archlint itself")
+        raise PluginError(entry, f"`{key}` is reserved by archlint")
     if owner is not None:
-        raise PluginError(entry, f"`{key}` is already a {kind} of {owner.label}")
+        raise PluginError(entry, f"`{key}` is already a {kind} in {owner.label}")
     if is_duplicate:
-        raise PluginError(entry, f"`{key}` is given to two of its {kind}s")
+        raise PluginError(entry, f"`{key}` is used by two of the plugin's {kind}s")
 
 
 def _extensions_of(module: ModuleType) -> Iterator[Extension]:

@@ -61,9 +61,9 @@ def run(request: Request, registry: Registry | None = None) -> Report:
     notes += request.configurations.left_out if request.configurations else []
     notes += filter(None, [note_on_age(request.today)]) if report.since is None else ()
     starters = [name for name, text in report.sources.items() if is_starter(text)]
-    notes += [f"{name} is the starter of `archlint init`, and describes nothing yet: fill it in" for name in starters]
+    notes += [f"{name} is still the `archlint init` template; edit it to describe your system" for name in starters]
     if starters and len(starters) == sum(not source.is_other for source in sources):
-        summary = replace(report.summary, read_share=0.0, no_verdict="the starter describes nothing yet")
+        summary = replace(report.summary, read_share=0.0, no_verdict="the manifest is an unedited template")
         report = replace(report, summary=summary)
     locations = repository_paths(set(_files_named_in(report, request)))
     return replace(report, locations=locations).with_first_notes(map(Note, notes))

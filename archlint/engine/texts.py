@@ -42,7 +42,7 @@ def read_sources(request: Request, note: NoteCallback = ignore_note) -> list[Sou
     """Return the name and content of each manifest of the request: from files, standard input or an editor."""
     sources = _requested_sources(request, note)
     if request.environment and sources and not any(map(is_live, sources)):
-        raise UsageError("--env goes with --from or a live manifest; no manifest of this run reads deployment files")
+        raise UsageError("--env requires --from, or a manifest that reads deployment files (`from: auto`)")
     return sources
 
 
@@ -51,7 +51,7 @@ def _requested_sources(request: Request, note: NoteCallback) -> list[Source]:
         return [request.stand_in]
     if STANDARD_INPUT in request.paths:
         if len(request.paths) > 1:
-            raise UsageError("`-` reads standard input and takes no further path")
+            raise UsageError("`-` (standard input) can't be combined with other paths")
         return [Source(request.stdin_filename or UNNAMED_INPUT, request.stdin or b"")]
     if not request.unsaved:
         return [read_source(path, request.tree) for path in find_manifests(request, note)]
@@ -86,8 +86,8 @@ def find_manifests(request: Request, note: NoteCallback = ignore_note) -> list[P
         manifests = [path for path in manifests if request.revision.now.has(str(path))]
     if start_paths and not manifests and not request.allow_empty:
         searched = ", ".join(str(path) for path in start_paths)
-        reason = "; ".join(left_out) or "a manifest is named archlint.yaml or *.archlint.yaml"
-        message = f"no manifest below {searched}: {reason} (--allow-empty accepts that there is none)"
+        reason = "; ".join(left_out) or "expected archlint.yaml or *.archlint.yaml"
+        message = f"no manifest found in {searched}: {reason} (use --allow-empty to allow this)"
         raise NoManifestError(message, tuple(map(str, start_paths)))
     for text in left_out:
         note(text)
@@ -125,7 +125,7 @@ def join_with_files(manifest: Loaded, request: Request) -> tuple[Loaded, Joined 
         raise UsageError(f"{document.name}: {joined.problems[0].message}")
     draft = drafts.of[document.name]
     if reason := next((error.text for error in draft.errors), draft.gap):
-        raise UsageError(f"the files of {document.name} give no whole system: {reason}")
+        raise UsageError(f"the deployment files for {document.name} don't describe a complete system: {reason}")
     return joined, draft
 
 

@@ -28,7 +28,7 @@ class BlobReader:
     def read(self, blob: Blob, at_most: int) -> bytes:
         """Return the first `at_most` bytes of a blob, or all for -1. Raises UsageError if git does not have it."""
         if not self.has(blob):
-            raise UsageError(f"git does not have the object of {blob.path}; fetch the repository again")
+            raise UsageError(f"the git object for {blob.path} is missing; fetch the repository again")
         if blob.id not in self._small_contents:
             return self._repository.first_bytes(blob, at_most)
         return self._small_contents[blob.id][: None if at_most < 0 else at_most]

@@ -67,18 +67,18 @@ def why_outside(path: str, root: str, tree: Tree = DISK) -> str | None:
     `root` is the root of the repository, with links resolved.
     """
     if "\0" in path:  # Windows resolves such a path without an error
-        return "is no path"
+        return "is not a valid path"
     try:
         real = tree.real(path)
     except ValueError:  # a character that no name can have
-        return "is no path"
+        return "is not a valid path"
     if not contains(root, real):
         is_link = contains(root, os.path.abspath(path)) or contains(root, _location(path, tree))
-        return f"{'is a link that leads' if is_link else 'lies'} outside of {root}"
+        return f"{'is a symlink that points' if is_link else 'is'} outside {root}"
     if GIT in real[len(root) :].lower().split(os.sep):
-        return f"lies in `{GIT}`, which is for git alone"
+        return f"is inside `{GIT}`, which is reserved for git"
     if tree.kind(real) == "other":
-        return "is neither a file nor a folder"
+        return "is not a regular file or folder"
     return None
 
 
@@ -94,7 +94,7 @@ def refuse_link_out(path: str | os.PathLike[str], tree: Tree = DISK) -> None:
             reason = None if root is None else why_outside(step, root, tree)
             if reason is not None:
                 link = "" if step == os.path.join(cwd, named_path) else f"`{relative_path(step, cwd)}` "
-                raise UsageError(f"{named_path}: {link}{reason}; name the place itself if it is meant")
+                raise UsageError(f"{named_path}: {link}{reason}; if this is intended, pass the real path")
             step = tree.real(step)
         folder = step
 

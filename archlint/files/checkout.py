@@ -73,10 +73,8 @@ class Checkout:
         if base := self.repository.merge_base(older, *newer):
             return base
         if self.repository.is_shallow():
-            raise UsageError(
-                f"no common commit of `{revision}` and {commit or HEAD} in this shallow clone: {FETCH_ALL}"
-            )
-        raise UsageError(f"`{revision}` and {commit or HEAD} have no commit in common")
+            raise UsageError(f"`{revision}` and {commit or HEAD} have no merge base in this shallow clone; {FETCH_ALL}")
+        raise UsageError(f"`{revision}` and {commit or HEAD} have no common ancestor")
 
     def location(self, path: str) -> str:
         """Return the absolute path of the operating system for a path of git."""
@@ -136,7 +134,7 @@ class Checkout:
             submodule.blobs(blob.id)
         except UsageError as error:
             raise UsageError(
-                f"the submodule {blob.path} does not have a commit that is compared ({error}): "
+                f"the submodule {blob.path} is missing a commit needed for the comparison ({error}); "
                 f"run `git -C {shell_words(blob.path)} fetch origin {blob.id}`"
             ) from error
         return submodule.nodes_at(blob.id)

@@ -139,7 +139,7 @@ def _manifests_below(folder: Path, exclusion: Exclusion | None, note: NoteCallba
             if is_folder:
                 subfolders.append((path, location))
             elif reason := _why_left_out(path, top, tree):
-                note(f"{display_name(Path(path))} {reason}; left out")
+                note(f"{display_name(Path(path))} {reason}; skipped")
             elif not tree.is_folder(path):
                 yield Path(path)
         waiting += reversed(subfolders)
@@ -158,7 +158,7 @@ def _why_left_out(path: str, searched: str, tree: Tree) -> str | None:
         return None
     reason = why_outside(path, root_of(os.path.dirname(path), searched, tree), tree)
     if reason is None and tree.is_file(path) and not tree.real(path).endswith((".yaml", ".yml")):
-        return "is a link to what is no YAML file"  # `.env`, say, whose lines a report would show as mistakes
+        return "is a symlink to a non-YAML file"  # `.env`, say, whose lines a report would show as mistakes
     return reason
 
 

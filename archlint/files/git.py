@@ -27,7 +27,7 @@ _WRONG_USAGE = 129
 HEAD = "HEAD"
 UNTRACKED = "??"
 LINK, SUBMODULE = "120000", "160000"
-FETCH_ALL = "fetch all of the history (in a workflow of GitHub `fetch-depth: 0`, elsewhere `git fetch --unshallow`)"
+FETCH_ALL = "fetch the full history with `git fetch --unshallow`, or `fetch-depth: 0` in GitHub Actions"
 
 
 @dataclass(frozen=True, slots=True)
@@ -159,7 +159,7 @@ class Repository:
         keys = self._git("config", "-z", "--name-only", "--get-regexp", r"^filter\..*\.(clean|smudge|process)$").stdout
         names = {key.removeprefix("filter.").rpartition(".")[0] for key in os.fsdecode(keys).split("\0") if key}
         if any("=" in name for name in names):
-            raise UsageError("a filter in the configuration of git has `=` in its name; rename it")
+            raise UsageError("a filter name in the git configuration contains `=`; rename the filter")
         return sorted(names)
 
     def filters(self, paths: Sequence[str]) -> dict[str, str]:
@@ -189,7 +189,7 @@ class Repository:
             lines = self._git_output("cat-file", "--batch-check=%(objectsize)", stdin=request).splitlines()
         except _GitError as error:  # of a partial clone
             names = ", ".join(blob.path for blob in blobs[:3]) + (" and more" if blobs[3:] else "")
-            raise UsageError(f"git cannot fetch the older versions of {names}: {error}") from error
+            raise UsageError(f"git can't fetch the base versions of {names}: {error}") from error
         return [int(line) if line.isdigit() else None for line in lines]
 
     def first_bytes(self, blob: Blob, at_most: int) -> bytes:
@@ -227,8 +227,8 @@ class Repository:
         if process.returncode == 0 and not process.stdout.startswith(b"^"):  # `^main` is all but main
             return _decode_line(process.stdout)
         if revision == HEAD:
-            raise UsageError("there is no commit yet to compare with")
-        raise UsageError(f"git knows no revision `{revision}` here; {self._how_to_get(revision)}")
+            raise UsageError("the repository has no commits to compare with yet")
+        raise UsageError(f"unknown git revision `{revision}`; {self._how_to_get(revision)}")
 
     def in_remotes(self, revision: str) -> list[str]:
         """Return the names that a revision has in the fetched remotes, such as `origin/main` for `main`."""
@@ -240,16 +240,16 @@ class Repository:
     def _how_to_get(self, revision: str) -> str:
         """Return what to do about a revision that the repository does not have."""
         if names := self.in_remotes(revision):
-            return f"name one of {', '.join(f'`{name}`' for name in names)}"
+            return f"use one of {', '.join(f'`{name}`' for name in names)}"
         if self.is_shallow():
-            return f"in a shallow clone, {FETCH_ALL}"
-        return "`git branch --all` lists the branches, and `git fetch` gets those of the remote"
+            return f"this is a shallow clone, so {FETCH_ALL}"
+        return "run `git fetch` to get remote branches, or `git branch --all` to list branches"
 
     def _refuse_old_git(self) -> None:
         """Raise UsageError if git is too old."""
         version = re.search(r"(\d{1,4})\.(\d{1,4})", os.fsdecode(self._git("version").stdout))
         if version and (int(version[1]), int(version[2])) < _OLDEST_GIT:
-            raise UsageError(f"archlint needs git {'.'.join(map(str, _OLDEST_GIT))} or later; this is {version[0]}")
+            raise UsageError(f"archlint requires git {'.'.join(map(str, _OLDEST_GIT))} or later, found {version[0]}")
 
     def _is_partial(self) -> bool:
         return self._git("config", "--get-regexp", r"^remote\..*\.promisor$").returncode == 0
@@ -272,7 +272,7 @@ class Repository:
 def refuse_invalid_revision(revision: str) -> None:
     """Raise UsageError for a text that cannot be a revision, and that git might take for an option."""
     if revision.startswith("-") or not revision.isprintable() or not revision.strip():
-        raise UsageError(f"`{revision}` is no revision of git")
+        raise UsageError(f"invalid git revision `{revision}`")
 
 
 def repository_around(folder: Path) -> Repository:
@@ -288,7 +288,7 @@ def repository_around(folder: Path) -> Repository:
     except _OtherOwnerError:
         raise
     except _GitError as error:
-        raise UsageError(f"{folder} is in no working tree of git: {error}") from error
+        raise UsageError(f"{folder} is not in a git working tree: {error}") from error
     real, index = os.path.realpath(os.fsdecode(root.removesuffix(b"\n"))), os.environ.get("GIT_INDEX_FILE", "")
     is_in_commit = real == os.path.realpath(os.curdir) and os.path.isfile(index)
     return Repository(Path(real), os.path.abspath(index) if is_in_commit else "")
@@ -325,7 +325,7 @@ def _git_executable() -> str:
     places = (os.path.join(folder, name) for folder in os.get_exec_path() if os.path.isabs(folder))
     executable = next((path for path in places if os.path.isfile(path) and os.access(path, os.X_OK)), None)
     if executable is None:
-        raise UsageError("git is needed to compare with a revision, and is not on the PATH")
+        raise UsageError("comparing with a revision requires git, which is not on the PATH")
     return executable
 
 
@@ -337,7 +337,7 @@ def _stdout_or_raise(process: subprocess.CompletedProcess[bytes]) -> bytes:
     message = lines[0].removeprefix("fatal: ")
     if advice := next((line.strip() for line in lines if "--add safe.directory" in line), None):
         raise _OtherOwnerError(f"git {message}; if you trust its owner, run `{advice}`")
-    raise _GitError(message or f"git ends with {process.returncode}")
+    raise _GitError(message or f"git exited with code {process.returncode}")
 
 
 def _decode_line(output: bytes) -> str:
@@ -361,7 +361,7 @@ def _split_batch_output(batch: bytes, blobs: Iterable[Blob]) -> Iterator[bytes]:
         end = batch.index(b"\n", offset)
         header = batch[offset:end].decode("ascii", "replace").split(" ")
         if header[1:2] != ["blob"]:
-            raise UsageError(f"git does not have the object of {blob.path}; fetch the repository again")
+            raise UsageError(f"the git object for {blob.path} is missing; fetch the repository again")
         start, size = end + 1, int(header[2])
         yield batch[start : start + size]
         offset = start + size + 1

@@ -69,7 +69,7 @@ def base_of_hook(repository: Repository, environment: Mapping[str, str]) -> str:
     if not is_pipeline or any(state != "??" for state in repository.status().values()):
         return "HEAD"
     raise UsageError(
-        "nothing differs from HEAD, and this pipeline names no pull request, so there is no change to judge: "
+        "no change to check, because nothing differs from HEAD and this pipeline has no pull request; "
         "run `pre-commit run --from-ref BASE --to-ref HEAD`, or set SKIP=archlint-changes"
     )
 
@@ -95,5 +95,5 @@ def _base_of_merge_group(environment: Mapping[str, str]) -> str:
             return str(json.load(stream)["merge_group"]["base_sha"])
     except (OSError, ValueError, LookupError, TypeError) as error:
         raise UsageError(
-            "the event of this merge group names no base: run `pre-commit run --from-ref BASE --to-ref HEAD`"
+            "the merge group event has no base commit; run `pre-commit run --from-ref BASE --to-ref HEAD`"
         ) from error

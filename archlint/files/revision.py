@@ -283,7 +283,7 @@ def revision_of(name: str, places: Iterable[str]) -> Revision:
         repository_around(_nearest_folder(Path(os.path.realpath(place)))) for place in places
     )
     if others:
-        raise UsageError("--new-since compares within one repository, and the paths are in several")
+        raise UsageError("--new-since requires all paths to be in the same repository")
     checkout = Checkout(repository)
     newer_commit = commit_of_hook(repository, os.environ)
     in_hook = name == HEAD and is_hook(os.environ)

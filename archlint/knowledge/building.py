@@ -60,7 +60,7 @@ DIMENSION_OF_KIND: Mapping[str, Dimension] = MappingProxyType({"sla": "fraction"
 def build_technology(record: Record, slug: str) -> tuple[Technology, bool]:
     """Return the technology of a file, and whether it extends an earlier technology of the same slug."""
     if record.text("slug") != slug:
-        record.fail(f"`slug` must be `{slug}`, as the file is named", "slug")
+        record.fail(f"`slug` must be `{slug}` to match the file name", "slug")
     variants = tuple(_build_variant(item) for item in record.records("variants"))
     plans = _build_plans(record.optional_record("plans"))
     technology = Technology(
@@ -108,7 +108,7 @@ def _build_dead_letters(record: Record | None) -> DeadLetters | None:
     dead_letters = DeadLetters(record.choice("to", DEAD_LETTER_PLACES), record.optional_text("advice"))
     record.done()
     if dead_letters.to in ("history", "elsewhere") and dead_letters.advice is None:
-        record.fail(f"`to: {dead_letters.to}` needs an `advice`", "to")
+        record.fail(f"`to: {dead_letters.to}` requires `advice`", "to")
     return dead_letters
 
 
@@ -128,7 +128,7 @@ def _build_plans(record: Record | None) -> Plans:
     if not plans.names:
         record.fail("`names` is missing")
     if not set(plan_by_alias.values()) <= set(plans.names):
-        record.fail("each alias must mean one of `names`", "aliases")
+        record.fail("each alias must map to one of `names`", "aliases")
     return plans
 
 
@@ -142,7 +142,7 @@ def _build_limits(record: Record, slug: str, plans: Plans) -> Iterator[Limit]:
                 limit = limit._replace(condition=limit.condition._replace(tier=plan))
             key = limit_key(limit)
             if key in seen:
-                item.fail(f"`{limit.id}` is written twice under one condition", "id")
+                item.fail(f"duplicate limit `{limit.id}` with the same condition", "id")
             seen.add(key)
             yield limit
 
@@ -156,7 +156,7 @@ def _values_by_plan(limit: Record, plans: Plans) -> dict[str | None, float]:
     for pattern in table.names():
         matching = [plan for plan in plans.names if fnmatchcase(plan, pattern)]
         if not matching:
-            table.fail(f"`{pattern}` is not among the `names` of `plans`", pattern)
+            table.fail(f"`{pattern}` matches nothing in `plans.names`", pattern)
         values = dict.fromkeys(matching, _figure(table, pattern)) | values
     if (general := limit.optional_number("value")) is not None:
         values[None] = general
@@ -216,18 +216,18 @@ def _validate_limit(record: Record, limit: Limit) -> None:
         record.fail(f"`{limit.id}` must be lower-case words joined by `_`", "id")
     unit, bounds = UNITS[limit.unit], limit.bounds
     if bounds is not None and bounds.dimension != unit.dimension:
-        record.fail(f"`{unit.name}` does not fit `{bounds.name}`, which is {bounds.dimension}", "unit")
+        record.fail(f"unit `{unit.name}` is invalid for `{bounds.name}`; expected {bounds.dimension}", "unit")
     if limit.key_unit is not None and UNITS[limit.key_unit].dimension != unit.dimension:
-        record.fail(f"`{limit.key_unit}` does not fit `{unit.name}`", "key_unit")
+        record.fail(f"unit `{limit.key_unit}` is incompatible with `{unit.name}`", "key_unit")
     dimension = DIMENSION_OF_KIND.get(limit.kind, unit.dimension)
     if unit.dimension != dimension:
-        record.fail(f"`{unit.name}` does not fit a limit of kind {limit.kind}, which is {dimension}", "unit")
+        record.fail(f"unit `{unit.name}` is invalid for a limit of kind {limit.kind}; expected {dimension}", "unit")
     if limit.value == math.inf and not limit.is_set_by_account:
         record.fail(f"only a quota can be `{BY_ACCOUNT}`", "value")
     if limit.kind == "sla" and limit.amount > 1:
-        record.fail("an availability is at most 100%", "value")
+        record.fail("availability can't exceed 100%", "value")
     if limit.kind in NEEDS_URL and limit.source.url is None:
-        record.fail(f"a limit of kind {limit.kind} needs the URL of its source", "source")
+        record.fail(f"a limit of kind {limit.kind} requires a source URL", "source")
 
 
 def _build_default(record: Record) -> Default:
@@ -280,16 +280,16 @@ def _build_guarantee(record: Record) -> Guarantee:
     )
     record.done()
     if not set(guarantee.where) <= set(TRAITS):
-        record.fail(f"`where` takes only {', '.join(TRAITS)}", "where")
+        record.fail(f"`where` only accepts {', '.join(TRAITS)}", "where")
     if not all(key and value for key, value in guarantee.needed_settings):
-        record.fail("write each setting of `when` as `key=value`", "when")
+        record.fail("each `when` entry must be `key=value`", "when")
     setting_values = (*guarantee.kept_by, *(value for _, value in guarantee.needed_settings))
     if any(value.startswith(">=") and not value[2:].isdecimal() for value in setting_values):
-        record.fail("`>=` needs a whole number, as in `>=2`", "kept_by")
+        record.fail("expected a whole number after `>=`, such as `>=2`", "kept_by")
     if (guarantee.key is None) != (guarantee.default is None):
-        record.fail("a `key` needs its `default`, and a `default` its key", "default")
+        record.fail("`key` and `default` must be set together", "default")
     if guarantee.key is None and guarantee.kept_by:
-        record.fail("`kept_by` are values of a `key`", "kept_by")
+        record.fail("`kept_by` requires `key`", "kept_by")
     return guarantee
 
 
@@ -383,7 +383,7 @@ def _build_chart(record: Record) -> ChartFacts:
         build_source(record.record("source")),
     )
     if not chart.layouts:
-        record.fail("a chart needs a layout", "layouts")
+        record.fail("a chart needs at least one layout", "layouts")
     record.done()
     return chart
 
@@ -456,5 +456,5 @@ def _measure_name(record: Record) -> str | None:
     """Return the `measure` of a limit, or None. Raises CatalogueError if it is unknown."""
     name = record.optional_text("measure")
     if name is not None and name not in MEASURES:
-        record.fail(f"`{name}` is not a measure", "measure")
+        record.fail(f"unknown measure `{name}`", "measure")
     return name

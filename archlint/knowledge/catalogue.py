@@ -287,7 +287,7 @@ class Catalogue:
             holder = names[alias][0] if alias in names else technology.slug
             is_taken = holder in self._custom_slugs or [alias] in rows_of("reserved_names.txt")
             if holder != technology.slug and is_taken:
-                reason = "is a technology itself" if holder == alias else f"is another name of `{holder}`"
+                reason = "is already a technology name" if holder == alias else f"is already used by `{holder}`"
                 self._fail(technology.slug, f"the alias `{alias}` {reason}", "aliases")
 
     def _fail(self, slug: str, message: str, name: str) -> NoReturn:
@@ -321,7 +321,7 @@ class Catalogue:
         if (built_in := _built_in_technology(slug)) is not None:
             return _combine_extensions([*additions, built_in])
         if additions:
-            root.fail(f"`extends`: there is no technology `{slug}` to add to{self._did_you_mean(slug)}", "extends")
+            root.fail(f"`extends`: unknown technology `{slug}`{self._did_you_mean(slug)}", "extends")
         return None
 
     def _did_you_mean(self, slug: str) -> str:
@@ -390,7 +390,7 @@ def _combine_extensions(additions: list[Technology]) -> Technology | None:
 def _yaml_files(folder: Path) -> list[Path]:
     """Return a folder's `.yaml` files, sorted. Raises CatalogueError if it is no folder or has a `.yml` file."""
     if not folder.is_dir():
-        raise CatalogueError(folder, "is not a folder")
+        raise CatalogueError(folder, "not a folder")
     for file in sorted(folder.glob("*.yml")):
-        raise CatalogueError(file, "is not read: the name of a file of the catalogue ends in .yaml")
+        raise CatalogueError(file, "technology files must have the .yaml extension")
     return sorted(folder.glob("*.yaml"))

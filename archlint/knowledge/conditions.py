@@ -23,7 +23,7 @@ class VersionRange(NamedTuple):
         """Return the range of a text. Raises ValueError if a part is not an operator and a dotted number."""
         parts = text.split()
         if not parts or not all(_BOUND.fullmatch(part) for part in parts):
-            raise ValueError(f"`{text}` is not a version range; write, for example, `>=1.1 <4.0`")
+            raise ValueError(f"expected a version range such as `>=1.1 <4.0`, got `{text}`")
         return cls(text)
 
     @property
@@ -119,11 +119,11 @@ def _meets_bound(bound: str, line: tuple[tuple[int, ...], tuple[int, ...]]) -> b
     """Return whether a line of releases meets a bound such as `>=16.3`; None if only a part of the line does."""
     match = _BOUND.fullmatch(bound)
     if match is None:
-        raise ValueError(f"`{bound}` is not a bound on a version")
+        raise ValueError(f"invalid version constraint `{bound}`")
     operator, (first, after) = match[1] or "==", line
     bound_line = _release_line(match[2])
     if bound_line is None:
-        raise ValueError(f"`{bound}` names no version")
+        raise ValueError(f"missing version in `{bound}`")
     low, high = bound_line  # `<=3` and `>3` speak of the whole line 3
     at_least = {">=": low, ">": high, "==": low}.get(operator)
     below = {"<": low, "<=": high, "==": high}.get(operator)

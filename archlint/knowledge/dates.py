@@ -7,8 +7,8 @@ from functools import cache
 from pathlib import Path
 
 DATED = {
-    "support.tsv": "ends of support",
-    "support_by_hand.tsv": "ends of support",
+    "support.tsv": "end-of-support dates",
+    "support_by_hand.tsv": "end-of-support dates",
     "removed_apis.tsv": "removed APIs",
     "withdrawn_charts.tsv": "withdrawn images",
     "withdrawn_images.tsv": "withdrawn images",
@@ -32,6 +32,6 @@ def note_on_age(today: datetime.date) -> str:
         return ""
     facts = ", ".join(dict.fromkeys(DATED[table] for table in old_tables))
     return (
-        f"archlint's dates for {facts} are from {min(map(date_of, old_tables))}, more than half a year ago: "
-        "it misses what was announced or moved since. Upgrade archlint"
+        f"archlint's data on {facts} is over six months old ({min(map(date_of, old_tables))}), "
+        "so it misses later announcements and date changes. Upgrade archlint"
     )

@@ -30,7 +30,7 @@ def build_law(record: Record) -> Law:
     )
     record.done()
     if not all(map(_SELECTOR.fullmatch, law.checks)):
-        record.fail("`checks` are codes, or their beginnings such as `LAW02`", "checks")
+        record.fail("`checks` must be codes or code prefixes, such as `LAW02`", "checks")
     return law
 
 
@@ -52,7 +52,7 @@ def _build_estimate(record: Record, dimension: Dimension | None) -> Estimate:
     factor = UNITS[record.choice("unit", _units_of(dimension))].factor if dimension else 1.0
     low, typical, high = (record.number(name) * factor for name in ("low", "typical", "high"))
     if not low <= typical <= high:
-        record.fail("`low`, `typical`, `high` must rise", "typical")
+        record.fail("`low`, `typical` and `high` must be in ascending order", "typical")
     estimate = Estimate(
         low,
         typical,

@@ -35,7 +35,7 @@ def parse(text: str) -> Any:
         parser.get_event()  # the document ends
         next_event = parser.get_event()
         if not isinstance(next_event, StreamEndEvent):
-            raise _error_at("a second document begins", next_event)
+            raise _error_at("expected a single YAML document", next_event)
         return data
     finally:
         parser.dispose()
@@ -77,7 +77,7 @@ class _PlainDataBuilder:
             if isinstance(key, list | dict):
                 raise _error_at("a key must be a scalar", event)
             if key in mapping:
-                raise _error_at(f"`{key}` is written twice", event)
+                raise _error_at(f"duplicate key `{key}`", event)
             mapping[key] = self.value()
         return mapping
 

@@ -40,7 +40,7 @@ class Record:
     def optional_text(self, name: str) -> str | None:
         value = self._take(name)
         if value is not None and (not isinstance(value, str) or not value.strip()):
-            self.fail(f"`{name}` must be a text", name)
+            self.fail(f"`{name}` must be a non-empty string", name)
         return value
 
     def is_word(self, name: str, word: str) -> bool:
@@ -56,7 +56,7 @@ class Record:
         if value is None:
             return None
         if isinstance(value, bool) or not isinstance(value, int | float) or not 0 <= value < float("inf"):
-            self.fail(f"`{name}` must be a number that is not negative", name)
+            self.fail(f"`{name}` must be a non-negative number", name)
         return float(value)
 
     def year(self, name: str) -> int:
@@ -77,7 +77,7 @@ class Record:
         """Return a required field that is a text, a number or a boolean."""
         value = self._take(name)
         if not isinstance(value, str | int | float | bool):
-            self.fail(f"`{name}` must be a text, a number or a truth value", name)
+            self.fail(f"`{name}` must be a string, number or boolean", name)
         return value
 
     def choice(self, name: str, allowed: Collection[str], default: str | None = None) -> Any:
@@ -89,7 +89,7 @@ class Record:
         if value is None:
             return default if default is not None else self._fail_as_missing(name)
         if value not in allowed:
-            self.fail(f"`{value}` is not {_noun_for_value(name)}; known: {', '.join(sorted(allowed))}", name)
+            self.fail(f"invalid value `{value}` for `{name}`; expected one of {', '.join(sorted(allowed))}", name)
         return value
 
     def texts(self, name: str) -> tuple[str, ...]:
@@ -98,7 +98,7 @@ class Record:
         if value is None:
             return ()
         if not isinstance(value, list) or not all(isinstance(item, str) for item in value):
-            self.fail(f"`{name}` must be a list of texts", name)
+            self.fail(f"`{name}` must be a list of strings", name)
         return tuple(value)
 
     def counts(self, name: str) -> tuple[int, ...]:
@@ -115,7 +115,7 @@ class Record:
         values = self.texts(name) or self._fail_as_missing(name)
         for value in values:
             if value not in allowed:
-                self.fail(f"`{value}` is not one of {name}; known: {', '.join(sorted(allowed))}", name)
+                self.fail(f"invalid value `{value}` for `{name}`; expected one of {', '.join(sorted(allowed))}", name)
         return values
 
     def record(self, name: str) -> Record:
@@ -143,7 +143,7 @@ class Record:
         """Raise CatalogueError if the mapping has a key that was never read."""
         for key in self._data:
             if key not in self._asked and not key.startswith("x-"):
-                self.fail(f"`{key}` is not known here; known: {', '.join(sorted(self._asked))}", key)
+                self.fail(f"unknown field `{key}`; expected one of {', '.join(sorted(self._asked))}", key)
 
     def fail(self, message: str, name: str | None = None) -> NoReturn:
         """Raise CatalogueError at the field `name`, or at the mapping itself."""
@@ -159,11 +159,6 @@ class Record:
 
     def _fail_as_missing(self, name: str) -> NoReturn:
         self.fail(f"`{name}` is missing")
-
-
-def _noun_for_value(field: str) -> str:
-    """Return what a value of the field is called in a message, such as "a unit"."""
-    return {"of": "an element with settings", "key_unit": "a unit", "zero": "a meaning of 0"}.get(field, f"a {field}")
 
 
 class CatalogueFile:
@@ -201,7 +196,7 @@ class CatalogueFile:
     def record(self, value: object, steps: Steps) -> Record:
         """Return the value at `steps` as a Record. Raises CatalogueError if it is not a mapping with text keys."""
         if not isinstance(value, dict) or not {str}.issuperset(map(type, value)):
-            self.fail("a mapping with text keys is expected here", steps)
+            self.fail("expected a mapping with string keys", steps)
         return Record(self, value, steps)
 
     def fail(self, message: str, steps: Steps) -> NoReturn:
@@ -237,17 +232,17 @@ def _read_text(file: Path) -> str:
     try:
         status = file.stat()
         if not stat.S_ISREG(status.st_mode):
-            raise CatalogueError(file, "is not a file")
+            raise CatalogueError(file, "not a file")
         if status.st_size > _MAX_BYTES:
-            raise CatalogueError(file, "larger than 1 MiB")
+            raise CatalogueError(file, "the file exceeds 1 MiB")
         text = file.read_text(encoding="utf-8")
     except OSError as error:
         raise CatalogueError(file, f"cannot be read: {error.strerror or error}") from error
     except UnicodeDecodeError as error:
         valid_start = error.object[: error.start].decode("utf-8")
-        raise CatalogueError(file, "is not UTF-8", *_place_after(valid_start)) from error
+        raise CatalogueError(file, "invalid UTF-8", *_place_after(valid_start)) from error
     if not text.strip():
-        raise CatalogueError(file, "is empty")
+        raise CatalogueError(file, "the file is empty")
     return text
 
 
@@ -258,9 +253,9 @@ def _place_after(text: str) -> tuple[int, int]:
 
 def _syntax_error(file: Path, error: Exception, text: str) -> CatalogueError:
     if isinstance(error, yaml.reader.ReaderError):
-        return CatalogueError(file, f"is not YAML: {error.reason}", *_place_after(text[: error.position]))
+        return CatalogueError(file, f"invalid YAML: {error.reason}", *_place_after(text[: error.position]))
     mark = getattr(error, "problem_mark", None)
     message = getattr(error, "problem", None) or str(error) or type(error).__name__
     if mark is None:
-        return CatalogueError(file, f"is not YAML: {message}")
-    return CatalogueError(file, f"is not YAML that can be used: {message}", mark.line + 1, mark.column + 1)
+        return CatalogueError(file, f"invalid YAML: {message}")
+    return CatalogueError(file, f"invalid YAML: {message}", mark.line + 1, mark.column + 1)

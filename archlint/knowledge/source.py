@@ -28,7 +28,7 @@ class Source(NamedTuple):
 def build_source(record: Record) -> Source:
     url = record.optional_text("url")
     if url is not None and not url.startswith(("https://", "http://")):
-        record.fail(f"`{url}` is not a web address", "url")
+        record.fail(f"expected an HTTP or HTTPS URL, got `{url}`", "url")
     source = Source(
         record.text("title"), record.year("year"), url, record.optional_text("author"),
         record.optional_text("place"),

@@ -118,7 +118,7 @@ class Client:
             or parts.fragment
             or not all("!" <= character <= "~" for character in parts.geturl())
         ):
-            raise UsageError("prometheus takes the address of a server, such as https://prometheus.example.com:9090")
+            raise UsageError("prometheus expects a server URL, such as https://prometheus.example.com:9090")
         path = parts.path.rstrip("/").removesuffix("/api/v1")
         self._base = urlunsplit((parts.scheme, parts.netloc.rpartition("@")[2], path, "", ""))
         password = access.password or unquote(parts.password or "")
@@ -155,7 +155,7 @@ class Client:
         form = {"start": str(start), "end": str(end)} | ({"match[]": selector} if selector else {})
         names = self._fetch_data(path, form) or []
         if not isinstance(names, list):
-            raise self._error("does not answer as Prometheus does")
+            raise self._error("returned an unexpected response")
         return [str(name) for name in names]
 
     def series(self, query: str, start: int, end: int, step: int) -> list[tuple[Labels, Points]]:
@@ -192,7 +192,7 @@ class Client:
         data = self._fetch_data("query_range", form | {"timeout": f"{math.ceil(self._timeout)}s"})
         try:
             if len(data["result"]) > MOST_SERIES:
-                raise self._error(f"has more than {MOST_SERIES:,} series for one query; narrow `metrics.labels`")
+                raise self._error(f"returned more than {MOST_SERIES:,} series for one query; narrow `metrics.labels`")
             # Classic buckets come first: those of a native histogram have other bounds, and cannot be added to them.
             return [
                 ({str(label): str(value) for label, value in row["metric"].items()}, _points(row["values"]))
@@ -200,7 +200,7 @@ class Client:
                 if "values" in row
             ] or [bucket for row in data["result"] for bucket in _classic_buckets(row.get("histograms", ()))]
         except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:
-            raise self._error("does not answer as Prometheus does") from error
+            raise self._error("returned an unexpected response") from error
 
     def each(self, ask: Callable[[T], R], items: Iterable[T]) -> Iterator[R]:
         """Yield `ask(item)` for each item in order, running a few in parallel."""
@@ -267,13 +267,13 @@ class Client:
         """Send a request once and return the response. Raises ServerError on a timeout or a network error."""
         if time.monotonic() > self._deadline:
             total = TIMEOUTS_IN_TOTAL * self._timeout
-            raise self._error(f"is too slow: not done after {total:g}s; shorten --window, or raise --timeout")
+            raise self._error(f"didn't finish within {total:g}s; shorten --window or raise --timeout")
         try:  # in a thread, because no timeout of a socket ends an answer that comes byte by byte
             return _run_in_thread(self._send, request).result(self._timeout)
         except (OSError, HTTPException, ValueError, zlib.error) as error:
             cause = error.reason if isinstance(error, URLError) else error
             if isinstance(cause, _CONNECTION_ERRORS):
-                raise self._error("broke off its answer, or does not speak HTTP", BrokenOffError) from error
+                raise self._error("returned a truncated or non-HTTP response", BrokenOffError) from error
             kind = TimedOutError if isinstance(cause, TimeoutError) else ServerError
             raise self._error(self._describe_network_error(cause), kind) from error
 
@@ -290,18 +290,18 @@ class Client:
             if len(body) <= MOST_BYTES and response.headers.get("Content-Encoding") == "gzip":
                 body = zlib.decompressobj(wbits=31).decompress(body, MOST_BYTES + 1)
             if len(body) > MOST_BYTES:
-                raise self._error(f"sends more than {MOST_BYTES >> 20} MiB for one query; narrow `metrics.labels`")
+                raise self._error(f"returned more than {MOST_BYTES >> 20} MiB for one query; narrow `metrics.labels`")
             return _Response(response.status, response.headers, body)
 
     def _describe_network_error(self, error: object) -> str:
         if isinstance(error, TimeoutError):
-            return f"is too slow: no full answer within the timeout of {self._timeout:g}s; raise --timeout"
+            return f"timed out after {self._timeout:g}s; raise --timeout"
         if isinstance(error, ssl.SSLCertVerificationError):
-            return f"has a certificate that is not trusted ({error.verify_message}); name your CA with --ca-file"
+            return f"has an untrusted certificate ({error.verify_message}); pass your CA with --ca-file"
         if isinstance(error, ssl.SSLError):
-            return f"does not speak TLS as expected ({error.reason}); is it http://?"
+            return f"failed with a TLS error ({error.reason}); check whether it uses http://"
         if isinstance(error, ConnectionRefusedError):
-            return "refuses the connection; does it run, and on this port?"
+            return "refused the connection; check that it is running on this port"
         return f"cannot be reached: {self._redacted(getattr(error, 'strerror', None) or error)}"
 
     def _parse_response(self, response: _Response) -> Any:
@@ -321,7 +321,7 @@ class Client:
         ]
         if warnings or content.get("isPartial"):
             reason = f" ({self._redacted(warnings[0])})" if warnings else ""
-            raise self._error(f"gives only a partial answer{reason}; figures from it would be too low")
+            raise self._error(f"returned a partial response{reason}, so measurements would be too low")
         return content.get("data")
 
     def _error_for_response(self, response: _Response, content: Mapping[str, object]) -> ServerError:
@@ -331,23 +331,23 @@ class Client:
         summary = f"{status}{f' ({text})' if text else ' with HTML' if is_html else ''}"
         if 300 <= status < 400:
             target = self._redacted(response.headers.get("Location", "").partition("?")[0])
-            return self._error(f"redirects to {target}, and archlint follows no redirect; name the final address")
+            return self._error(f"redirects to {target}, but archlint doesn't follow redirects; use the final URL")
         if status in (401, 403):
-            advice = "name yours with --tenant" if "org id" in text else f"check --tenant, and {TOKEN} or {PASSWORD}"
-            return self._error(f"refuses access: it answers {summary}; {advice}")
-        if status == 404:
-            return self._error(f"answers {summary}; the address may need a prefix, such as /prometheus")
-        if status == 429:
-            return self._error(f"takes no more queries for now: it answers {summary}; try again later")
-        if status == 200 and "error" not in content:
-            body_kind = "HTML, not JSON" if is_html else "something else than the JSON of Prometheus"
-            return self._error(
-                f"answers with {body_kind}; is it behind a login, or is this the address of a dashboard?"
+            advice = (
+                "set your tenant with --tenant" if "org id" in text else f"check --tenant, and {TOKEN} or {PASSWORD}"
             )
+            return self._error(f"denied access with HTTP {summary}; {advice}")
+        if status == 404:
+            return self._error(f"returned HTTP {summary}; the URL may need a path prefix, such as /prometheus")
+        if status == 429:
+            return self._error(f"is rate limiting queries with HTTP {summary}; try again later")
+        if status == 200 and "error" not in content:
+            body_kind = "HTML, not JSON" if is_html else "an unexpected response"
+            return self._error(f"returned {body_kind}; it may be behind a login, or this may be a dashboard URL")
         if status in _TIMEOUT_STATUSES or (status >= 422 and _TIMEOUT_TEXT.search(text)):
-            return self._error(f"answers {summary}", TimedOutError)
+            return self._error(f"returned HTTP {summary}", TimedOutError)
         is_limit = status in (422, 503) and "error" in content
-        return self._error(f"answers {summary}", TooLargeError if is_limit else ServerError)
+        return self._error(f"returned HTTP {summary}", TooLargeError if is_limit else ServerError)
 
     def _redacted(self, text: object) -> str:
         """Return a text on one line, without credentials, and cut to 200 characters."""
@@ -366,9 +366,11 @@ def _headers(access: Access, user: str, password: str) -> dict[str, str]:
     """Return the HTTP headers with the credentials and the tenant. Raises UsageError if they are not usable."""
     headers = {"User-Agent": "archlint", "Accept": "application/json", "Accept-Encoding": "gzip"}
     if access.token and (user or password):
-        raise UsageError("there is a token for Prometheus, and a user or password: give only one of them")
+        raise UsageError("use either a token or a username and password for Prometheus, not both")
     if bool(user) != bool(password):
-        raise UsageError(f"write the user as https://USER@HOST, and the password in {PASSWORD} or --password-file")
+        raise UsageError(
+            f"put the username in the URL (https://USER@HOST) and the password in {PASSWORD} or --password-file"
+        )
     if access.token:
         headers["Authorization"] = f"Bearer {access.token}"
     elif user:
@@ -385,7 +387,7 @@ def _tls_context(ca_file: str | None) -> ssl.SSLContext:
     try:
         return ssl.create_default_context(cafile=ca_file)
     except OSError as error:
-        raise UsageError(f"--ca-file {ca_file} has no certificate in the PEM format") from error
+        raise UsageError(f"--ca-file {ca_file} contains no PEM certificate") from error
 
 
 def _points(values: Iterable[tuple[float, str]]) -> Points:

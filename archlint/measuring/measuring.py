@@ -71,7 +71,7 @@ class Monitoring:
         """Return the matcher of components and series. Raises UsageError if the window has no data."""
         if not self._history.names:
             window = format_window(self._history.window.seconds)
-            raise UsageError(f"Prometheus has no data in the window of {window}; check --until, and --tenant")
+            raise UsageError(f"Prometheus has no data in the {window} window; check --until and --tenant")
         return Matching(self._history, self._mapping)
 
     def figures(self, system: System) -> list[Figure]:

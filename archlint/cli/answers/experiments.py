@@ -14,6 +14,7 @@ from archlint.cli.output import refuse_read_only, show_notes, to_file, to_stderr
 from archlint.cli.queries import manifests_of, open_workspace, request_of
 from archlint.files.boundary import refuse_link_out, root_of, why_outside
 from archlint.files.errors import UsageError
+from archlint.phrases import counted
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -34,8 +35,8 @@ def write(path: str, answer: list[Row], workspace: LoadedWorkspace, force: bool)
     edited = folder.write(texts, keep=texts)
     if edited:
         shown_names = ", ".join(edited[:3]) + (" ..." if len(edited) > 3 else "")
-        why = "that may be edited by hand, and may be of older claims"
-        show_notes([f"kept {len(edited)} {why}: {shown_names}; --force replaces them"])
+        why = "that may have manual edits and may be out of date"
+        show_notes([f"kept {counted(len(edited), 'file')} {why}: {shown_names}; use --force to overwrite"])
     return f"wrote {len(texts) - len(edited)} files to {path}; start with {folder.index}\n"
 
 
@@ -48,7 +49,7 @@ def record(files: tuple[str, ...], is_applied: bool, context: click.Context, say
 
     request = request_of(context)
     if request.stand_in is not None:
-        raise UsageError("--record writes into a manifest: leave --from out")
+        raise UsageError("--record edits a manifest and can't be used with --from")
     results_by_manifest: dict[str, list[Result]] = {}
     for name in files:
         refuse_link_out(name)
@@ -79,12 +80,12 @@ def _record_in_manifest(file: str, results: list[Result], is_applied: bool, say:
     say("".join(map(without_credentials, unified_diff(old_text.splitlines(True), text.splitlines(True), file, file))))
     for result in unrecorded:
         outcome, route = "works" if result.works else "failed", result.path.rpartition(".")[0]
-        to_stderr(f"`{route}` {outcome} on {result.date}: state it by hand, the manifest has no place for it")
+        to_stderr(f"`{route}` {outcome} on {result.date}, but the manifest has no matching entry; add it by hand")
     if is_applied and text != old_text:
         refuse_read_only(file)
         to_file(file, text, mark=source.content.startswith(BOM_UTF8))
     elif text != old_text:
-        to_stderr(f"nothing is written; --apply changes {file}")
+        to_stderr(f"dry run; use --apply to update {file}")
 
 
 def _manifest_of(run: Run, request: Request, context: click.Context) -> str:
@@ -92,7 +93,7 @@ def _manifest_of(run: Run, request: Request, context: click.Context) -> str:
     if run.manifest is None:
         manifests = manifests_of(open_workspace(context, request))
         if len(manifests) != 1:
-            raise UsageError("the summary does not say which system was tested: name its manifest")
+            raise UsageError("the summary doesn't say which system was tested; pass that system's manifest")
         return manifests[0]
     # The experiments may have been written in another folder, or on another machine.
     same_name = [path for path in request.paths if Path(path).name == Path(run.manifest).name]
@@ -121,4 +122,4 @@ def _refuse_outside(manifest: str, name: str) -> None:
     # Results may come with a stranger's repository, and name any file.
     reason = why_outside(manifest, root_of(os.curdir))
     if reason is not None:
-        raise UsageError(f"{name} names `{manifest}`, which {reason}; record it in the repository of that manifest")
+        raise UsageError(f"{name} refers to `{manifest}`, which {reason}; record it in that manifest's repository")

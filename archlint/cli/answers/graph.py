@@ -48,7 +48,7 @@ def command(context: click.Context, /, by: Any, around: str | None, format: str,
         }
         components.update({component.name: component for component in components.values()})
         if around not in components:
-            raise UsageError(f"no component is named `{around}`{did_you_mean(around, components)}")
+            raise UsageError(f"unknown component '{around}'{did_you_mean(around, components)}")
         centre = components[around]
     with progress("drawing"):
         report = run(request)

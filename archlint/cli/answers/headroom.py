@@ -24,7 +24,7 @@ def _parse_factor(text: str) -> float:
     except ValueError:
         value = 0.0
     if not 1 < value <= _MAX_FACTOR:
-        raise click.BadParameter(f"`{text}` is no multiple above 1; write one such as 10x")
+        raise click.BadParameter(f"expected a multiplier above 1, such as 10x, got `{text}`")
     return value
 
 
@@ -33,7 +33,7 @@ def _parse_fail_on(text: str) -> str | float:
     if text in FAIL_LEVELS:
         return text
     if not text[:1].isdigit():
-        raise click.BadParameter(f"`{text}` is none of {', '.join(FAIL_LEVELS)}, and no multiple such as 2x")
+        raise click.BadParameter(f"expected {', '.join(FAIL_LEVELS)} or a multiplier such as 2x, got `{text}`")
     return 1.0 if text in ("1", "1x") else _parse_factor(text)
 
 

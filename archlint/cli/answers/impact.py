@@ -64,7 +64,9 @@ def command(
     Without options: list each single failure and each pair that stops a flow, sorted by expected use of error budget.
     """
     if sum(option is not None for option in (of, down, slow, zone, region)) > 1:
-        raise UsageError("use one of --of, --down, --slow, --zone and --region; --down takes several names: a,b")
+        raise UsageError(
+            "use only one of --of, --down, --slow, --zone and --region; for several failures, use --down a,b"
+        )
     request = request_of(context)
     workspace = open_workspace(context, request)
     from archlint.queries.impact import impact_and_states
@@ -78,7 +80,7 @@ def command(
     failed_names = of or down or slow or zone or region
     flow = None if of is None else _find_flow(analyses, of)
     if format == "svg" and (failed_names is None or flow is not None):
-        raise UsageError("a picture shows one failure: name it with --down, --slow, --zone or --region")
+        raise UsageError("--format svg shows a single failure; choose one with --down, --slow, --zone or --region")
     if failed_names is None or flow is not None:
         with progress("computing"):
             ranked = replace(ranking(analyses, flow), assumptions=workspace.assumptions)
@@ -135,8 +137,8 @@ def _loss_of_names(analyses: Analyses, names: list[str], kind: str | None, *, sl
             from difflib import get_close_matches
 
             similar = get_close_matches(name, by_name, n=1)
-            noun = kind or "component, zone or other failure domain"
-            raise UsageError(f"no {noun} is named `{name}`" + (f"; did you mean `{similar[0]}`?" if similar else ""))
+            noun = kind or "component, zone or failure domain"
+            raise UsageError(f"unknown {noun} '{name}'" + (f"; did you mean `{similar[0]}`?" if similar else ""))
         if colon and not _is_all_instances(analyses, element, text, count):
             instances[element] = int(count)
         else:
@@ -153,13 +155,13 @@ def _is_all_instances(analyses: Analyses, element: Component | Domain, text: str
     from archlint.system.elements import Component
 
     if not isinstance(element, Component) or not hasattr(element.spec, instances_field(element)):
-        raise UsageError(f"`{text}`: only what has `replicas` or `nodes` can lose single instances")
+        raise UsageError(f"`{text}`: an instance count requires a component with `replicas` or `nodes`")
     if not count.isdecimal() or len(count) > 9 or not int(count):
-        raise UsageError(f"`{text}`: write how many instances fail, such as {element.name}:1")
+        raise UsageError(f"`{text}`: expected the number of failed instances, such as {element.name}:1")
     peak_instances = analyses.capacity.most_at_peak(element)
     if not isinstance(peak_instances, Known):
-        raise UsageError(f"`{text}`: state the `{instances_field(element)}` of {element.label}")
+        raise UsageError(f"`{text}`: set `{instances_field(element)}` on '{element.label}' first")
     running = peak_instances.value + standbys(element)
     if int(count) > running:
-        raise UsageError(f"`{text}`: {element.label} has only {running} at peak")
+        raise UsageError(f"`{text}`: '{element.label}' has only {running} running at peak")
     return int(count) == running

@@ -95,8 +95,8 @@ def command(
 
 def _refuse_wrong_options(folder: str | None, results: tuple[str, ...], is_applied: bool, fail_on: str | None) -> None:
     if folder in ("", STANDARD_OUTPUT):
-        raise UsageError("--write needs the name of a folder: each experiment is a file")
+        raise UsageError("--write requires a folder, because it writes one file per experiment")
     if is_applied and not results:
-        raise UsageError("--apply writes what --record shows: name a file with --record")
+        raise UsageError("--apply requires --record FILE")
     if results and fail_on and not is_applied:
-        raise UsageError("--fail-on judges the manifest, which has the result only after --apply; add --apply")
+        raise UsageError("--fail-on with --record requires --apply, because it checks the updated manifest")

@@ -14,6 +14,7 @@ from archlint.cli.reports import put
 from archlint.cli.settings import RunSettings
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
+from archlint.phrases import listed_names
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
@@ -77,11 +78,11 @@ def _refuse_unknown(names: Sequence[str], answer: Sequence[RunbookPage], analyse
     components = (component for system in analyses.systems.values() for component in system.components.values())
     component_names = sorted({component.name for component in components if not isinstance(component, Client | Topic)})
     if not component_names:
-        raise UsageError("the manifest has no component to write a page for; state one under `services`")
+        raise UsageError("the manifest has no components to write a runbook for; add one under `services`")
     shown_names = ", ".join(component_names[:MAX_LISTED_NAMES]) + (
         " ..." if len(component_names) > MAX_LISTED_NAMES else ""
     )
-    raise UsageError(f"no component {' or '.join(unknown)}; there are {shown_names}")
+    raise UsageError(f"unknown component {listed_names(unknown)}; expected one of {shown_names}")
 
 
 def _write_runbook(folder: Folder, texts: Mapping[str, str], is_part: bool) -> None:
@@ -93,5 +94,5 @@ def _write_runbook(folder: Folder, texts: Mapping[str, str], is_part: bool) -> N
     is_among_others = is_part and any(folder.named_in(name) - set(texts) for name in texts if name not in pages)
     folder.write(pages if is_among_others else texts)
     if is_among_others:
-        show_notes(["the index and the alerts are of other pages too, and stay; leave out --of to write them again"])
+        show_notes(["the index and alerts also cover other pages, so they weren't updated; omit --of to update them"])
     to_stdout(f"wrote {len(pages)} page{'s' * (len(pages) != 1)} to {folder.path}; start with {folder.index}\n")

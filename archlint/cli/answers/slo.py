@@ -13,6 +13,7 @@ from archlint.cli.queries import answer_exit_code, gate_options, open_workspace,
 from archlint.cli.reports import ReportingCommand, put
 from archlint.cli.settings import RunSettings
 from archlint.files.errors import UsageError
+from archlint.phrases import listed_names
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -85,6 +86,6 @@ def _find_flow(analyses: Analyses, name: str) -> Flow:
                     flows.setdefault(flow_name, flow)
     if flow_name not in flows:
         raise UsageError(
-            f"no flow is named `{name}`" + (f"; there are {', '.join(sorted(flows)[:5])}" if flows else "")
+            f"unknown flow '{name}'" + (f"; known flows include {listed_names(sorted(flows)[:5])}" if flows else "")
         )
     return flows[flow_name]

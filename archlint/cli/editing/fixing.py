@@ -34,7 +34,7 @@ from archlint.report.style import visible
 def fix(request: Request) -> bool:
     """Apply all fixes to the files, print the name of each changed file, and return whether there is one."""
     if request.stdin is not None:
-        raise UsageError("--fix changes files; for standard input use --diff")
+        raise UsageError("--fix can't edit standard input; use --diff instead")
     changes = [(before, after) for before, after in _changes(request) if _is_on_disk(before)]
     for _, after in changes:
         refuse_read_only(after.name)
@@ -67,7 +67,7 @@ def fixable_errors(request: Request) -> int:
 def _changes(request: Request) -> list[tuple[Source, Source]]:
     """Return each file that the fixes change, as a pair of its content before and after."""
     if request.is_what_if:
-        raise UsageError("--fix and --diff read the files as they are: leave out --set and --scale-load")
+        raise UsageError("--fix and --diff can't be used with --set or --scale-load")
     registry = load_registry(rules=request.rules, deferred=True)
     request, manifests = read_with_others(request)
     settings_of = settings_finder(request, registry)

@@ -29,7 +29,7 @@ def command() -> int:
     extra `lsp`: pip install 'pygls>=2'.
     """
     if find_spec("pygls") is None:
-        raise UsageError("the extra `lsp` is not installed. For pip, run `pip install 'pygls>=2'`")
+        raise UsageError("the `lsp` extra is not installed. For pip, run `pip install 'pygls>=2'`")
     from archlint.editing.server import server_for
 
     gc.enable()  # other commands end before that would pay

@@ -25,7 +25,7 @@ def refuse_inputs(reports: Iterable[str], context: click.Context) -> None:
     configured = _configured_inputs(context)
     for report in reports:
         if is_input(report, context.params) or _is_among(report, configured):
-            raise UsageError(f"cannot write {report}: the run reads it; name another file for the report")
+            raise UsageError(f"cannot write {report}: it is an input to this run; choose another report file")
 
 
 def is_input(file: str, parameters: Mapping[str, Any]) -> bool:

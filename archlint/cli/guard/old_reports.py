@@ -101,8 +101,8 @@ def refuse_other_file(path: str, format: str) -> None:
         raise UsageError(f"cannot write {path}: {error.strerror}") from error
     if not is_report(content.decode(encoding_of(content), "replace"), format):
         raise UsageError(
-            f"cannot write {path}: `output` of the configuration names it, but it is no {format} report of archlint; "
-            "name another file, or delete this one"
+            f"won't overwrite {path} (`output` in the configuration), which isn't an archlint {format} report; "
+            "delete it or choose another file"
         )
 
 

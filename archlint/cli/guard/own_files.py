@@ -26,10 +26,10 @@ class Author(Enum):
     """Who wrote the file at a path. The value describes the file, for the message that it is not replaced."""
 
     NOBODY = "is empty"
-    ARCHLINT = "is as archlint wrote it"
-    OLD_VERSION = "is of an older archlint"
+    ARCHLINT = "is unchanged since archlint wrote it"
+    OLD_VERSION = "was written by an older archlint"
     EDITOR = "was edited after archlint wrote it"
-    OTHER = "may be written by hand"
+    OTHER = "may have been written by hand"
 
     @property
     def is_user(self) -> bool:
@@ -54,7 +54,7 @@ class Folder:
     def __init__(self, path: str, command: str, manifests: Sequence[str], force: bool) -> None:
         refuse_link_out(path)
         if os.path.lexists(path) and not os.path.isdir(path):
-            raise UsageError(f"cannot write to {path}: it is no folder; name a folder")
+            raise UsageError(f"cannot write to {path}: not a folder")
         self.path, self.command, self.force = path, command, force
         self.index = os.path.join(path, INDEX)
         self._inputs = manifests
@@ -115,8 +115,8 @@ class Folder:
         for name in () if mark is None else mark.manifests:
             if os.path.normpath(name) not in self._manifests and os.path.isfile(os.path.join(self._root, name)):
                 raise UsageError(
-                    f"{self.path} has the files of {name}, which this run does not read; nothing is written. "
-                    "Name that manifest too, or another folder; --force replaces them"
+                    f"nothing was written: {self.path} has files generated from {name}, which isn't part of this run. "
+                    "Pass that manifest too, choose another folder, or overwrite them with --force"
                 )
 
     def _remove_outdated(self, names: Iterable[str], old_index_files: set[str]) -> Iterator[str]:
@@ -126,7 +126,7 @@ class Folder:
             if author is Author.ARCHLINT and name in old_index_files:  # a copy that somebody made was never listed
                 with suppress(OSError):
                     os.unlink(path)
-                    yield f"removed {path}: the manifests no longer have its subject"
+                    yield f"removed {path}, which no longer matches anything in the manifests"
                     continue
             yield f"{path} is out of date and no longer in the index; delete it unless you need it"
 
@@ -167,7 +167,7 @@ def _refuse_inputs(paths: Iterable[str], inputs: Iterable[str]) -> None:
     input_paths = {os.path.realpath(path) for path in inputs}
     for path in paths:
         if os.path.realpath(path) in input_paths:
-            raise UsageError(f"cannot write {path}: the run reads it; name another place")
+            raise UsageError(f"cannot write {path}: it is an input to this run; choose another path")
 
 
 def _refuse_user_files(authors: Mapping[str, Author]) -> None:
@@ -176,6 +176,6 @@ def _refuse_user_files(authors: Mapping[str, Author]) -> None:
     if refused:
         more = f", and {len(refused) - MAX_LISTED_FILES} more" if len(refused) > MAX_LISTED_FILES else ""
         raise UsageError(
-            f"nothing is written: {', '.join(refused[:MAX_LISTED_FILES])}{more}. "
-            f"Name another place, or replace {'it' if len(refused) == 1 else 'them'} with --force"
+            f"nothing was written: {', '.join(refused[:MAX_LISTED_FILES])}{more}. "
+            f"Choose another path, or overwrite {'it' if len(refused) == 1 else 'them'} with --force"
         )

@@ -18,7 +18,7 @@ from archlint.files.files import Files
 from archlint.files.paths import with_slashes
 from archlint.files.tree import DISK
 from archlint.manifest.text.decoding import encoding_of
-from archlint.phrases import did_you_mean
+from archlint.phrases import did_you_mean, with_full_stop
 from archlint.plugin import Severity
 
 VERSION = 1
@@ -31,7 +31,7 @@ _KEYS = (
     "fingerprint", "code", "project", "production", "source", "objective", "file", "system", "route", "key",
     "exposure", "limit", "severity", "reason",
 )  # fmt: skip
-_HELP = "fix it, or delete it and create a new one"
+_HELP = "Fix the baseline, or delete and recreate it"
 
 
 def render_baseline(baseline: Baseline) -> str:
@@ -67,7 +67,7 @@ def read_baseline(file: str, registry: Registry, must_exist: bool = True, files:
     except FileNotFoundError as error:
         if not must_exist:
             return Baseline(file=file)
-        raise UsageError(f"{name}: no such baseline; make one with `archlint baseline write`") from error
+        raise UsageError(f"{name}: baseline not found; create one with `archlint baseline write`") from error
     except OSError as error:
         raise UsageError(f"{name}: cannot be read: {error.strerror}") from error
     return _BaselineReader(file, content, name, registry).baseline()
@@ -83,7 +83,7 @@ class _BaselineReader:
             self.text = content.decode(encoding_of(content))
         except UnicodeDecodeError as error:
             self.text = content[: error.start].decode(encoding_of(content), "replace")
-            self._refuse("not UTF-8", len(self.text))
+            self._refuse("invalid UTF-8", len(self.text))
 
     def baseline(self) -> Baseline:
         """Parse the text into a Baseline. Raises UsageError with line and column if it is malformed."""
@@ -93,24 +93,26 @@ class _BaselineReader:
             release = document.get("severities", 1)
             entries = [self._parse_entry(row, index, release) for index, row in enumerate(document["findings"])]
         except json.JSONDecodeError as error:
-            conflict = " (a conflict of a merge?)" if self._line_at(error.pos).startswith(("<<<", "===", ">>>")) else ""
-            self._refuse(f"no JSON: {_lower_first_letter(error.msg)}{conflict}", error.pos)
+            conflict = (
+                " (unresolved merge conflict?)" if self._line_at(error.pos).startswith(("<<<", "===", ">>>")) else ""
+            )
+            self._refuse(f"invalid JSON: {_lower_first_letter(error.msg)}{conflict}", error.pos)
         except (RecursionError, ValueError) as error:
-            self._refuse(f"no baseline: {error}", 0)
+            self._refuse(f"invalid baseline: {error}", 0)
         self._refuse_duplicates(entries)
         return baseline_of(entries, self.file)
 
     def _validate_document(self, document: object) -> None:
         """Raise UsageError if the top level of the parsed file is malformed."""
         if not isinstance(document, dict) or not isinstance(document.get("findings"), list):
-            self._refuse('no baseline: it is a mapping with "version" and "findings"', 0)
+            self._refuse('expected an object with "version" and "findings"', 0)
         version = document.get("version")
         if type(version) is not int or version != VERSION:
-            self._refuse(f"version {json.dumps(version)} is none that this archlint reads ({VERSION})", 0)
+            self._refuse(f"unsupported baseline version {json.dumps(version)} (expected {VERSION})", 0)
         for key in sorted(document.keys() - {"version", "severities", "findings"}):
-            self._refuse(f"`{key}` is no key of a baseline", 0)
+            self._refuse(f"unknown key `{key}`", 0)
         if type(document.get("severities", 1)) is not int:
-            self._refuse("`severities` is a whole number", 0)
+            self._refuse("`severities` must be an integer", 0)
 
     def _parse_entry(self, row: Any, index: int, release: int) -> Entry:
         """Validate one row of `findings`, and return it as an Entry."""
@@ -138,7 +140,7 @@ class _BaselineReader:
         seen: set[Identity] = set()
         for index, entry in enumerate(entries):
             if entry.identity in seen:
-                self._refuse(f"{entry.fingerprint} stands twice", self._entry_offset(index))
+                self._refuse(f"duplicate fingerprint {entry.fingerprint}", self._entry_offset(index))
             seen.add(entry.identity)
 
     def _entry_offset(self, index: int) -> int:
@@ -153,31 +155,31 @@ class _BaselineReader:
         """Raise UsageError with the file, the line and column of the offset, and the message."""
         line = self.text.count("\n", 0, offset) + 1
         column = offset - self.text.rfind("\n", 0, offset)
-        raise UsageError(f"{self.name}:{line}:{column}: {message}; {_HELP}")
+        raise UsageError(f"{self.name}:{line}:{column}: {with_full_stop(message)} {_HELP}")
 
 
 def _row_problem(row: object) -> str | None:
     """Return what is wrong with one row of `findings`, or None if it is valid."""
     if not isinstance(row, dict):
-        return "an entry is a mapping"
+        return "each entry must be an object"
     for key in row:
         if key not in _KEYS:
-            return f"`{key}` is no key of an entry{did_you_mean(key, _KEYS)}"
+            return f"unknown key `{key}` in an entry{did_you_mean(key, _KEYS)}"
     for key in (*_STRING_KEYS, *(name for name in _OPTIONAL_TEXTS if name in row)):
         if not isinstance(row.get(key), str):
-            return f"`{key}` is a text, not {json.dumps(row.get(key))}" if key in row else f"`{key}` is missing"
+            return f"`{key}` must be a string, got {json.dumps(row.get(key))}" if key in row else f"`{key}` is missing"
     if any("\0" in row.get(key, "") for key in ("project", "file")):
-        return "a path has no NUL"
+        return "paths can't contain NUL characters"
     if row.get("production") and not row.get("project"):
-        return "`production` needs `project`"
+        return "`production` requires `project`"
     if row["severity"] not in _SEVERITIES:
-        return f"`severity` is one of {', '.join(_SEVERITIES)}, not {json.dumps(row['severity'])}"
+        return f"`severity` must be one of {', '.join(_SEVERITIES)}, got {json.dumps(row['severity'])}"
     for key in ("exposure", "limit"):
         if row.get(key) is not None and not _is_exposure(row[key]):
-            return f"`{key}` is a number from 0, or null, not {json.dumps(row[key])}"
+            return f"`{key}` must be a non-negative number or null, got {json.dumps(row[key])}"
     reason = row.get("reason")
     if reason is not None and not isinstance(reason, str):
-        return f"`reason` is a text, or null, not {json.dumps(reason)}"
+        return f"`reason` must be a string or null, got {json.dumps(reason)}"
     return None
 
 
@@ -211,7 +213,7 @@ def _skip_separators(text: str, offset: int) -> int:
 
 def _refuse_json_constant(name: str) -> Any:
     """Raise ValueError for `NaN` or `Infinity`, which Python's JSON decoder would accept."""
-    raise ValueError(f"{name} is no number of JSON")
+    raise ValueError(f"{name} is not a valid JSON number")
 
 
 def _lower_first_letter(message: str) -> str:

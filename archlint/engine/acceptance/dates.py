@@ -34,6 +34,6 @@ def notes_on_dates(ignores: Iterable[Ignore]) -> Iterator[Note]:
     for ignore in ignores:
         dates = _DATE.finditer(ignore.reason)
         if end := next((date[0] for date in dates if not _OF_THE_PAST.search(ignore.reason, 0, date.start())), None):
-            message = f"an ignore has no end, so it also holds after {end}; a waiver with `until` ends on its date"
+            message = f"ignores never expire, so this one still applies after {end}; use a waiver with `until` instead"
             subjects = (*map(str, ignore.path[:2]), *ignore.names)
             yield Note(message, ignore.system.document.name, ignore.place.line, kind="dated-ignore", subjects=subjects)

@@ -46,16 +46,18 @@ class WrittenIgnore:
 def parse_ignore(text: str, mark: str = MARK) -> ParsedIgnore:
     """Return the names and the reason in the text after the mark of an archlint comment, or its mistake."""
     if mark != MARK:
-        return ParsedIgnore(mistake=Mistake(f"`{mark}` is not how an archlint comment begins", _SYNTAX_REMEDY))
+        return ParsedIgnore(
+            mistake=Mistake(f"An archlint comment must start with `{MARK}`, not `{mark}`", _SYNTAX_REMEDY)
+        )
     match = _DIRECTIVE.fullmatch(text)
     if match is None:
         return ParsedIgnore(mistake=_syntax_mistake(text))
     names = tuple(dict.fromkeys(name.strip() for name in match[1].split(",") if name.strip()))
     if not names:
-        return ParsedIgnore(mistake=Mistake("The ignore names no check in its brackets", _SYNTAX_REMEDY))
+        return ParsedIgnore(mistake=Mistake("The ignore doesn't list any checks in its brackets", _SYNTAX_REMEDY))
     if match[2].startswith("[") or MARK in match[2]:
         message = f"`{shortened(text)}` has more than one ignore"
-        return ParsedIgnore(mistake=Mistake(message, "Put all checks into one pair of brackets."))
+        return ParsedIgnore(mistake=Mistake(message, "List all checks in one pair of brackets."))
     return ParsedIgnore(names, match[2].lstrip(_SEPARATORS))
 
 
@@ -80,13 +82,13 @@ def _is_blank_or_comment(line: str) -> bool:
 def _syntax_mistake(text: str) -> Mistake:
     """Return the mistake that explains why a comment's text is no valid `ignore[...]`."""
     if not text:
-        return Mistake(f"There is no command after `{MARK}`", _SYNTAX_REMEDY)
+        return Mistake(f"Expected a directive after `{MARK}`", _SYNTAX_REMEDY)
     if not re.match(r"ignore(?![\w-])", text):
-        return Mistake(f"`{shortened(text)}` is not an archlint command", _SYNTAX_REMEDY)
+        return Mistake(f"Unknown archlint directive `{shortened(text)}`", _SYNTAX_REMEDY)
     if re.match(r"ignore[ \t]+\[", text):
-        return Mistake("There is a space between `ignore` and its brackets", "Remove the space.")
+        return Mistake("Unexpected space between `ignore` and `[`", "Remove the space.")
     if text.startswith("ignore["):
         if "]" in text:
-            return Mistake("The ignore has brackets inside its brackets", "Use one pair of brackets.")
+            return Mistake("The ignore has nested brackets", "Use one pair of brackets.")
         return Mistake("The ignore has no closing bracket", "Add the closing bracket.")
-    return Mistake("The ignore names no check in brackets", _SYNTAX_REMEDY)
+    return Mistake("Expected a check in brackets after `ignore`", _SYNTAX_REMEDY)

@@ -64,8 +64,8 @@ class Targets:
         check = self._registry.find(target.code) if isinstance(target, Target) else None
         if name in MANIFEST_ERROR_NAMES or (check is not None and not _can_be_ignored(check)):
             waivable = check is not None and check.subject not in ACCEPTANCE_SUBJECTS
-            remedy = f"Fix what `{name}` reports." + (" Or use a waiver." if waivable else "")
-            return Mistake(f"`{name}` cannot be ignored", remedy, name)
+            remedy = f"Fix the problem that `{name}` reports." + (" Or use a waiver." if waivable else "")
+            return Mistake(f"`{name}` can't be ignored", remedy, name)
         return None if _is_check_of_changes(check) else target
 
     def waived(self, name: str) -> Target | Mistake | None:
@@ -77,7 +77,10 @@ class Targets:
         check = self._registry.find(target.code) if isinstance(target, Target) else None
         if name in MANIFEST_ERROR_NAMES or (check is not None and check.subject in ACCEPTANCE_SUBJECTS):
             return Mistake(
-                f"`{name}` cannot be waived", f"Fix what `{name}` reports, and remove the waiver.", name, "check"
+                f"`{name}` can't be waived",
+                f"Fix the problem that `{name}` reports and remove the waiver.",
+                name,
+                "check",
             )
         if isinstance(target, Mistake):
             return target._replace(field="check")
@@ -120,7 +123,7 @@ class Targets:
         if check_and_rule := self._registry.find_rule(name):
             return Target(code=check_and_rule[0].code, rule=check_and_rule[1])
         if _PREFIX.fullmatch(name):
-            return Mistake(f"`{name}` matches many checks", "Name each check by its code or slug.", name)
+            return Mistake(f"`{name}` is a prefix, not a single check", "List each check by its code or name.", name)
         limit = self._find_limit(name)
         if limit:
             return Target(limit=limit)
@@ -138,8 +141,8 @@ class Targets:
 
     def _unknown_name_mistake(self, name: str) -> Mistake:
         suggestion = self._registry.suggest(name)
-        remedy = f"Did you mean `{suggestion}`?" if suggestion else "Use a code or slug from `archlint catalog checks`."
-        return Mistake(f"`{shortened(name)}` is not a check or a limit", remedy, name)
+        remedy = f"Did you mean `{suggestion}`?" if suggestion else "Use a code or name from `archlint catalog checks`."
+        return Mistake(f"Unknown check or limit `{shortened(name)}`", remedy, name)
 
 
 def _is_check_of_changes(check: Check | None) -> bool:

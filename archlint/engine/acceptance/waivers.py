@@ -148,7 +148,7 @@ def _parse_waiver_route(waiver: Waiver) -> tuple[RouteStep, ...] | Mistake:
         return parse_route(text)
     except RouteError as error:
         return Mistake(
-            f"`{text}` is not a valid route ({error.message})", "Copy the route from the finding.", text, "path"
+            f"`{text}` is not a valid path ({error.message})", "Copy the path from the finding.", text, "path"
         )
 
 

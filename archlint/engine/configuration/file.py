@@ -99,7 +99,7 @@ def read(path: str, root: str | None, is_extended: bool = False, files: Files = 
     """
     reason = None if root is None else why_outside(path, root)
     if reason is not None:
-        raise UsageError(f"{shown_path(path)}: {reason}; name it with --config if it is meant")
+        raise UsageError(f"{shown_path(path)} {reason}; if this is intended, pass it with --config")
     name = files.label + shown_path(path)
     try:
         content = files.content(path)
@@ -118,7 +118,7 @@ def read(path: str, root: str | None, is_extended: bool = False, files: Files = 
         return None
     empty_file = ConfigurationFile(path, text, TABLE, {}, root, is_quoted, files.label)
     if not isinstance(tool[TABLE[1]], dict):
-        raise empty_file.error([Mistake((), "`tool.archlint` is a table", "key")])
+        raise empty_file.error([Mistake((), "`tool.archlint` must be a table", "key")])
     return replace(empty_file, data=tool[TABLE[1]])
 
 
@@ -132,11 +132,11 @@ def _parse(name: str, content: bytes, is_quoted: bool) -> tuple[str, dict[str, A
         text = content.decode(encoding_of(content)).replace("\r\n", "\n")
     except UnicodeDecodeError as error:
         line = content.count(b"\n", 0, error.start) + 1
-        raise UsageError(f"{name}:{line}:1: is not UTF-8") from error
+        raise UsageError(f"{name}:{line}:1: invalid UTF-8") from error
     try:
         return text, tomllib.loads(text)
     except RecursionError as error:
-        raise UsageError(f"{name}: is nested too deep") from error
+        raise UsageError(f"{name}: nested too deeply") from error
     except ValueError as error:
         raise _syntax_error(name, text, str(error), is_quoted) from error
 
@@ -150,7 +150,7 @@ def _syntax_error(name: str, text: str, message: str, is_quoted: bool) -> UsageE
         line, column = text.count("\n") + 1, len(text) - (text.rfind("\n") + 1) + 1
     reason = message[: position.start()] if position else message.removesuffix(" (at end of document)")
     place = Place(line, column, line, column + 1)
-    return _build_error(name, text if is_quoted else "", [(place, f"is not TOML: {reason[:1].lower()}{reason[1:]}")])
+    return _build_error(name, text if is_quoted else "", [(place, f"invalid TOML: {reason[:1].lower()}{reason[1:]}")])
 
 
 def _build_error(name: str, text: str, placed_messages: Iterable[tuple[Place, str]]) -> UsageError:

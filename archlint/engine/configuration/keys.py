@@ -30,14 +30,14 @@ class Text:
     def mistakes(self, value: object, path: Path) -> Iterator[Mistake]:
         """Yield a mistake if the value is no string, is empty, is no allowed choice or does not match the pattern."""
         if not isinstance(value, str):
-            yield Mistake(path, f"{_describe_path(path)} takes a string, not {kind_of(value)}")
+            yield Mistake(path, f"{_describe_path(path)} must be a string, got {kind_of(value)}")
         elif not value:
-            yield Mistake(path, f"{_describe_path(path)} is empty; leave it out")
+            yield Mistake(path, f"{_describe_path(path)} is empty; remove it")
         elif self.choices and value not in self.choices:
-            yield Mistake(path, f"`{value}` is no value of {_describe_path(path)}{suggestion(value, self.choices)}")
+            yield Mistake(path, f"invalid value `{value}` for {_describe_path(path)}{suggestion(value, self.choices)}")
         elif self.pattern and not re.fullmatch(self.pattern, value):
             yield Mistake(
-                path, f"`{value}` is no value of {_describe_path(path)}; write, for example, '{self.example}'"
+                path, f"invalid value `{value}` for {_describe_path(path)}; expected something like '{self.example}'"
             )
 
     def schema(self) -> Schema:
@@ -57,9 +57,7 @@ class Matchers:
             return
         for operator, pattern in re.findall(_MATCHER, str(value)):
             if "~" in operator and (reason := _re2_problem(re.sub(r"\\(.)", r"\1", pattern))):
-                yield Mistake(
-                    path, f"`{pattern}` in {_describe_path(path)} is no regular expression of Prometheus: {reason}"
-                )
+                yield Mistake(path, f"invalid Prometheus regex `{pattern}` in {_describe_path(path)}: {reason}")
 
     def schema(self) -> Schema:
         """Return the JSON Schema of this type."""
@@ -71,11 +69,11 @@ def _re2_problem(pattern: str) -> str | None:
     # Python checks only the structure. Escapes, named classes and flags differ in RE2, and are left to promtool.
     simplified = re.sub(r"\\.|\[:\^?[a-z]++:\]|\(\?[imsU-]++\)", "x", pattern)
     if re.search(r"\(\?<?[=!]", simplified):
-        return "it cannot look ahead or behind; exclude with !~"
+        return "lookahead and lookbehind aren't supported; use !~ to exclude matches"
     try:
         re.compile(simplified.replace("(?<", "(?P<"))
     except (re.error, OverflowError, RecursionError) as error:
-        return getattr(error, "msg", "it is too large")
+        return getattr(error, "msg", "the pattern is too large")
     return None
 
 
@@ -92,12 +90,14 @@ class Texts:
                 yield from Text().mistakes(item, (*path, index))
         elif self.or_one:
             if not isinstance(value, str):
-                yield Mistake(path, f"{_describe_path(path)} takes a string or a list of strings, not {kind_of(value)}")
+                yield Mistake(
+                    path, f"{_describe_path(path)} must be a string or a list of strings, got {kind_of(value)}"
+                )
             else:
                 yield from Text().mistakes(value, path)
         else:
             hint = f'; write ["{value}"]' if isinstance(value, str) else ""
-            yield Mistake(path, f"{_describe_path(path)} takes a list of strings, not {kind_of(value)}{hint}")
+            yield Mistake(path, f"{_describe_path(path)} must be a list of strings, got {kind_of(value)}{hint}")
 
     def schema(self) -> Schema:
         """Return the JSON Schema of this type."""
@@ -112,7 +112,7 @@ class Flag:
     def mistakes(self, value: object, path: Path) -> Iterator[Mistake]:
         """Yield a mistake if the value is no boolean."""
         if not isinstance(value, bool):
-            yield Mistake(path, f"{_describe_path(path)} takes true or false, not {kind_of(value)}")
+            yield Mistake(path, f"{_describe_path(path)} must be true or false, got {kind_of(value)}")
 
     def schema(self) -> Schema:
         return {"type": "boolean"}
@@ -127,7 +127,7 @@ class Table:
     def mistakes(self, value: object, path: Path) -> Iterator[Mistake]:
         """Yield a mistake if the value is no table, else the mistakes of its values."""
         if not isinstance(value, dict):
-            yield Mistake(path, f"{_describe_path(path)} takes a table, not {kind_of(value)}")
+            yield Mistake(path, f"{_describe_path(path)} must be a table, got {kind_of(value)}")
             return
         for name, item in value.items():
             yield from self.of.mistakes(item, (*path, name))
@@ -145,7 +145,7 @@ class Fields:
     def mistakes(self, value: object, path: Path) -> Iterator[Mistake]:
         """Yield a mistake if the value is no table, else one for each unknown key and the mistakes of its values."""
         if not isinstance(value, dict):
-            yield Mistake(path, f"{_describe_path(path)} takes a table, not {kind_of(value)}")
+            yield Mistake(path, f"{_describe_path(path)} must be a table, got {kind_of(value)}")
             return
         for name, item in value.items():
             if name in self.kinds:
@@ -259,7 +259,7 @@ BY_NAME: Mapping[str, Key] = {key.name: key for key in KEYS}
 
 UNAVAILABLE_KEYS: Mapping[str, str] = {
     "jobs": "manifests are checked in one process",
-    "horizon": "LIM005 alone looks ahead: state its `months` under `checks`",
+    "horizon": "only LIM005 forecasts growth, so set its `months` option under `checks`",
 }
 """Keys of the configuration language that this version does not support. They are refused, never skipped."""
 
@@ -279,7 +279,7 @@ def suggestion(word: str, known: tuple[str, ...]) -> str:
     """Return the end of a message about an unknown word: "; did you mean ...?", or else the list of choices."""
     if hint := did_you_mean(word, known) or did_you_mean(word.lower().replace("_", "-"), known):
         return hint
-    return f"; choose one of {', '.join(known)}" if known else ""
+    return f"; expected one of {', '.join(known)}" if known else ""
 
 
 def kind_of(value: object) -> str:

@@ -30,4 +30,4 @@ def metrics_of(configuration: Configuration) -> MetricMapping:
 
 def _refuse_unknown_convention(name: str, conventions: Collection[str], stated: Stated, *subpath: str) -> None:
     if name not in conventions:
-        raise stated.error(f"`{name}` is no convention of metrics{suggestion(name, tuple(conventions))}", *subpath)
+        raise stated.error(f"unknown metrics convention `{name}`{suggestion(name, tuple(conventions))}", *subpath)

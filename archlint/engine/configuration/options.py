@@ -35,7 +35,7 @@ def options_of(check: Check, configured: Mapping[str, Any]) -> tuple[Options | N
             values[field] = _convert_value(value, types[field])
         except _WrongType as expected:
             mistakes.append(
-                Mistake((name,), f"`{name}` of {check.code} takes {expected}, not {_describe_value(value)}")
+                Mistake((name,), f"{check.code} option `{name}` must be {expected}, got {_describe_value(value)}")
             )
     if mistakes:
         return None, mistakes
@@ -104,8 +104,8 @@ def _describe_type(hint: Any) -> str:
     if origin in (Union, UnionType):
         return " or ".join(_describe_type(member) for member in arguments if member is not NoneType)
     if origin is tuple:
-        return f"a list, each item {_describe_type(arguments[0])}"
-    return SCALARS.get(hint, "nothing that a configuration can say")
+        return f"a list where each item is {_describe_type(arguments[0])}"
+    return SCALARS.get(hint, "a type that configuration files don't support")
 
 
 def _describe_value(value: Any) -> str:

@@ -12,7 +12,7 @@ from archlint.files.boundary import why_outside
 from archlint.files.paths import with_slashes
 from archlint.manifest.text.problems import Path
 
-_HINT = "only a configuration that you name with --config may do that"
+_HINT = "this is only allowed in a configuration passed with --config"
 
 
 def places_outside(file: ConfigurationFile) -> Iterator[Mistake]:
@@ -31,7 +31,7 @@ def places_outside(file: ConfigurationFile) -> Iterator[Mistake]:
                 place = _report_file(text)
             reason = None if place is None else why_outside(file.located(place), file.root)
             if reason is not None:
-                yield Mistake(path, f"`{key.name}` names `{text}`, which {reason}; {_HINT}", key_or_value)
+                yield Mistake(path, f"`{key.name}` refers to `{text}`, which {reason}; {_HINT}", key_or_value)
 
 
 def _strings_in(key: Key, value: object) -> Iterator[tuple[Path, Literal["key", "value"], str]]:

@@ -16,7 +16,7 @@ from archlint.records import replace
 PREFIX = "plugin:"
 _SHIPPED_KEYS = ("rules", "technologies", "prices")
 """The keys whose paths lead into the package. All other paths and patterns are about the team's repository."""
-_HOW_TO_INSTALL = "install it with pip; for pre-commit, name it under `additional_dependencies`"
+_HOW_TO_INSTALL = "install it with pip, or add it to `additional_dependencies` for pre-commit"
 
 
 def base_in_plugin(file: ConfigurationFile, files: Files) -> ConfigurationFile:
@@ -28,11 +28,11 @@ def base_in_plugin(file: ConfigurationFile, files: Files) -> ConfigurationFile:
         plugin = file.plugin
         path = os.path.normpath(os.path.join(os.path.dirname(file.path), with_slashes(text)))
         if not plugin or not os.path.isfile(path):
-            raise _error(file, f"`{text}` is no file{_hint_on_plugin(text)}")
+            raise _error(file, f"`{text}` is not a file{_hint_on_plugin(text)}")
     # An environment inside the repository is in no commit.
     base = read(path, None, is_extended=True, files=files if files.is_file(path) else DISK)
     if base is None:
-        raise _error(file, f"`{text}` has no table [tool.archlint]")
+        raise _error(file, f"`{text}` has no [tool.archlint] table")
     shipped = {key: _located(base, base.data[key]) for key in _SHIPPED_KEYS if key in base.data}
     return replace(base, data={**base.data, **shipped}, plugin=plugin, used_in=file.folder)
 
@@ -46,7 +46,7 @@ def _find_configuration(requirement: str, file: ConfigurationFile) -> tuple[str,
     for entry in entries:
         if entry.distribution == name and (path := configuration_of(entry)):
             return name, path
-    raise _error(file, f"the plug-in `{name}` has no {CONFIGURATION} in its package; is it in its package data?")
+    raise _error(file, f"the plugin `{name}` doesn't include {CONFIGURATION}; check its package data")
 
 
 def _error(file: ConfigurationFile, message: str) -> UsageError:
@@ -67,4 +67,4 @@ def _hint_on_plugin(text: str) -> str:
     except RequirementError:
         return ""
     is_installed = any(entry.distribution == name for entry in find_entry_points())
-    return f"; for the plug-in, write `{PREFIX}{text}`" if is_installed else ""
+    return f"; to extend the plugin, write `{PREFIX}{text}`" if is_installed else ""

@@ -35,7 +35,7 @@ def parse_requirement(text: str) -> Requirement:
     """Parse `acme-checks` or `acme-checks>=1.2, <2`. Raises RequirementError for invalid text."""
     match = _REQUIREMENT.fullmatch(text)
     if match is None:
-        raise RequirementError(f"`{text}` names no distribution; write one as `acme-checks` or `acme-checks>=1.2`")
+        raise RequirementError(f"expected a requirement such as `acme-checks` or `acme-checks>=1.2`, got `{text}`")
     versions = match["versions"].strip()
     if versions:
         # Only to raise for an invalid clause.
@@ -53,9 +53,9 @@ def missing_plugins(requirements: Iterable[str], installed: Mapping[str, str]) -
             continue
         version = installed.get(requirement.name)
         if version is None:
-            yield index, f"the plug-in `{requirement.name}` is not installed"
+            yield index, f"the plugin `{requirement.name}` is not installed"
         elif requirement.versions and not satisfies(version, requirement.versions):
-            yield index, f"requires `{requirement.name}` {requirement.versions}; installed is {version}"
+            yield index, f"requires `{requirement.name}` {requirement.versions}, but {version} is installed"
 
 
 def satisfies(version: str, condition: str) -> bool:
@@ -73,9 +73,9 @@ def _parse_clause(text: str) -> tuple[str, str]:
     """Return the operator and the version of a clause such as `>=1.2`. Raises RequirementError if it is invalid."""
     match = _CLAUSE.match(text)
     if match is None:
-        raise RequirementError(f"`{text.strip()}` is no condition on a version; write one as `>=0.1` or `>=0.1, <2`")
+        raise RequirementError(f"expected a version constraint such as `>=0.1` or `>=0.1, <2`, got `{text.strip()}`")
     if match[1] == "~=" and "." not in match[2]:
-        raise RequirementError(f"`{text.strip()}` needs two numbers, such as `~=1.2`")
+        raise RequirementError(f"`{text.strip()}` needs a major and minor version, such as `~=1.2`")
     return match[1], match[2]
 
 

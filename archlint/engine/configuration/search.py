@@ -157,7 +157,7 @@ class Configurations:
             return NO_CONFIGURATION  # a change adds it
         file = read(absolute_path, repository_with(absolute_path, self._places), files=self._files)
         if file is None:
-            raise UsageError(f"{shown_path(path)}: has no table [tool.archlint]")
+            raise UsageError(f"{shown_path(path)}: missing [tool.archlint] table")
         return self._with_extended_files(file)
 
     def _load_from_folder(self, folder: str) -> Configuration | None:
@@ -167,7 +167,7 @@ class Configurations:
                  if (file := read(path, root_of(folder), files=self._files)) is not None]  # fmt: skip
         if len(files) > 1:
             names = " and ".join(file.name for file in files)
-            raise UsageError(f"{names} both configure archlint for one folder; keep one of them")
+            raise UsageError(f"{names} both configure archlint for the same folder; keep only one")
         return self._with_extended_files(files[0]) if files else None
 
     def _is_left_out(self, path: str) -> bool:
@@ -176,7 +176,7 @@ class Configurations:
         if reason is None or os.path.basename(path) != PYPROJECT:
             return False
         # This is no error, because most such files do not configure archlint.
-        self.left_out.append(f"{shown_path(path)} {reason}; left out")
+        self.left_out.append(f"{shown_path(path)} {reason}; skipped")
         return True
 
     def _with_extended_files(self, file: ConfigurationFile) -> Configuration:
@@ -188,7 +188,7 @@ class Configurations:
         files = [file]
         while (base := self._read_base_file(files[-1])) is not None:
             if any(base.path == earlier.path for earlier in files):
-                raise files[-1].error([Mistake(("extend",), f"{files[-1].name} extends itself, through {base.name}")])
+                raise files[-1].error([Mistake(("extend",), f"{files[-1].name} extends itself through {base.name}")])
             files.append(base)
         return Configuration(tuple(reversed(files)))
 
@@ -205,7 +205,7 @@ class Configurations:
             return base_in_plugin(file, self._files)
         base = read(path, file.root or repository_with(path, self._places), is_extended=True, files=self._files)
         if base is None:
-            raise stated.error(f"`{stated.value}` has no table [tool.archlint]")
+            raise stated.error(f"`{stated.value}` has no [tool.archlint] table")
         return base
 
 
@@ -239,6 +239,6 @@ def _version_mistakes(file: ConfigurationFile) -> Iterator[Mistake]:
 
     try:
         if not satisfies(VERSION, required):
-            yield Mistake(("required-version",), f"requires archlint {required}; this is {VERSION}")
+            yield Mistake(("required-version",), f"requires archlint {required}, but {VERSION} is installed")
     except RequirementError as error:
         yield Mistake(("required-version",), str(error))

@@ -84,7 +84,7 @@ class SettingsFinder:
     ) -> None:
         """Create the finder. `settings_from` pairs a file with the manifest whose settings it gets."""
         if command_line.profile is not None and command_line.profile not in PROFILES:
-            raise UsageError(f"`{command_line.profile}` is no profile; choose one of {', '.join(PROFILES)}")
+            raise UsageError(f"unknown profile `{command_line.profile}`; expected one of {', '.join(PROFILES)}")
         selected(registry, [command_line.layer])  # refuses what matches no check, even where there is no manifest
         self._registry = registry
         self.command_line = command_line
@@ -210,7 +210,7 @@ def _fixed_severity_problem(selector: str, registry: Registry) -> str | None:
     matches_check = any(selector_weight(check, selector) is not None for check in registry.checks)
     if matches_check or selector == ALL or registry.find_rule(selector):
         return None
-    return f"`{selector}` is an error in the manifest itself, which has one severity"
+    return f"`{selector}` is a manifest error, so its severity can't be changed"
 
 
 def _option_mistakes(configuration: Configuration, registry: Registry) -> Iterator[Mistake]:
@@ -226,7 +226,9 @@ def _option_mistakes(configuration: Configuration, registry: Registry) -> Iterat
         if check is None:
             yield Mistake(stated.path, _unknown_check_message(name, registry), "key")
         elif check.code in seen:
-            yield Mistake(stated.path, f"`{seen[check.code]}` and `{name}` are one check; keep one table", "key")
+            yield Mistake(
+                stated.path, f"`{seen[check.code]}` and `{name}` are the same check; keep only one table", "key"
+            )
         else:
             seen[check.code] = name
             for mistake in options_of(check, stated.value)[1]:
@@ -239,7 +241,7 @@ def _unknown_check_message(name: str, registry: Registry) -> str:
     if name in MANIFEST_ERROR_NAMES:
         return f"`{name}` has no options"
     suggestion = registry.suggest(name)
-    return f"no check `{name}`" + (f"; did you mean `{suggestion}`?" if suggestion else "")
+    return f"unknown check `{name}`" + (f"; did you mean `{suggestion}`?" if suggestion else "")
 
 
 def _merge_options(configuration: Configuration, registry: Registry) -> dict[str, Options]:

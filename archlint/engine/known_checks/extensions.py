@@ -37,7 +37,7 @@ def validate_blocks(files: Sequence[Loaded], registry: Registry) -> tuple[list[L
 
 
 def _unusable_schema_fault(extension: Extension, owner: EntryPoint | None, error: Exception) -> Fault:
-    message = f"the JSON Schema of `{extension.name}` cannot be used: {getattr(error, 'message', error)}"
+    message = f"invalid JSON Schema for `{extension.name}`: {getattr(error, 'message', error)}"
     return Fault("plug-in", owner.name if owner else extension.name, message, owner.label if owner else "")
 
 
@@ -71,7 +71,7 @@ class _BlockSchema:
         self.extension = extension
         self.owner = owner
         self._schema = JsonSchemaValidator(extension.schema)
-        self._origin = f"`{extension.name}`" + (f" of {owner.distribution}" if owner else "")
+        self._origin = f"`{extension.name}`" + (f" from {owner.distribution}" if owner else "")
 
     def problems(self, path: Path, block: Any) -> Iterator[Problem]:
         """Yield the schema violations of the block at `path`. Each message names the block and its plug-in."""

@@ -129,7 +129,7 @@ def load_modules(entry: EntryPoint) -> tuple[ModuleType, ...]:
     """
     reference = re.fullmatch(_REFERENCE, entry.value)
     if reference is None:
-        raise PluginError(entry, f"`{entry.value}` names no module; write `module` or `module:attribute`")
+        raise PluginError(entry, f"invalid entry point `{entry.value}`; expected `module` or `module:attribute`")
     try:
         target: Any = importlib.import_module(reference["module"])
         for attribute in filter(None, (reference["attribute"] or "").split(".")):
@@ -148,12 +148,10 @@ def _refuse_incompatible_api(entry: EntryPoint, module: ModuleType) -> None:
     try:
         major, minor = map(int, str(required).split("."))
     except ValueError:
-        raise PluginError(entry, f"`{required}` is no version of the plug-in API; write such as {PLUGIN_API}") from None
+        raise PluginError(entry, f"expected a plugin API version such as {PLUGIN_API}, got `{required}`") from None
     supported = tuple(map(int, PLUGIN_API.split(".")))
     if major != supported[0] or minor > supported[1]:
-        message = (
-            f"`{module.__name__}` is written for version {required} of the plug-in API, this archlint has {PLUGIN_API}"
-        )
+        message = f"`{module.__name__}` requires plugin API {required}, but this archlint provides {PLUGIN_API}"
         raise PluginError(entry, message)
 
 
@@ -161,5 +159,5 @@ def _import_if_name(module_or_name: object) -> ModuleType:
     """Return the module, and import it first if a name is given. Raises TypeError for anything else."""
     module = importlib.import_module(module_or_name) if isinstance(module_or_name, str) else module_or_name
     if not isinstance(module, ModuleType):
-        raise TypeError(f"{module!r} is neither a module nor the name of one")
+        raise TypeError(f"expected a module or module name, got {module!r}")
     return module

@@ -25,7 +25,7 @@ def settings_of_plugins(registry: Registry) -> dict[str, str]:
         if owner is None or owner.distribution == BUILT_IN:
             continue
         if not check.definition:
-            packages.setdefault(check.module.partition(".")[0], f"the plug-in {owner.distribution}")
+            packages.setdefault(check.module.partition(".")[0], f"the plugin {owner.distribution}")
         elif _SETTINGS in check.definition:
             keys = (field or quoted for field, quoted in _KEY_IN_A_RULE.findall(check.definition))
             readers |= dict.fromkeys(keys, f"the rule {check.code}")

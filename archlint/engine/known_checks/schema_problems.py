@@ -50,19 +50,19 @@ def _describe_error(error: Any) -> Iterator[tuple[Path, On, str]]:
     if error.validator == "additionalProperties" and expected is False:
         known_keys = list(error.schema.get("properties", {}))
         for key in _unexpected_keys(error):
-            yield (*path, key), "key", f"`{key}` is not a field here{did_you_mean(key, known_keys)}"
+            yield (*path, key), "key", f"unknown field `{key}`{did_you_mean(key, known_keys)}"
     elif error.validator == "required":
         missing = error.message.split("'")[1]
-        yield path, "key", f"`{missing}` is missing"
+        yield path, "key", f"missing required field `{missing}`"
     elif error.validator == "type":
-        yield path, "value", f"{_describe_value(actual)} stands where {_describe_types(expected)} is expected"
+        yield path, "value", f"expected {_describe_types(expected)}, got {_describe_value(actual)}"
     elif error.validator == "enum":
-        hint = did_you_mean(actual, expected) or f"; write one of {', '.join(map(str, expected))}"
-        yield path, "value", f"{_describe_value(actual)} is not a value here{hint}"
+        hint = did_you_mean(actual, expected) or f"; expected one of {', '.join(map(str, expected))}"
+        yield path, "value", f"{_describe_value(actual)} is not a valid value{hint}"
     elif error.validator in _BOUND_PHRASES:
-        yield path, "value", f"{_describe_value(actual)} is {_BOUND_PHRASES[error.validator]} {expected}"
+        yield path, "value", f"expected {_BOUND_PHRASES[error.validator]} {expected}, got {_describe_value(actual)}"
     elif error.validator in ("anyOf", "oneOf"):
-        yield path, "value", f"{_describe_value(actual)} fits no alternative of the schema"
+        yield path, "value", f"{_describe_value(actual)} doesn't match any form the schema allows"
     elif error.validator == "pattern":
         yield path, "value", f"{_describe_value(actual)} does not match the pattern {expected}"
     else:
@@ -70,15 +70,15 @@ def _describe_error(error: Any) -> Iterator[tuple[Path, On, str]]:
 
 
 _BOUND_PHRASES = {
-    "minimum": "below the least value,",
-    "maximum": "above the largest value,",
-    "exclusiveMinimum": "not above",
-    "exclusiveMaximum": "not below",
+    "minimum": "at least",
+    "maximum": "at most",
+    "exclusiveMinimum": "more than",
+    "exclusiveMaximum": "less than",
 }
 _TYPE_NAMES = {
     "object": "a mapping",
     "array": "a list",
-    "string": "text",
+    "string": "a string",
     "number": "a number",
     "integer": "a whole number",
     "boolean": "true or false",

@@ -122,7 +122,7 @@ def selector_problem(selector: str, registry: Registry) -> str | None:
         return None  # known, and always on whatever is selected or ignored
     if registry.faults:
         failures = (
-            f"plug-in {fault.name} of {fault.distribution} failed: {fault.message}" for fault in registry.faults
+            f"plugin {fault.name} from {fault.distribution} failed: {fault.message}" for fault in registry.faults
         )
         return f"no check matches the selector `{selector}`; {'; '.join(failures)}"
     suggestion = registry.suggest(selector)

@@ -41,11 +41,11 @@ class Template:
         return " ".join(text.split()), tuple(evidence.values())
 
     def _evaluate(self, expression: Expression, environment: Environment, subject: str) -> Evidence | str:
-        """Return the value of an expression as Evidence if it is a number, else as text, such as "not stated"."""
+        """Return the value of an expression as Evidence if it is a number, else as text, such as "not set"."""
         try:
             value = expression.value(environment, subject)
         except Unknown:
-            return "not stated"
+            return "not set"
         except StatedAbsent:
             return "none"
         if isinstance(value, int | float) and not isinstance(value, bool):

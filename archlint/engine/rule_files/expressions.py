@@ -86,7 +86,7 @@ class Expression:
         """Evaluate the expression as a condition. Raises RuleFailed if the value is no boolean."""
         value = self.value(environment, subject)
         if not isinstance(value, bool):
-            raise RuleFailed(f"the value is {value!r}, where true or false is expected")
+            raise RuleFailed(f"expected true or false, got {value!r}")
         return value
 
     def _missing_and_absent_fields(self, environment: Environment, subject: str) -> tuple[list[str], list[str]]:
@@ -163,7 +163,7 @@ def _import_cel() -> Any:
         if error.name not in (None, "cel"):  # it is installed, and a part of it is missing
             raise
         raise UsageError(
-            "rules need the extra `rules`, which is not installed. "
+            "rule files require the `rules` extra, which is not installed. "
             f"For pre-commit, add `additional_dependencies: [{LIBRARY}]` to the hook. "
             f"For pip, run `pip install {LIBRARY}`"
         ) from error
@@ -201,8 +201,8 @@ def compile_expression(source: str, variables: Mapping[str, Plans]) -> Expressio
     chains = tuple(chains_of(source))
     for chain in chains:
         if chain.root not in variables:
-            hint = did_you_mean(chain.root, variables) or f"; there are {', '.join(variables)}"
-            raise ExpressionError(f"no variable `{chain.root}` here{hint}", chain.places[0])
+            hint = did_you_mean(chain.root, variables) or f"; expected one of {', '.join(variables)}"
+            raise ExpressionError(f"unknown variable `{chain.root}`{hint}", chain.places[0])
         unknown = unknown_field(variables[chain.root], chain.parts)
         if unknown is not None:
             index, hint = unknown
@@ -223,17 +223,17 @@ def _syntax_error(source: str, text: str) -> ExpressionError:
     lines = source.split("\n")
     line, column = int(match[1]), int(match[2])
     index = sum(len(earlier_line) + 1 for earlier_line in lines[: line - 1]) + column - 1
-    message = match[3].partition(" expecting ")[0].replace("mismatched input '<EOF>'", "the expression ends too early")
-    return ExpressionError(f"no CEL: {message}", min(index, max(len(source) - 1, 0)))
+    message = match[3].partition(" expecting ")[0].replace("mismatched input '<EOF>'", "unexpected end of expression")
+    return ExpressionError(f"invalid CEL: {message}", min(index, max(len(source) - 1, 0)))
 
 
 def _refuse_too_long(source: str, tokens: list[Token]) -> None:
     """Raise ExpressionError if the expression has too many characters or operators."""
     if len(source) > MAX_CHARACTERS:
-        raise ExpressionError(f"the expression has {len(source):,} characters; {MAX_CHARACTERS:,} are the most")
+        raise ExpressionError(f"the expression has {len(source):,} characters; the limit is {MAX_CHARACTERS:,}")
     operators = [token for token in tokens if token.kind == "other" and token.text != ","]
     if len(operators) > MAX_OPERATORS:
-        message = f"the expression has {len(operators):,} operators and brackets; {MAX_OPERATORS:,} are the most"
+        message = f"the expression has {len(operators):,} operators and brackets; the limit is {MAX_OPERATORS:,}"
         raise ExpressionError(message, operators[MAX_OPERATORS].start)
 
 

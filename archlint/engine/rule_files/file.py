@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from archlint.manifest.text.problems import Path as Steps
     from archlint.plugin import Check
 
-_NO_RULES = "a rule file is a mapping: `rules:` and a list"
+_NO_RULES = "a rule file must be a mapping with a `rules` list"
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -119,12 +119,12 @@ class _RuleReader:
             value = rule[key]
             owner = self._registry.owners.get(value)
             if value in MANIFEST_ERROR_NAMES:
-                self._note((*path, key), f"`{value}` belongs to archlint itself")
+                self._note((*path, key), f"`{value}` is reserved by archlint")
             elif value in self._seen:
                 line = self.document.spans.place_of(self._seen[value]).line
-                self._note((*path, key), f"`{value}` is already the {key} of the rule of line {line}")
+                self._note((*path, key), f"duplicate {key} `{value}`; first used by the rule on line {line}")
             elif self._registry.find(value):
-                owner_text = f" of {owner.label}" if owner else ""
+                owner_text = f" in {owner.label}" if owner else ""
                 self._note((*path, key), f"`{value}` is already a check{owner_text}")
             self._seen.setdefault(value, (*path, key))
 
@@ -150,7 +150,7 @@ class _RuleReader:
         while (begin := text.find("{{", end)) >= 0:
             close = text.find("}}", begin + 2)
             if close < 0:
-                self._note_within(path, text, begin, "`{{` is never closed by `}}`")
+                self._note_within(path, text, begin, "unclosed `{{`; expected `}}`")
                 break
             parts.append(text[end:begin])
             end = close + 2
@@ -168,7 +168,7 @@ class _RuleReader:
         try:
             parts = parse_route(rule["field"])
         except RouteError as error:
-            self._note((*path, "field"), f"`{rule['field']}` is no field: {error}")
+            self._note((*path, "field"), f"invalid field path `{rule['field']}`: {error}")
             return
         for index, part in enumerate(parts):
             following = step(plans, ITEM) if part.index is not None else step(plans, part.name or "")
@@ -188,7 +188,7 @@ class _RuleReader:
         place = _place_within(self.document, path, text, index)
         if place is None:
             line, column = text.count("\n", 0, index) + 1, index - (text.rfind("\n", 0, index) + 1) + 1
-            self._note(path, f"{message} (line {line}, column {column} of the text)")
+            self._note(path, f"{message} (line {line}, column {column} of the string)")
         else:
             self.mistakes.append(_Mistake(place, message))
 

@@ -43,5 +43,5 @@ def build_problem(record: Record, kind: Kind) -> Problem:
     )
     record.done()
     if not all(map(_SELECTOR.fullmatch, built.checks)):
-        record.fail("`checks` are codes, or their beginnings such as `LAW02`", "checks")
+        record.fail("`checks` must be codes or code prefixes, such as `LAW02`", "checks")
     return built

@@ -12,7 +12,7 @@ from archlint.queries.experiments.chaos_toolkit import find_weakening
 from archlint.queries.obligations.answer import Row
 from archlint.records import dataclass
 
-RERUN_ADVICE = "write the experiments to a new folder with --write DIR, and run that one"
+RERUN_ADVICE = "regenerate the experiments in a new folder with --write DIR and rerun from there"
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,15 +40,15 @@ class Run:
             self.data = {}
         self.name, self.is_journal = name, "experiment" in self.data
         if not self.is_journal and not as_dict(self.data.get("metrics")):
-            raise UsageError(f"{name} is no journal of Chaos Toolkit and no summary of k6")
+            raise UsageError(f"{name} is not a Chaos Toolkit journal or a k6 summary")
         extensions = as_dicts(as_dict(self.data.get("experiment")).get("extensions"))
         extension = next((part for part in extensions if part.get("name") == "archlint"), self.data.get("archlint"))
         self.own = as_dict(extension)
         if self.is_journal and not self.own:
-            raise UsageError(f"{name} is of an experiment that archlint did not write; state `proven` by hand")
+            raise UsageError(f"{name} is from an experiment that archlint didn't generate; set `proven` by hand")
         self.proves = as_dicts(self.own.get("proves"))
         if self.own and not (self.proves and all("file" in part and "path" in part for part in self.proves)):
-            raise UsageError(f"{name} does not say what it is about")
+            raise UsageError(f"{name} doesn't say which claim it tests")
 
     @property
     def manifest(self) -> str | None:
@@ -60,20 +60,20 @@ class Run:
         try:
             date = datetime.datetime.fromisoformat(str(ended)).date()
         except ValueError as error:
-            raise UsageError(f"{self.name} does not say when it ended") from error
+            raise UsageError(f"{self.name} has no valid end time") from error
         # A future date would hide all results until then. Tomorrow is allowed, for other time zones.
         if (date - today).days > 1:
-            self.refuse(f"it ended on {date}, and today is {today}; check the clock of the machine that ran it")
+            self.refuse(f"it ended on {date}, but today is {today}; check the clock of the machine that ran it")
         return date
 
     def refuse(self, why: str) -> NoReturn:
         """Raise a UsageError that says why the run shows nothing."""
-        raise UsageError(f"{self.name} shows nothing: {why}")
+        raise UsageError(f"{self.name} is inconclusive: {why}")
 
     def refuse_other_claims(self, rows: Sequence[Row]) -> None:
         """Raise UsageError unless the experiment was written for the claims in `rows`."""
         if not rows or self.own.get("fingerprint") not in (None, rows[0].obligation.fingerprint):
-            raise UsageError(f"{self.name} is of another claim: the manifest has changed since; {RERUN_ADVICE}")
+            raise UsageError(f"{self.name} tested a claim that has since changed in the manifest; {RERUN_ADVICE}")
 
 
 def results_of_journal(run: Run, rows: Sequence[Row], today: datetime.date) -> list[Result]:
@@ -85,7 +85,7 @@ def results_of_journal(run: Run, rows: Sequence[Row], today: datetime.date) -> l
     paths = [str(part["path"]) for part in run.proves]
     if "fingerprint" not in run.own:
         if works:
-            run.refuse(f"its experiment is of an older archlint, and allowed more than its claim; {RERUN_ADVICE}")
+            run.refuse(f"the experiment came from an older archlint and was less strict than its claim; {RERUN_ADVICE}")
         return [Result(path, date, works=False) for path in paths]
     tested = [row for row in rows if row.obligation.experiment == run.own.get("experiment") and row.obligation.limits]
     run.refuse_other_claims(tested)
@@ -100,7 +100,7 @@ def _has_passed(run: Run) -> bool:
     journal = run.data
     experiment, states = as_dict(journal["experiment"]), as_dict(journal.get("steady_states"))
     if experiment.get("dry") not in (None, False, "no-dry"):
-        run.refuse("it is of a dry run")
+        run.refuse("it was a dry run")
     if as_dict(states.get("before")).get("steady_state_met") is False:
         run.refuse("requests failed before the experiment began")
     steps = as_dicts(journal.get("run"))
@@ -109,14 +109,14 @@ def _has_passed(run: Run) -> bool:
         if status == as_dict(run.own.get("abort")).get("status"):
             return False
         if step.get("status") == "failed" or status not in (0, 200, 201, 204):
-            run.refuse("a step that should make the failure, or watch it, did not work; see its `run`")
+            run.refuse("a step that injects or observes the failure didn't succeed; see `run` in the journal")
     during = as_dicts(states.get("during"))
     if journal.get("deviated") is True or any(state.get("steady_state_met") is False for state in during):
         return False
     if journal.get("status") != "completed":
         run.refuse(f"the experiment ended as `{journal.get('status')}`; run it again")
     if len(steps) < len(as_dicts(experiment.get("method"))):
-        run.refuse("not all steps of the experiment have run; run it again")
+        run.refuse("some steps didn't run; run the experiment again")
     return True
 
 
