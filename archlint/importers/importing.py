@@ -39,6 +39,7 @@ from archlint.importers.selection.record import Choice, Inventory
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.dumps import state_dumps
 from archlint.manifest.loading import Loaded
+from archlint.phrases import listed_names
 from archlint.production.identity import Address, by_name
 from archlint.production.model import Production
 from archlint.production.parts import Origin, SourceError, SourceFile
@@ -209,7 +210,7 @@ def _nearest_environment(contents: Contents | None, requested: str | None) -> st
         return None
     if requested is not None and Wanted(requested).kind != Wanted().kind:
         raise UsageError(
-            f"no environment `{requested}` was found; choose one of {', '.join(contents.other_environments)}"
+            f"environment '{requested}' was not found; choose one of {', '.join(contents.other_environments)}"
         )
     if contents.has_deployment or requested is not None:
         return None
@@ -313,11 +314,11 @@ def _record_twins(production: Production, search: Search) -> None:
         first = production.objects.find(*twin.name_of_all)
         if first is None or not twin.spec or twin.plain_kind == "CustomResourceDefinition":
             continue
-        reason = f"{first.origin.file.name} has a {twin.plain_kind} of the same name, which is read in its place"
+        reason = f"a {twin.plain_kind} with the same name in {first.origin.file.name} was read instead"
         folder = os.path.dirname(twin.origin.file.name) or "."
-        advice = f"run the gate on it alone, with `--from auto {shell_words(folder)}`"
+        advice = f"check it separately with `--from auto {shell_words(folder)}`"
         if os.path.dirname(first.origin.file.name) == os.path.dirname(twin.origin.file.name):
-            advice = "give each its own name or namespace, or set one aside under `roles` of the configuration"
+            advice = "use a different name or namespace for each, or exclude one under `roles` in the configuration"
         lines = extent_of_values([twin.spec]) - extent_of_values([first.spec])
         search.inventory.add_unread_lines(lines, search.tree, Entry("", "unread", reason=reason, advice=advice))
 
@@ -339,13 +340,13 @@ def _note_unused_options(search: Search, sources: Iterable[str], draft: Draft) -
     """Add a note if `--var-file` or the chosen environment had no effect."""
     inventory, choice = search.inventory, search.inventory.choice
     if choice.var_files and _WITH_VARIABLES.isdisjoint(sources):
-        draft.note(f"--var-file {choice.var_files[0]} has no effect: nothing that was read takes variables")
+        draft.note(f"`--var-file {choice.var_files[0]}` has no effect because none of the files read use variables")
     wanted = Wanted(choice.environment)
     names = (*inventory.taken, *(file.name for file in search.opened))
     is_found = any(map(wanted.is_named_by, names)) or (kind_of(wanted.name.lower()) and inventory.taken)
     if not is_found and kind_of(wanted.name.lower()) != PRODUCTION:
-        read = ", ".join(inventory.taken) or "what names no environment"
-        draft.note(f"no file is for the environment `{wanted.name}`; {read} was read")
+        read = listed_names(inventory.taken) if inventory.taken else "the files that aren't tied to an environment"
+        draft.note(f"no files match the '{wanted.name}' environment, so archlint read {read}")
 
 
 def _draft_source(source: str, ask: Asked, draft: Draft, search: Search) -> list[str]:
@@ -380,15 +381,15 @@ def all_sources() -> Iterable[str]:
 def importer_of(source: str) -> Importer:
     if source == PROMETHEUS:
         raise UsageError(
-            "only `import` and `drift` ask a server; to check its figures, write them into a manifest: "
-            "archlint import prometheus URL --into archlint.yaml --write"
+            "only `import` and `drift` can query Prometheus. To check its metrics, "
+            "import them into a manifest first: archlint import prometheus URL --into archlint.yaml --write"
         )
     if source not in SOURCES:
         from difflib import get_close_matches
 
         near = get_close_matches(source, [*SOURCES, PROMETHEUS], n=1)
         hint = f"did you mean `{near[0]}`?" if near else f"choose one of {', '.join((*SOURCES, AUTO))}"
-        raise UsageError(f"no source `{source}`; {hint}")
+        raise UsageError(f"unknown source `{source}`; {hint}")
     importer: Importer = import_module(SOURCES[source][0]).IMPORTER
     return importer
 

@@ -460,9 +460,9 @@ class Draft:
 
     def differs(self, route: str, field: str, existing: Leaf | Branch | Listing, value: Any, origin: Origin) -> None:
         """Add a note that two sources give a field different values, and that the first is kept."""
-        verb = f"is `{existing.value}` by" if isinstance(existing, Leaf) else "is stated in parts by"
+        verb = f"is `{existing.value}` in" if isinstance(existing, Leaf) else "is a mapping in"
         path = ".".join(filter(None, (route, _shown_field(field))))
-        message = f"{path} {verb} {existing.origin}, `{value}` here; the first is kept"
+        message = f"`{path}` is `{value}` here, but {verb} {existing.origin}, which takes precedence"
         self.note(message, origin, kind="other-value", subjects=[path, existing.origin.file.name])
 
     def differs_in_parts(self, route: str, field: str, existing: Leaf | Listing, origin: Origin) -> None:
@@ -470,8 +470,8 @@ class Draft:
         path = ".".join(filter(None, (route, _shown_field(field))))
         if path not in self._noted_in_parts:
             self._noted_in_parts.add(path)
-            verb = f"is `{existing.value}` by" if isinstance(existing, Leaf) else "is listed by"
-            message = f"{path} {verb} {existing.origin}, and is stated in parts here; the first is kept"
+            verb = f"is `{existing.value}` in" if isinstance(existing, Leaf) else "is a list in"
+            message = f"`{path}` is a mapping here, but {verb} {existing.origin}, which takes precedence"
             self.note(message, origin, kind="stated-in-parts", subjects=[path, existing.origin.file.name])
 
 

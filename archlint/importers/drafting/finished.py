@@ -133,7 +133,10 @@ def _drop_dangling(draft: Draft, component: Component, name: str, name_field: st
         if _reference_exists(draft, str(leaf.value)):
             kept.append(item)
         else:
-            message = f"{component.name} needs `{leaf.value}`, which no source describes; left out"
+            message = (
+                f"'{component.name}' depends on '{leaf.value}', "
+                "which isn't defined in any file, so the dependency is ignored"
+            )
             draft.note(message, item.origin, kind="undescribed-target", subjects=[component.name, leaf.value])
     listing.items[:] = kept
     if not kept:

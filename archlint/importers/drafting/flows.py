@@ -32,7 +32,10 @@ def state_flows(draft: Draft, objective: str | None, is_live: bool = False, give
         public = {part.name: public.get(part.name) or _Entry(part.name, part.origin) for part in components if part}
     if objective not in (None, SYSTEM_OBJECTIVE) and not public and (first := next(iter(draft), None)) is not None:
         draft.top.state("system.slo.availability", objective, first.origin.noted("given by --objective"))
-        draft.note("no file shows what users reach, so --objective holds for all: state `flows` in a manifest")
+        draft.note(
+            "no user-facing entry point was found, so `--objective` applies to the whole system. "
+            "To narrow it, declare `flows` in a manifest"
+        )
     for name, entry in public.items():
         flow = draft.top.mapping("flows", drafted_flow(name), entry.origin)
         flow.state("entry", name, entry.origin)
@@ -40,7 +43,9 @@ def state_flows(draft: Draft, objective: str | None, is_live: bool = False, give
         if objective not in (None, SYSTEM_OBJECTIVE):
             flow.state("slo.availability", objective, entry.origin.noted("given by --objective"))
         if not is_live and not any(_runtime_targets(draft.find(name))):
-            message = f"users reach {name}, and no source says what {name} calls: state its `calls`"
+            message = (
+                f"'{name}' serves users, but the files don't show what it calls. Declare its `calls` in a manifest"
+            )
             draft.note(message, entry.origin, kind="entry-without-calls", subjects=[name])
 
 

@@ -117,13 +117,15 @@ class Search:
         for pattern in dict.fromkeys(
             text for repository in self._searched_for_all for text in repository.unmatched_roles()
         ):
-            self._draft.note(f"`{pattern}` in `roles` of the configuration matches no file", kind="unmatched-role")
+            self._draft.note(
+                f"the `roles` pattern `{pattern}` in the configuration matches no files", kind="unmatched-role"
+            )
         skipped = [error for error, is_error in self._refused.items() if not is_error]
         self._note_templates([error.file for error in skipped if isinstance(error, TemplateError)])
         if broken := [error for error in skipped if not isinstance(error, TemplateError)]:
-            more = f", and so are {len(broken) - 1} more files" if len(broken) > 1 else ""
+            more = f" and {len(broken) - 1} more" if len(broken) > 1 else ""
             first = broken[0]
-            message = f"{first}; left out{more}"
+            message = f"{first}. Skipped this file{more}"
             subjects = first_subjects([error.file for error in broken], 1)
             self._draft.note(message, file=first.file, place=first.place, kind="broken-files", subjects=subjects)
         return left_out
@@ -203,12 +205,12 @@ class Search:
         ):
             return
         elif is_template and repository.select([path], "template"):
-            repository.unread(path, "template", "it is no data yet", "render it, and check what comes out")
+            repository.unread(path, "template", "it hasn't been rendered", "render it and check the output")
         elif not is_template and repository.select([path], "broken file"):
             repository.unread(
                 path,
                 "broken file",
-                error.cause if text else "it does not open",
+                error.cause if text else "it can't be opened",
                 is_refused=isinstance(error, SyntaxFault),
             )
             self._record_error(error, True)
@@ -260,14 +262,15 @@ class Search:
             repository = self._open_repository(folder, importer, False)
             for path in repository.files:
                 if advice := _export_advice(path, importer):
-                    self._draft.note(f"{repository.shown(path)} is not {importer.title}: {advice}")
+                    self._draft.note(f"{repository.shown(path)} is not {importer.title}; {advice}")
                     return
 
     def _note_templates(self, names: Sequence[str]) -> None:
         if names:
-            subject = names[0] if len(names) == 1 else f"{len(names)} files, such as {names[0]},"
-            verb = "is a template, which is" if len(names) == 1 else "are templates, which are"
-            message = f"{subject} {verb} no data yet; left out: the source `auto` renders templates"
+            skipped = f"the unrendered template {names[0]}"
+            if len(names) > 1:
+                skipped = f"{len(names)} unrendered templates, such as {names[0]}"
+            message = f"skipped {skipped}. Use the `auto` source to render templates"
             self._draft.note(message, kind="templates", subjects=first_subjects(names, 1))
 
 
@@ -299,5 +302,5 @@ def _unrecognised_message(file: SourceFile, importer: Importer) -> str:
     if not advice and importer.advice_on is not None:
         advice = importer.advice_on(file)
     if advice:
-        return f"the file is not {importer.title}: {advice}"
-    return "the file holds nothing" if not file.documents else f"the file is not recognised as {importer.title}"
+        return f"the file is not {importer.title}; {advice}"
+    return "the file is empty" if not file.documents else f"the file is not recognised as {importer.title}"

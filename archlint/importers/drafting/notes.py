@@ -51,6 +51,6 @@ def join_names(names: Sequence[str], most: int = 5) -> str:
 def note_unresolved_hosts(draft: Draft) -> None:
     """Add one note that lists the settings whose hosts the files do not describe."""
     if settings := list(draft.unresolved_hosts):
-        message = f"calls to hosts that these files do not describe are left out: {join_names(settings)}"
+        message = f"ignored calls to hosts that aren't defined in these files: {join_names(settings)}"
         subjects = first_subjects(settings)
         draft.note(message, draft.unresolved_hosts[settings[0]], kind="unresolved-hosts", subjects=subjects)

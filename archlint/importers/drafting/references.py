@@ -38,7 +38,7 @@ class References:
             return self._resolved[key]
         if key in self._in_progress or len(self._in_progress) > MAX_DEPTH:
             reason = (
-                "refers to itself" if key in self._in_progress else f"is reached by more than {MAX_DEPTH} references"
+                "refers to itself" if key in self._in_progress else f"is nested more than {MAX_DEPTH} references deep"
             )
             return self._report_broken(reference, f"`{reference.value}` {reason}", "endless-ref", level)
         self._in_progress[key] = None
@@ -51,20 +51,20 @@ class References:
         path, _, pointer = reference.value.partition("#")
         steps = [unquote(step).replace("~1", "/").replace("~0", "~") for step in pointer.split("/")[1:]]
         if _REMOTE.match(path):
-            message = f"`{path}` is not fetched; what it says is left out"
+            message = f"skipped `{path}` because remote references aren't fetched"
             return self._report_broken(reference, message, "remote-ref", "note", path)
         try:
             file = self._sources.beside(unquote(path), reference.file) if path else reference.file
             part = _document_for_pointer(file, steps)
         except SourceError as error:
-            return self._report_broken(reference, f"`{path}` is not read: {error}", "unread-ref", level, path)
+            return self._report_broken(reference, f"skipped `{path}` ({error})", "unread-ref", level, path)
         for step in steps:
             inner = self.resolve(part, level)
             if part and not inner:
                 return inner  # which is remarked on where it refers to what is not to be had
             part = _child_at(inner, step)
         if not part:
-            return self._report_broken(reference, f"`{reference.value}` leads to nothing", "dangling-ref", level)
+            return self._report_broken(reference, f"`{reference.value}` can't be resolved", "dangling-ref", level)
         return self.resolve(part, level)
 
     def _report_broken(self, reference: Part, message: str, kind: str, level: Level, subject: str = "") -> Part:
@@ -83,7 +83,7 @@ def _document_for_pointer(file: SourceFile, steps: list[str]) -> Part:
     """Return the document of a file in which a pointer starts. Raises SourceError for an empty file."""
     documents = file.documents
     if not documents:
-        raise SourceError(file.name, "the file holds nothing")
+        raise SourceError(file.name, "the file is empty")
     return next((part for part in documents if steps and part[steps[0]]), documents[0])
 
 

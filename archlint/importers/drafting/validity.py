@@ -43,7 +43,7 @@ def _drop_field(path: Path, reason: str, finished: Finished, draft: Draft) -> No
     if len(path) < 3 or not isinstance(holder, dict) or path[-1] not in holder:
         return
     route = format_route(path, finished.data)
-    message = f"a manifest cannot say {route} ({reason}); left out"
+    message = f"ignored `{route}` because it isn't valid in a manifest ({reason})"
     draft.note(message, finished.origin(path), kind="refused-field", subjects=[route])
     del holder[path[-1]]
     for inner_path in [origin_path for origin_path in finished.origins if origin_path[: len(path)] == path]:

@@ -11,7 +11,7 @@ MAX_BYTES = 64 * 1024 * 1024
 
 _HELM_SYNTAX = re.compile(r"\{\{(?:[^{}\n]|\{(?!\{))*?(?:\.(?:Values|Release|Chart|Capabilities)\b|\binclude \")")
 """Matches syntax that only Helm templates have."""
-_UNRENDERED_MESSAGE = "a template, which is no data yet: render it first (`helm template`, `kustomize build`)"
+_UNRENDERED_MESSAGE = "the file is an unrendered template; render it first with `helm template` or `kustomize build`"
 
 
 class TemplateError(SourceError):
@@ -73,7 +73,7 @@ def decode(name: str, source: bytes) -> str:
     from archlint.manifest.text.decoding import decode_text
 
     if len(source) > MAX_BYTES:
-        raise SourceError(name, f"the file is longer than {MAX_BYTES // 1024 // 1024} MiB")
+        raise SourceError(name, f"the file is larger than {MAX_BYTES // 1024 // 1024} MiB")
     text, problem = decode_text(source)
     if problem is not None:
         raise SourceError(name, problem.message, problem.place)

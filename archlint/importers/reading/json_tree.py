@@ -24,7 +24,7 @@ def read_json(file: SourceFile) -> tuple[Part, ...]:
     try:
         json.loads(file.text[start:end])
     except RecursionError as error:
-        raise SourceError(file.name, f"nested deeper than {MAX_DEPTH} levels") from error
+        raise SourceError(file.name, f"the data is nested more than {MAX_DEPTH} levels deep") from error
     except ValueError as error:
         if isinstance(error, json.JSONDecodeError) and not _is_json_sequence(error, file.text):
             return _read_as_yaml(file, error)
@@ -66,7 +66,7 @@ def _read_as_yaml(file: SourceFile, error: json.JSONDecodeError) -> tuple[Part, 
         return read_yaml(file)
     except SourceError:
         place = file.lines.place(min(error.pos, len(file.text)), min(error.pos + 1, len(file.text)))
-        raise SyntaxFault(file.name, f"not JSON: {error.msg}", place) from error
+        raise SyntaxFault(file.name, f"invalid JSON: {error.msg}", place) from error
 
 
 def _top_level_values(file: SourceFile, start: int, end: int) -> Iterator[tuple[Any, Span]]:
@@ -87,7 +87,7 @@ class _ValueBuilder:
         text, start, end = token
         if depth > MAX_DEPTH:
             place = self._file.lines.place(start, end)
-            raise SourceError(self._file.name, f"nested deeper than {MAX_DEPTH} levels", place)
+            raise SourceError(self._file.name, f"the data is nested more than {MAX_DEPTH} levels deep", place)
         if text == "{":
             return self._read_object(start, depth + 1)
         if text == "[":

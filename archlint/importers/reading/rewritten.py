@@ -87,7 +87,7 @@ def read_rendered(text: str, origin: Origin) -> tuple[Part, ...]:
 
     file = origin.file
     if text.strip() == UNKNOWN_TEXT:
-        raise SourceError(file.name, "the text is not known")
+        raise SourceError(file.name, "its content is unknown")
     if text == file.text:
         return read_text(text, file, lambda span: span)
     lines = _HOLE.sub(rf"\1{UNKNOWN_TEXT}: {UNKNOWN_TEXT}", text).splitlines(keepends=True)
@@ -128,7 +128,7 @@ def read_text(text: str, file: SourceFile, place: Callable[[Span], Span]) -> tup
     try:
         documents = read_yaml(ParsedFile(file.name, text))
     except SourceError:
-        raise SourceError(file.name, "the text is not valid YAML") from None
+        raise SourceError(file.name, "it isn't valid YAML") from None
     seen: set[int] = set()
 
     def relocate(value: object) -> object:

@@ -19,7 +19,7 @@ def read_toml(file: SourceFile) -> tuple[Part, ...]:
     except (ValueError, RecursionError) as error:
         position = re.search(r"at line (\d+), column (\d+)", str(error))
         line, column = map(int, position.groups()) if position else (1, 1)
-        raise SourceError(file.name, "the text is not valid TOML", Place(line, column, line, column)) from None
+        raise SourceError(file.name, "the file isn't valid TOML", Place(line, column, line, column)) from None
     return (Part(file, value, pointed_at(value, (0, 0)), (0, len(file.text))),) if data else ()
 
 

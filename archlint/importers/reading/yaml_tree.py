@@ -101,9 +101,9 @@ class _DeploymentTreeBuilder:
     def _resolve_alias(self, event: Any) -> Any:
         """Return the value of an alias. Raises SourceError if it is unknown, recursive or expands too far."""
         if event.anchor in self._open_anchors:
-            self._raise_at(event, "the alias stands inside what it names")
+            self._raise_at(event, "the alias is used inside its own anchor")
         if event.anchor not in self._anchors:
-            self._raise_at(event, "the alias names no anchor", SyntaxFault)
+            self._raise_at(event, "the alias refers to an undefined anchor", SyntaxFault)
         value, size = self._anchors[event.anchor]
         self._expanded += size
         if self._expanded > MAX_EXPANDED:
@@ -113,7 +113,7 @@ class _DeploymentTreeBuilder:
     def _read_collection(self, event: Any, depth: int) -> tuple[Any, Span]:
         """Read the mapping or sequence that starts with `event`, and return its value and span."""
         if depth >= MAX_DEPTH:
-            self._raise_at(event, f"nested deeper than {MAX_DEPTH} levels")
+            self._raise_at(event, f"the data is nested more than {MAX_DEPTH} levels deep")
         nodes_before = self._nodes + self._expanded
         if event.anchor is not None:
             self._open_anchors.add(event.anchor)

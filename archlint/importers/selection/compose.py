@@ -100,7 +100,7 @@ def sign_of_development(layout: Layout, project_or_layer: Layer | Project) -> st
         return None
     return next(
         (
-            f"{service.name} {sign}"
+            f"'{service.name}' {sign}"
             for service in project_or_layer.services
             if not service.has_profile
             for sign in _signs_of_development(service)
@@ -203,15 +203,15 @@ def _signs_of_development(service: ComposeService) -> Iterator[str]:
     """Yield a phrase for each sign that a service is set up for development."""
     yield from (f"is {tool}" for tool, names in _TOOLS.items() if names.search(service.image.lower()))
     if any(map(RELOADING.search, service.commands)):
-        yield "runs a server for development"
+        yield "runs a development server"
     if any(map(FOR_DEVELOPMENT.search, service.build)):
         yield "is built for development"
     if service.mounts_its_source:
-        yield "has its source mounted into its image"
+        yield "mounts its source code into the container"
     for key, value, is_literal in service.variables:
         # Production has such values by mistake at times, or trusts its private network, and then restarts the service.
         is_mode = key in _MODES or (key in _OWN_MODES and not service.is_restarted)
         if is_mode and is_literal and FOR_DEVELOPMENT.search(value):
             yield f"sets {key} for development"
         if _NO_PASSWORD.match(f"{key}={value}") and not service.is_restarted:
-            yield "is a store without a password"
+            yield "is a datastore without a password"

@@ -78,14 +78,14 @@ def is_left_over(layout: Layout, chart: LoneChart) -> bool:
 
 
 def values_of_others(layout: Layout, chart: BareChart) -> str | None:
-    """Return a detail such as `values-a.yaml, none for production` if a chart's defaults are doubtful, or None.
+    """Return a detail such as `values-a.yaml, but none for 'prod'` if a chart's defaults are doubtful, or None.
 
     Next to `values-staging.yaml`, the defaults may be production's, unless other charts have files for production.
     """
     is_for_sites = all(name.startswith("values") and read_path(name).label is None for name in chart.own_values)
     has_files = any(name.startswith("values") and layout.wanted.matches(name) for name in chart.other_files)
     is_doubted = chart.own_values and (is_for_sites or has_files)
-    return f"{chart.own_values[0]}, none for {layout.wanted.name}" if is_doubted else None
+    return f"{chart.own_values[0]}, but none for '{layout.wanted.name}'" if is_doubted else None
 
 
 def deprecation_notice(layout: Layout, path: str) -> str | None:
@@ -97,5 +97,5 @@ def deprecation_notice(layout: Layout, path: str) -> str | None:
             if file := layout.file(readme):
                 lines = [line for line in file.text[:2_000].splitlines() if line.strip("> ")][:_OPENING_LINES]
                 if match := next(filter(None, map(_SAYS_GONE.search, lines)), None):
-                    return f"{layout.shown(readme)} says that it is {''.join(match.groups('')).lower()}"
+                    return f"{layout.shown(readme)} says it is {''.join(match.groups('')).lower()}"
     return None

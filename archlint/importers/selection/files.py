@@ -60,7 +60,7 @@ class Files:
     def regular(self, path: Path) -> SourceFile:
         """Open a regular file. Pipes, sockets and devices are refused: only the user may name those."""
         if self.tree.kind(str(path)) not in ("file", None):
-            raise SourceError(display_name(path), "is not a file")
+            raise SourceError(display_name(path), "it isn't a regular file")
         return self.open(path)
 
     def _read(self, path: Path) -> SourceFile:
@@ -74,7 +74,7 @@ class Files:
         try:
             content = self.tree.content(str(path), MAX_BYTES + 1)
         except OSError as error:
-            raise SourceError(name, f"cannot be read: {error.strerror}") from error
+            raise SourceError(name, f"can't read the file: {error.strerror}") from error
         if content.startswith((_GIT_CRYPT, _VAULT)):
             raise EncryptedError(name, "the file is encrypted")
         try:

@@ -277,7 +277,7 @@ class Folder:
     def open(self, path: str) -> SourceFile:
         """Return the file at a path, or raise SourceError with the cause."""
         if reason := self._why_outside(path):
-            self.left_out[f"{self.shown(path)} {reason}; left out"] = None
+            self.left_out[f"skipped {self.shown(path)} because it {reason}"] = None
             raise SourceError(self.shown(path), reason)
         if path in self.unfollowed:
             raise SourceError(self.shown(path), self.unfollowed[path])
@@ -293,7 +293,9 @@ class Folder:
         target = self.resolve(posixpath.dirname(path), link)
         file = self.opened.regular(self._path_to_open(target)) if target and self.is_file(target) else None
         if target is None or file is None or _is_link_as_text(target, file.text):
-            raise NoTextError(self.shown(path), "it is a link that git checked out as text: set `core.symlinks`")
+            raise NoTextError(
+                self.shown(path), "it is a symlink that git checked out as plain text; enable `core.symlinks`"
+            )
         return file
 
     def content(self, path: str, at_most: int = MAX_BYTES) -> bytes:
@@ -385,7 +387,7 @@ class Folder:
         try:
             return self.tree.listings.entries(self._absolute(self.links.followed(folder)))
         except OSError as error:
-            self.closed.append(SourceError(self.shown(folder), f"the folder cannot be read: {error.strerror}"))
+            self.closed.append(SourceError(self.shown(folder), f"can't read the folder: {error.strerror}"))
             return {}
 
     def _excludes(self, folder: str, name: str, is_folder: bool) -> bool:

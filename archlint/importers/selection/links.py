@@ -14,11 +14,11 @@ from archlint.importers.selection.environments import read_path
 from archlint.importers.selection.purposes import purpose_of
 from archlint.knowledge.words import word_list
 
-LEAVES = "it is a link that leads out of the repository"
-BROKEN = "it is a link that leads nowhere"
-LOOPS = "it is a link to a folder above itself"
-TOO_MANY = "too many links lead to it"
-LINK_ADVICE = "let it lead to a folder of this repository"
+LEAVES = "it is a symlink that points outside the repository"
+BROKEN = "it is a broken symlink"
+LOOPS = "it is a symlink to one of its parent folders"
+TOO_MANY = "the repository has too many symlinked folders"
+LINK_ADVICE = "point the symlink to a folder in this repository"
 _MAX_CHAIN = 40
 
 

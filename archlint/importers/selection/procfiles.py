@@ -19,7 +19,7 @@ def is_deployed_otherwise(layout: Layout, procfile: Procfile) -> bool:
 
 def sign_of_development(layout: Layout, procfile: Procfile) -> str | None:
     """Return a reason if the `web` process runs a development server, or else None."""
-    return "web runs a server for development" if RELOADING.search(procfile.commands.get("web", "")) else None
+    return "'web' runs a development server" if RELOADING.search(procfile.commands.get("web", "")) else None
 
 
 def serves_requests(layout: Layout) -> bool:

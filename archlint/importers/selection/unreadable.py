@@ -15,8 +15,8 @@ from archlint.importers.selection.forms import Form, unread_forms
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
 
-_BY_HAND = "describe it by hand (`archlint explain manifest`)"
-_NO_READER = "archlint has no reader for it"
+_BY_HAND = "describe it in a manifest (see `archlint explain manifest`)"
+_NO_READER = "archlint doesn't support this format"
 _EXACT_NAMES = {
     name.lower(): (name, sign)
     for names, sign in (
@@ -101,9 +101,9 @@ def _record_form(repository: Repository, form: Form, folder: str) -> None:
     written = repository.below(posixpath.join(folder, form.output)) if form.output else ()
     advice = form.advice or _BY_HAND
     if any(path.endswith(_WRITTEN) for path in written):
-        reason = f"git shows no change of what it writes to {form.output}"
+        reason = f"git shows no change to its generated output in {form.output}"
     else:
-        reason = f"archlint cannot read this {form.name}"
+        reason = f"archlint can't read this {form.name}"
         repository.unread(folder, form.name, form.reason or _NO_READER, advice, fed_by=set())
     repository.inventory.unread_inputs[UnreadInput(repository.location(folder), reason, advice, form=form.name)] = None
 
@@ -112,7 +112,7 @@ def record_pipeline(repository: Repository) -> None:
     """Record a deploying pipeline as unread if no file deploys, since production is then described elsewhere."""
     if not has_main_deployment(repository) and (deployment := repository.pipelines.deployment()):
         path, command = deployment
-        advice = "check the repository that describes it, or export it"
+        advice = "check the repository that has the deployment files, or export them"
         repository.unread(path, "deployment", f"it runs `{command}`", advice)
 
 
@@ -163,7 +163,7 @@ def _record_letter_case(repository: Repository) -> None:
             is_of_chart = correct_name != "values.yaml" or repository.is_file(path.removesuffix(name) + "Chart.yaml")
             names |= {path: correct_name} if file and is_of_chart and re.search(sign, file.text) else {}
     for path in repository.select(names, "misspelt file"):
-        repository.unread(path, "misspelt file", "its name is in another letter case", f"rename it to {names[path]}")
+        repository.unread(path, "misspelt file", "its name has the wrong capitalisation", f"rename it to {names[path]}")
 
 
 def _record_encrypted(repository: Repository) -> None:

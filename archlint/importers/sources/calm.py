@@ -88,7 +88,9 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     for file in sources.files:
         for part in file.documents:
             if _is_pattern(part):
-                draft.error("a pattern of CALM is a template, not an architecture: generate one from it", part.origin)
+                draft.error(
+                    "this is a CALM pattern, not an architecture; generate an architecture from it first", part.origin
+                )
             elif _is_architecture(part):
                 _Architecture(part, draft).draft()
 
@@ -122,9 +124,9 @@ class _Architecture:
         for relation in self._part["relationships"].each():
             ends = [end for pair in _call_pairs(relation) for end in pair]
             if not ends and not _containment_pairs(relation):
-                self._draft.note("the form of a relationship is not understood; left out", relation.origin)
+                self._draft.note("ignored a relationship in an unsupported format", relation.origin)
             elif not ids.issuperset(ends):
-                self._draft.note("a relationship names a node that is not there; left out", relation.origin)
+                self._draft.note("ignored a relationship that refers to an undefined node", relation.origin)
 
     def _system_name(self) -> str | None:
         """Return the name of the only node of type `system`, or None."""

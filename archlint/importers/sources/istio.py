@@ -11,11 +11,12 @@ from archlint.importers.drafting.draft import Component, Draft, Statement
 from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.methods import draft_stated_calls, matches_a_write
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.notes import first_subjects, join_names
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.quantities import duration, seconds_of, share
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.sources.envoy.words import resends, retried_on
 from archlint.importers.sources.kubernetes.entries import state_network
+from archlint.phrases import listed_names
 from archlint.production.objects import Object
 from archlint.production.parts import Origin, Part, SourceFile
 from archlint.records import dataclass
@@ -124,14 +125,14 @@ class _Calls:
         for origins, reason in (
             (
                 self._unknown_hosts,
-                "which no other source describes: give the Kubernetes objects too (`--with kubernetes=PATH`)",
+                "which no other file defines. Add the Kubernetes objects with `--with kubernetes=PATH`",
             ),
-            (self._uncalled, "which nothing that is known calls"),
+            (self._uncalled, "which no known component calls"),
         ):
             if origins:
-                names = join_names(list(origins))
+                names = listed_names(origins, most=6)
                 origin = next(iter(origins.values()))
-                message = f"rules of Istio are about calls to {names}, {reason}; left out"
+                message = f"ignored the Istio rules for {names}, {reason}"
                 self.draft.note(message, origin, kind=reason, subjects=first_subjects(list(origins)))
 
 
@@ -164,12 +165,12 @@ def _state_routes(rule: Object, calls: _Calls) -> None:
     routes = [route for route in _routes(rule.spec) if not _is_for_some_callers(route.part)]
     for route in rule.spec["http"].each():
         if route["delegate"] or (_is_for_some_callers(route) and _timeout_and_retries_text(route).strip()):
-            reason = "delegates a route" if route["delegate"] else "has a route for some callers only"
-            message = f"VirtualService {rule.name} {reason}; left out"
+            reason = "is delegated" if route["delegate"] else "only applies to some callers"
+            message = f"ignored a route in VirtualService '{rule.name}' because it {reason}"
             calls.draft.note(message, route.origin, kind=reason, subjects=[rule.name], label=rule.name)
     faults = next((route.part["fault"] for route in routes if route.part["fault"]), None)
     if faults is not None:
-        message = f"VirtualService {rule.name} injects faults, a test that is none of the design; left out"
+        message = f"ignored the fault injection in VirtualService '{rule.name}' because it is only for testing"
         calls.draft.note(message, faults.origin, kind="fault-injection", subjects=[rule.name], label=rule.name)
     hosts = dict.fromkeys(route.host.text() or "" for route in routes)
     for host in hosts:
@@ -177,7 +178,10 @@ def _state_routes(rule: Object, calls: _Calls) -> None:
         chosen = next((route for route in to_host if route.is_default), to_host[0])
         chosen = next((route for route in to_host if _repeats_a_write(route.part)), chosen)
         if len({_timeout_and_retries_text(route.part) for route in to_host}) > 1:
-            message = f"VirtualService {rule.name} says other things for some requests to {host}; left out"
+            message = (
+                f"VirtualService '{rule.name}' has routes to '{host}' with different settings, "
+                "but only one was imported"
+            )
             calls.draft.note(
                 message, chosen.part.origin, kind="differing-routes", subjects=[rule.name, host], label=rule.name
             )
@@ -275,13 +279,13 @@ def _state_policy(rule: Object, calls: _Calls) -> None:
     """State the connection pool and outlier detection of a DestinationRule on the calls to its host."""
     policy = rule.spec["trafficPolicy"]
     if selector := rule.spec["workloadSelector"]:
-        message = f"DestinationRule {rule.name} holds for some callers only; left out"
+        message = f"ignored DestinationRule '{rule.name}' because it only applies to some callers"
         calls.draft.note(message, selector.origin, kind="rule-for-some-callers", subjects=[rule.name], label=rule.name)
         return
     with_policy = [subset for subset in rule.spec["subsets"].each() if subset["trafficPolicy"]]
     if with_policy or policy["portLevelSettings"]:
         scope = "subsets" if with_policy else "ports"
-        message = f"DestinationRule {rule.name} says other things for some {scope}; left out"
+        message = f"ignored the overrides for individual {scope} in DestinationRule '{rule.name}'"
         calls.draft.note(message, rule.origin, kind="differing-policies", subjects=[rule.name, scope], label=rule.name)
     pool, outliers = policy["connectionPool"], policy["outlierDetection"]
     for call in calls.to(rule.spec["host"], rule.namespace, bool(pool or outliers)):
@@ -333,8 +337,8 @@ def _note_unknown_kinds(rules: list[Object], draft: Draft) -> None:
         if rule.kind not in _READ_KINDS | _IGNORED_KINDS:
             unknown.setdefault(rule.kind, []).append(rule)
     for kind, objects in unknown.items():
-        count = f"{len(objects)} objects" if len(objects) > 1 else "one object"
-        message = f"objects of kind {kind} (Istio) are not understood; {count} left out"
+        count = f"{len(objects)} objects" if len(objects) > 1 else "1 object"
+        message = f"ignored {count} of the unsupported Istio kind {kind}"
         draft.note(message, objects[0].origin, kind="unknown-istio-kind", subjects=[kind], label=kind)
 
 

@@ -71,8 +71,8 @@ def _note_deprecated_operations(document: Part, component: Component, draft: Dra
     if deprecated:
         names = join_names([name for name, _ in deprecated], _MAX_SHOWN)
         message = (
-            f"{component.name} has deprecated operations, {names}: "
-            "until when they stay, the document does not say (api.deprecation_window)"
+            f"'{component.name}' has deprecated operations ({names}), "
+            "but the document doesn't say how long they will be supported (`api.deprecation_window`)"
         )
         subjects = [component.name, *first_subjects([name for name, _ in deprecated], _MAX_SHOWN)]
         draft.note(message, deprecated[0][1]["deprecated"].origin, kind="deprecated-operations", subjects=subjects)
@@ -83,7 +83,7 @@ def _note_callbacks(document: Part, component: Component, draft: Draft) -> None:
     callbacks = [part["callbacks"] for _, part in _operations(document) if any(part["callbacks"].items())]
     callbacks += [document[key] for key in ("webhooks", "x-webhooks") if any(document[key].items())]
     if callbacks:
-        message = f"{component.name} calls addresses that its callers give (callbacks or webhooks); they are left out"
+        message = f"ignored callbacks and webhooks from '{component.name}' because its callers supply the addresses"
         draft.note(message, callbacks[0].origin, kind="callbacks", subjects=[component.name])
 
 

@@ -41,7 +41,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     ]
     for part in workloads:
         if not as_name(part.at("metadata", "name").text() or ""):
-            draft.note("a workload has no name (`metadata.name`); left out", part.origin)
+            draft.note("ignored a workload that has no `metadata.name`", part.origin)
     for name, part in named_workloads:
         _state_workload(name, part, draft)
     for name, part in named_workloads:
@@ -128,7 +128,7 @@ def _draft_resource(component: Component, key: str, resource: Part, draft: Draft
         return None
     kind = kinds.kind_of_type(type_)
     if kind is None:
-        message = f"the type `{type_}` of a resource is not known; taken for a service of others"
+        message = f"a resource has the unknown type `{type_}`, so it is treated as an external service"
         draft.note(message, resource.origin, kind="unknown-score-type")
     existing, section = draft.find(name), kind.section if kind else "externals"
     # Resources are one only where type, class and id agree.
@@ -148,7 +148,7 @@ def _referenced_workload(resource: Part, draft: Draft) -> str | None:
     """Return the name of the workload that a resource refers to. Add a note and return None if it is unknown."""
     name = resource.at("params", "workload").text() or resource.at("params", "name").text() or ""
     if draft.find(as_name(name)) is None:
-        message = f"the workload `{name}` is in no file that was read; left out"
+        message = f"ignored the workload '{name}' because it isn't defined in these files"
         draft.note(message, resource.origin, kind="unread-workload", subjects=[name])
         return None
     return as_name(name)

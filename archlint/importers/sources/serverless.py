@@ -46,7 +46,7 @@ def _expand_service(repository: Repository, path: str, file: SourceFile) -> Sour
     def open_included(name: str) -> SourceFile:
         included_path = repository.resolve(posixpath.dirname(path), name)
         if included_path is None:
-            raise SourceError(file.name, "a file lies outside the repository")
+            raise SourceError(file.name, "an included file is outside the repository")
         repository.claim([included_path])  # `Resources` alone look like a template
         repository.add_inputs([included_path])
         return repository.open(included_path)
@@ -73,7 +73,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             template, omissions = template_of(file, partial(sources.beside, file=file), wanted, ())
             templates.append(template)
             for omission in omissions:
-                draft.note(f"{omission}; left out", file=file.name)
+                draft.note(f"the service was only partly read because {omission}", file=file.name)
         else:
             templates.append(file)
     cloudformation.draft_from(replace(sources, files=templates), draft)

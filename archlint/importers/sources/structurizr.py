@@ -56,7 +56,7 @@ def _repeated_names(model: Part) -> Iterator[tuple[str, Part]]:
         for container in system["containers"].each():
             name = container["name"].text() or ""
             if name in names:
-                yield f"two containers of `{system['name'].text()}` are named `{name}`", container
+                yield f"two containers in '{system['name'].text()}' are named '{name}'", container
             names.add(name)
 
 
@@ -69,7 +69,7 @@ def _unknown_relationships(workspace: Part) -> Iterator[tuple[str, Part]]:
                 if relation["id"] and relation["id"].text() not in known_ids:
                     name = view["key"].text() or "a view"
                     yield (
-                        f"{name} shows the relationship {relation['id'].text()}, which the model does not have",
+                        f"{name} shows relationship {relation['id'].text()}, which isn't in the model",
                         relation,
                     )
 
@@ -126,7 +126,10 @@ class _Workspace:
                 coarse[pair] = relation
         for pair, relation in coarse.items():
             if pair not in drafted:
-                self._draft.note("a relationship names a system, but none of its containers; left out", relation.origin)
+                self._draft.note(
+                    "ignored a relationship that refers to a whole system instead of one of its containers",
+                    relation.origin,
+                )
 
     def _state_system_name(self) -> None:
         """State the name and description of the only system with containers, or else those of the workspace."""
@@ -174,7 +177,7 @@ class _Workspace:
     def _draft_element(self, element: Part, section: Section, within: str = "") -> Component | None:
         id, name = element["id"].text(), element["name"].text()
         if id is None or name is None:
-            self._draft.note("an element without an id or a name is left out", element.origin)
+            self._draft.note("ignored an element that is missing an ID or name", element.origin)
             return None
         component = self._elements.add(id, section, name, element.origin, within)
         component.state("description", element["description"].text(), element["description"].origin)
@@ -205,7 +208,7 @@ class _Workspace:
         live = [name for name in names if self._wanted.matches(names[name])]
         is_named = any(read_path(name).label for name in names.values())
         if (len(environments) > 1 or is_named) and len(live) != 1:
-            message = "instances are left out: exactly one environment must be named Live or Production"
+            message = "ignored instance counts because they require exactly one environment named Live or Production"
             self._draft.note(message, self._model["deploymentNodes"].origin)
             return
         counts: dict[str, tuple[int, float, Part]] = {}

@@ -14,11 +14,11 @@ from archlint.importers.sources.cloud.drafting import draft_resources
 from archlint.knowledge.words import word_list
 from archlint.production.parts import SourceFile
 
-_PLAN_ADVICE = "give what `terraform show -json FILE` prints"
+_PLAN_ADVICE = "pass the output of `terraform show -json FILE`"
 _LEFT_OUT = ("Terraform", "Terragrunt")
 _MONITORING_WORDS = word_list("module that may watch a queue")
 _EXPORTED_BY = {
-    ".tf": "give the folder that it lies in",
+    ".tf": "pass its folder instead",
     ".tfplan": _PLAN_ADVICE,
     ".plan": _PLAN_ADVICE,
     "tfplan": _PLAN_ADVICE,
@@ -32,7 +32,9 @@ def recognises(file: SourceFile) -> bool:
 def advice_on(file: SourceFile) -> str | None:
     """Return advice if the file is the log of `terraform plan -json` instead of a plan, or else None."""
     is_log = any(part["@module"].text() == "terraform.ui" for part in file.documents[:1])
-    return "it is the log of `terraform plan -json`; give what `terraform show -json PLAN` prints" if is_log else None
+    return (
+        "pass the output of `terraform show -json PLAN` instead of this `terraform plan -json` log" if is_log else None
+    )
 
 
 def _may_define_alarms(module: str) -> bool:

@@ -59,7 +59,7 @@ def _draft_model(model: Part, draft: Draft) -> None:
         for link in _communication_links(asset):
             read_only, target = link["readonly"].flag(), link.first("target", "target_id").text() or ""
             if target not in assets:
-                draft.note("a link leads to an asset that this file does not have; left out", link.origin)
+                draft.note("ignored a link to an asset that isn't defined in this file", link.origin)
                 continue
             is_monitoring = any(_technology_name(end) in _MONITORING for end in (asset, assets[target]))
             elements.relate(
@@ -74,7 +74,7 @@ def _draft_model(model: Part, draft: Draft) -> None:
             )
     elements.state_calls()
     if model["includes"].value:
-        draft.note("the files of `includes` are not read with this one", model["includes"].origin)
+        draft.note("skipped the files listed under `includes`", model["includes"].origin)
     for key, runtime in model["shared_runtimes"].items():
         _state_shared_runtime(runtime["id"].text() or key, runtime, elements)
 

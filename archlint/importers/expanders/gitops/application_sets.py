@@ -112,7 +112,7 @@ class _Generator:
         self._steps += 1
         inner = list(options["generators"].each())
         if self._steps > 10 * MAX_APPLICATIONS:
-            self._cluster.unread(options, FORM, "its generators take too many steps")
+            self._cluster.unread(options, FORM, "its generators take too many steps to evaluate")
         elif kind == "list":
             yield from filter(
                 lambda part: part.is_mapping,
@@ -129,7 +129,7 @@ class _Generator:
             labels = placed({"labels": options["selector"]["matchLabels"]}, options.origin)
             yield with_entry(options.with_value(UNKNOWN), "metadata", _with_unknown_keys(labels))
         else:
-            self._cluster.unread(options, FORM, "its generator asks a server")
+            self._cluster.unread(options, FORM, "its generator queries a server")
 
     def _run_merge_generator(self, generators: list[Part], keys: list[str]) -> Iterator[Part]:
         """Yield the parameters of the first generator, overridden by those of later ones with the same merge keys."""

@@ -126,7 +126,7 @@ def install(release: Resource, cluster: Cluster) -> None:
     """Render a HelmRelease with its values and post-renderers, and add its objects to the cluster."""
     spec = release.part["spec"]
     if not (spec["chart"] or spec["chartRef"]):
-        cluster.unread(spec, "HelmRelease", "it names no chart, and patches nothing")
+        cluster.unread(spec, "HelmRelease", "it doesn't specify a chart or patch another release")
         return
     folder, chart, source = chart_of(release, cluster)
     target = spec["targetNamespace"].text()

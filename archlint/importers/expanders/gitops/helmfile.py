@@ -22,7 +22,7 @@ from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part
 FORM = "helmfile"
 MAX_STATES = 500
 _NAMES = ("*.yaml", "*.yml", "*.yaml.gotmpl", "*.yml.gotmpl")
-_RENDER_ADVICE = "run `helmfile template`, and give its output to `--from kubernetes`"
+_RENDER_ADVICE = "pass the output of `helmfile template` to `--from kubernetes`"
 _DEFAULT = "default"
 
 
@@ -128,7 +128,7 @@ class _Helmfile:
                 self._merge_keys(document, ("releases", "helmfiles", "templates", "namespace"))
             index += 1
         if documents is None:
-            self._gaps[Gap(path, FORM, "it is not valid YAML when rendered", _RENDER_ADVICE)] = None
+            self._gaps[Gap(path, FORM, "it doesn't render to valid YAML", _RENDER_ADVICE)] = None
 
     def _merge_keys(self, document: Part, keys: Sequence[str]) -> None:
         """Merge these keys of a document into the state. `bases` are loaded, and lists are appended."""
@@ -137,7 +137,9 @@ class _Helmfile:
                 for base in document[key].each():
                     self._load(self._workspace.path(self._folder, base.text() or "") or "")
             elif document[key].is_unknown:
-                self._gaps[Gap(self._path, FORM, f"its `{key}` depend on what no file gives", _RENDER_ADVICE)] = None
+                self._gaps[
+                    Gap(self._path, FORM, f"its `{key}` setting depends on values that no file sets", _RENDER_ADVICE)
+                ] = None
             elif document[key].is_list:
                 self._state = with_entry(
                     self._state, key, with_items(document[key], [*self._state[key].each(), *document[key].each()])
@@ -200,7 +202,7 @@ class _Helmfile:
         """Deploy the helmfiles that an entry of `helmfiles` names, with the entry's values."""
         paths = self._paths(entry.text() or entry["path"].text() or "")
         if not paths or len(self._cluster.paths) > MAX_STATES:
-            self._cluster.unread(entry, FORM, "a helmfile that it includes is not read", _RENDER_ADVICE)
+            self._cluster.unread(entry, FORM, "an included helmfile can't be read", _RENDER_ADVICE)
             return
         passed_values = [part for values in entry["values"].each() for part in self._values_of(values)]
         for path in paths:
@@ -233,7 +235,7 @@ class _Helmfile:
             self._mention_chart(release)
             return
         if name is None:
-            self._cluster.unread(release, FORM, "a release depends on what no file gives", _RENDER_ADVICE)
+            self._cluster.unread(release, FORM, "a release depends on values that no file sets", _RENDER_ADVICE)
             return
         namespace = release["namespace"] or self._state["namespace"]
         folder = self._workspace.repository.resolve(self._folder, chart) if chart else None

@@ -117,8 +117,12 @@ class Workspace:
             and missing_path
             and (_is_only_for_windows(name) or self.repository.is_absent(missing_path))
         ):
-            problem = "Linux does not find it with a backslash" if _is_only_for_windows(name) else "it is not there"
-            self.repository.unread(missing_path, VALUES, f"a release names it, and {problem}", is_refused=True)
+            problem = (
+                "its path has a backslash, which doesn't work on Linux"
+                if _is_only_for_windows(name)
+                else "it doesn't exist"
+            )
+            self.repository.unread(missing_path, VALUES, f"a release refers to it, but {problem}", is_refused=True)
         return name.with_value(None if is_optional and not name.is_unknown else UNKNOWN)
 
     def path(self, folder: str, name: str) -> str | None:

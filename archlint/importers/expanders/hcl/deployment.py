@@ -55,13 +55,19 @@ class Deployment:
             return
         is_local = is_local_source(source.text or "")
         # The message does not quote the source, because that may hold a token.
-        problem = "is missing or outside" if is_local else "is not in this repository"
+        problem = "is missing or outside the repository" if is_local else "is not in this repository"
         folder = self.repository.resolve(posixpath.dirname(path), source.text or "") if is_local else None
         is_absent = folder is not None and not self.repository.is_folder(folder) and self.repository.is_absent(folder)
         advice = PLAN_ADVICE if is_local or path.endswith(".hcl") else INIT_ADVICE
-        advice = "correct its `source`" if is_absent else advice
+        advice = "fix its `source`" if is_absent else advice
         if source.origin is not None and not is_absent:  # units of Terragrunt include it from a shared file
-            self.repository.add_unread_lines(extent_of_block(source.origin), f"`{name}` {problem}", advice)
+            self.repository.add_unread_lines(extent_of_block(source.origin), f"module '{name}' {problem}", advice)
         self.repository.unread(
-            path, "Terraform module", f"`{name}` {problem}", advice, is_refused=is_absent, subject=name, fed_by=fed_by
+            path,
+            "Terraform module",
+            f"module '{name}' {problem}",
+            advice,
+            is_refused=is_absent,
+            subject=name,
+            fed_by=fed_by,
         )

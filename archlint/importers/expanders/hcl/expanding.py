@@ -108,7 +108,9 @@ def _resources_of_root(folder: str, roots: Roots, survey_key: str) -> list[Evalu
     if exceeded := dict.fromkeys((*budget.exceeded, *outcome.exceeded)):
         repository.production.hidden.append(Address(TERRAFORM, folder))
     for reason in exceeded:
-        repository.unread(folder, roots.survey.form_of(folder), f"it is read only in part: {reason}", PLAN_ADVICE)
+        repository.unread(
+            folder, roots.survey.form_of(folder), f"it was only partly read because {reason}", PLAN_ADVICE
+        )
     budget.exceeded.clear()
     return outcome.resources
 
@@ -183,7 +185,7 @@ def _report_undrafted(instances: Iterable[Instance], repository: Repository) -> 
     ]
     for instance in undrafted:
         path = repository.path_of(instance.origin.file)
-        reason = f"`{instance.type}` is not understood"
+        reason = f"archlint doesn't support `{instance.type}`"
         advice = "describe it in a manifest"
         repository.unread(
             path, "Terraform resource", reason, advice, subject=instance.type, fed_by=_extent_of(instance)

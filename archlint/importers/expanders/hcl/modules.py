@@ -119,7 +119,7 @@ def _parse_without_origins(file: SourceFile) -> tuple[Block, str]:
     """Return the body of an installed module's file without origins, and what is wrong with it."""
     # Nobody edits an installed module, so its values are reported at the call.
     body, error = parse(file.text)
-    return body, "" if error is None else "a syntax error"
+    return body, "" if error is None else "it has a syntax error"
 
 
 def _parse_file(file: SourceFile) -> tuple[Block, str]:
@@ -128,7 +128,7 @@ def _parse_file(file: SourceFile) -> tuple[Block, str]:
         return Block(is_open=True), f"the file has more than {MAX_CHARACTERS:,} characters"
     if not file.name.endswith(".json"):
         body, error = parse(file.text, file)
-        return body, "" if error is None else f"a syntax error in line {Origin(file, error, error).place.line}"
+        return body, "" if error is None else f"it has a syntax error on line {Origin(file, error, error).place.line}"
     try:
         return next(map(block_of, file.documents), Block()), ""
     except SourceError as error:

@@ -108,7 +108,7 @@ class RootScopes:
         self.variable_files.report_faults(paths)
         for path in self.survey.stacks if self._var_file_values is None else ():
             self.repository.unread(
-                path, "Atmos configuration", "its stacks set variables", "give them with `--var-file`"
+                path, "Atmos configuration", "its stacks set variables", "pass the variables with `--var-file`"
             )
             values = OpenMap(values)
         return self._new_scope(folder, module, values, self._environment(folder, paths), self.modules.paths_in(folder))

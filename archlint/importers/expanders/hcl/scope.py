@@ -214,7 +214,7 @@ class Scope(ModuleEvaluator):
     def _call_module(self, key: tuple[str, ...], block: Block, copy: Copy) -> Value:
         """Record one call of a module, and return its outputs, or an unknown value if the module is not found."""
         if len(self.calls) >= MAX_MODULE_DEPTH:
-            raise LimitError(f"modules call each other more than {MAX_MODULE_DEPTH} deep")
+            raise LimitError(f"modules are nested more than {MAX_MODULE_DEPTH} levels deep")
         source = self.once(block.attributes["source"]) if "source" in block.attributes else NOT_KNOWN
         origin = block.origin or self.origin
         if self.module.folder is None:

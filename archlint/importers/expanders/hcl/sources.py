@@ -62,7 +62,7 @@ class ModuleSources:
             self._installed[root] = Installed(self._repository, root)
         call = calls, source.text or "", version.text or ""
         if self._installed[root].has_other(*call):
-            reason = f"`{'.'.join(calls)}` is on the disk in another version"
+            reason = f"a different version of module '{'.'.join(calls)}' is installed"
             self._repository.unread(
                 path, "Terraform module", reason, INIT_ADVICE, is_other_version=True, subject=".".join(calls)
             )

@@ -36,13 +36,18 @@ def _report_faults(module: Module, calls: list[Call], repository: Repository) ->
     # One entry for the folder. Where a script writes a file of it, the next use of such a name is then nothing new.
     if first := next(_undeclared_names(module), None):
         origin, name = first
-        reason = f"`{name}` in {posixpath.basename(origin.file.name)} is not declared"
+        reason = f"`{name}` is used in {posixpath.basename(origin.file.name)} but not declared"
         repository.unread(module.folder or "", _FORM, reason, is_refused=True, subject=name, fed_by=set())
     for call in calls:
         if misfit := next(_input_problems(call), None):
             path = repository.path_of(call.origin.file)
             repository.unread(
-                path, _FORM, f"`{call.copy.label}` {misfit}", is_refused=True, subject=call.copy.label, fed_by=set()
+                path,
+                _FORM,
+                f"module '{call.copy.label}' {misfit}",
+                is_refused=True,
+                subject=call.copy.label,
+                fed_by=set(),
             )
 
 
@@ -59,9 +64,11 @@ def _input_problems(call: Call) -> Iterator[str]:
         return
     variables, arguments = call.child.module.variables, call.block.attributes
     required = (name for name, block in variables.items() if "default" not in block.attributes)
-    yield from (f"needs the input `{name}`" for name in required if name not in arguments)
+    yield from (f"is missing the required input `{name}`" for name in required if name not in arguments)
     yield from (
-        f"has no input `{name}`" for name in arguments if name not in variables and name not in MODULE_META_ARGUMENTS
+        f"has no input named `{name}`"
+        for name in arguments
+        if name not in variables and name not in MODULE_META_ARGUMENTS
     )
 
 

@@ -117,7 +117,7 @@ class VariableFiles:
         """Record each of these variable files that cannot be read or parsed."""
         for path in paths:
             if fault := self._modules.read(path)[1]:
-                advice = "give a readable one with `--var-file`"
+                advice = "pass a readable copy with `--var-file`"
                 self._repository.unread(
                     path, "variable file", fault, advice, is_refused=is_refused(self._repository, path)
                 )

@@ -33,7 +33,7 @@ class Unpacker:
                 raise ArchiveError(f"it unpacks to more than {limit >> 20} MiB")
             return _files_in_tar(content)
         except (zlib.error, tarfile.TarError, ValueError, RecursionError):
-            raise ArchiveError("it is no archive of a chart") from None
+            raise ArchiveError("it isn't a chart archive") from None
 
 
 def _files_in_tar(content: bytes) -> dict[str, bytes]:
@@ -42,7 +42,7 @@ def _files_in_tar(content: bytes) -> dict[str, bytes]:
     with tarfile.open(fileobj=io.BytesIO(content), mode="r:") as archive:
         for count, member in enumerate(archive):
             if count >= MAX_FILES:
-                raise ArchiveError(f"it holds more than {MAX_FILES:,} files")
+                raise ArchiveError(f"it contains more than {MAX_FILES:,} files")
             if member.isreg() and not member.issparse():
                 path = posixpath.normpath(member.name).partition("/")[2]
                 files[path] = content[member.offset_data : member.offset_data + member.size]

@@ -66,7 +66,7 @@ class Budget:
         self.left -= steps
         if self.left < 0:
             if self._granted < STEPS_OF_TEMPLATE:
-                raise LimitError("the templates of this repository take too many steps to render")
+                raise LimitError("this repository's templates take too many steps to render")
             raise LimitError(f"it takes more than {STEPS_OF_TEMPLATE:,} steps to render")
 
     def stop_hopeless_loop(self, start: int, done: int, turns: int) -> None:
@@ -129,7 +129,7 @@ class Budget:
             self.spend(len(value) // CHARACTERS_IN_STEP)
         elif isinstance(value, dict | list):
             if depth > MAX_DATA_DEPTH:
-                raise LimitError(f"its data is nested deeper than {MAX_DATA_DEPTH} levels")
+                raise LimitError(f"its data is nested more than {MAX_DATA_DEPTH} levels deep")
             self.spend(len(value) * (1 + depth // 8))
             for child in (*value, *value.values()) if isinstance(value, dict) else value:
                 if not isinstance(child, str) or len(child) >= CHARACTERS_IN_STEP:

@@ -22,7 +22,7 @@ from archlint.records import dataclass
 
 CHART = "Helm chart"
 VALUES = "Helm values file"
-RENDER_ADVICE = "give the output of `helm template` to `--from kubernetes`"
+RENDER_ADVICE = "pass the output of `helm template` to `--from kubernetes`"
 _MAX_PACKED_DEPTH = 5
 _MAX_IGNORED = 200
 _VALUES_OF_REPOSITORY = 400_000
@@ -77,7 +77,7 @@ class ChartLoader:
         self._entries_left -= size_of(file) if size_of(file) <= MAX_VALUES else 0
         if self._entries_left < 0:
             raise SourceError(
-                file.name, f"the values of this repository have more than {_VALUES_OF_REPOSITORY:,} entries"
+                file.name, f"this repository's values files have more than {_VALUES_OF_REPOSITORY:,} entries"
             )
         return file.read_with(mapping_in)
 
@@ -85,7 +85,7 @@ class ChartLoader:
         """Record a values file as unread: one for which `values` returned None, or that SOPS has encrypted."""
         file, error = self.repository.file(path), self.errors.get(path)
         is_refused = isinstance(error, SyntaxFault) and file is not None and not has_placeholders(file.text)
-        advice = "" if is_refused else "give a plain copy with `--values`"
+        advice = "" if is_refused else "pass a plain YAML copy with `--values`"
         self.repository.unread(path, form, error.cause if error else "it is encrypted", advice, is_refused=is_refused)
 
     def pulled_chart(self, name: str, version: str, anchor: Origin) -> Chart | None:
@@ -95,7 +95,10 @@ class ChartLoader:
         """
         pulled = self.pulled.find(name, version)
         if pulled is None and self.pulled.has(name):
-            path, reason = self.repository.path_of(anchor.file), f"the chart {name} is on the disk in another version"
+            path, reason = (
+                self.repository.path_of(anchor.file),
+                f"the local copy of chart '{name}' is a different version",
+            )
             self.repository.unread(
                 path, CHART, reason, PULL_ADVICE, is_other_version=True, fed_by=extent_of_declaration(anchor)
             )
@@ -254,7 +257,7 @@ class Chart:
     def templates(self) -> tuple[str, ...]:
         """Return the paths of the files in `templates/` that are not hidden or ignored."""
         if self.has("templates") and self.file("templates") is None and "templates" not in self.unfollowed:
-            self._repository.unread(self.path_of("templates"), CHART, "it is no folder")
+            self._repository.unread(self.path_of("templates"), CHART, "it isn't a folder")
         names = [name for name in self.names if name.startswith("templates/") and "/." not in name]
         # A link that may hide templates counts as a template that cannot be read.
         names += filter(_HOLDS_TEMPLATES.fullmatch, self.unfollowed)
@@ -316,7 +319,7 @@ class Chart:
         chart = chart or self._shelf.pulled_chart(name, locked.text() or version, entry["name"].origin)
         chart = chart or self._shelf.published(name, version, source)
         if chart is None:
-            reason = f"the chart {name} is not in the repository"
+            reason = f"chart '{name}' is not in the repository"
             self._repository.add_unread_lines(extent_of_values([locked]), reason, "run `helm dependency build`")
         return chart
 
@@ -326,7 +329,7 @@ class Chart:
         version = fetched.metadata["version"].text() or ""
         requested = (entry["version"], self._locked_version(fetched.name))
         mismatches = [part for part in requested if not fits_version(version, part.text() or "")]
-        reason = f"the chart {fetched.name} is on the disk in another version, so it is not compared"
+        reason = f"the local copy of chart '{fetched.name}' is a different version, so it can't be compared"
         advice = "run `helm dependency build`, then `archlint check` without `--new-since`"
         self._repository.add_unread_lines(extent_of_values(mismatches), reason, advice, is_other_version=True)
 
@@ -374,7 +377,7 @@ class Chart:
     def _packed_subchart(self, path: str, files: Mapping[str, bytes], anchor: Origin) -> Chart | None:
         """Return a chart of these unpacked files. If charts are nested too deeply, record that and return None."""
         if self._depth >= _MAX_PACKED_DEPTH:
-            self._repository.unread(path, CHART, f"it holds charts more than {_MAX_PACKED_DEPTH} levels deep")
+            self._repository.unread(path, CHART, f"its subcharts are nested more than {_MAX_PACKED_DEPTH} levels deep")
             return None
         chart = Chart(self._shelf, path, files, anchor)
         chart._depth = self._depth + 1

@@ -321,10 +321,10 @@ def _field_expression(start: Expression, fields: Sequence[str], arguments: Seque
                 value, is_from_values = value[field], place_of(value) is not None
                 continue
             if value is None and is_from_values and fields[position - 2] != "global":
-                frame.host.stop(f"reads below `.{'.'.join(fields[: position - 1])}`, which has no value")
+                frame.host.stop(f"reads a field of `.{'.'.join(fields[: position - 1])}`, which has no value")
             if not isinstance(value, dict):
                 if (is_from_values or field == "Values") and value and not is_unknown(value):
-                    frame.host.stop(f"reads `.{'.'.join(fields[:position])}` of a value that has no keys")
+                    frame.host.stop(f"reads `.{'.'.join(fields[:position])}` from a value that isn't a map")
                 return value if is_unknown(value) else MISSING
             is_from_values = place_of(value) is not None
             if isinstance(value, Table) and field in value.methods:

@@ -50,10 +50,10 @@ def parse(text: str, functions: frozenset[str]) -> nodes.ParsedTemplate | Fault:
         return parse_template(text, functions=functions, limits=_LIMITS)
     except TemplateSyntaxError as error:
         if "limit" not in str(error):
-            return Fault(f"line {error.line}: Helm does not accept this syntax", is_refused=True)
+            return Fault(f"line {error.line} has invalid Helm template syntax", is_refused=True)
     except (ValueError, RecursionError):
         pass
-    return Fault("it is too long, or nested too deep", is_refused=False)
+    return Fault("it is too long or nested too deeply", is_refused=False)
 
 
 def number(text: str) -> object:

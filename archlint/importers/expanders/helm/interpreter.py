@@ -120,7 +120,7 @@ class Interpreter:
         try:
             return self._run(body, dot)
         except RecursionError:
-            raise LimitError("it is nested too deep") from None
+            raise LimitError("it is nested too deeply") from None
         except (ValueError, ArithmeticError):
             raise LimitError("it has a number that is too large") from None
 
@@ -184,7 +184,7 @@ class Interpreter:
                 return self._run(definitions[name], dot)
         self.misses_helper = True
         if isinstance(name, str) and not is_unknown(name):
-            self.stop("needs a helper that is not there")
+            self.stop("uses an undefined helper template")
         return UNKNOWN_TEXT
 
     def _tpl(self, text: object, dot: object) -> object:

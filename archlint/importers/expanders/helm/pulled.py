@@ -15,7 +15,7 @@ from archlint.importers.selection.repository import Repository
 from archlint.production.parts import SourceError
 from archlint.records import dataclass
 
-PULL_ADVICE = "`helm pull` it into a folder, and name that with `--charts`"
+PULL_ADVICE = "fetch the chart with `helm pull` and pass the download folder to `--charts`"
 _SEARCH_DEPTH = 3
 """How many levels of folders are searched. `--untar` and tools that pull make one for each chart or registry."""
 
@@ -58,8 +58,10 @@ class PulledCharts:
                 files = self._files(place)
                 metadata = ParsedFile("", decode("", files["Chart.yaml"])).documents[0]
             except (ArchiveError, SourceError, OSError, LookupError) as error:
-                cause = error if isinstance(error, ArchiveError) else "it is no chart"
-                self._repository.note(f"--charts: {os.path.basename(place)} is left out: {cause}", kind="unread-chart")
+                cause = error if isinstance(error, ArchiveError) else "it isn't a chart"
+                self._repository.note(
+                    f"skipped {os.path.basename(place)} in `--charts` because {cause}", kind="unread-chart"
+                )
                 continue
             chart = Pulled(self._path_of(place), metadata["version"].text() or "", files)
             charts.setdefault(metadata["name"].text() or "", []).append(chart)
@@ -94,7 +96,7 @@ class PulledCharts:
             elif not self._tree.is_link(path):
                 waiting += self._children(path)
             if size >= MAX_UNPACKED or len(files) > MAX_FILES:
-                raise ArchiveError(f"it holds more than {MAX_FILES:,} files or {MAX_UNPACKED >> 20} MiB")
+                raise ArchiveError(f"it contains more than {MAX_FILES:,} files or {MAX_UNPACKED >> 20} MiB")
         return files
 
     def _path_of(self, real: str) -> str:

@@ -208,7 +208,7 @@ class Charts:
         """Return the layers of values of a release, with those of `--values` last."""
         cli_values = self._cli_values_for(chart)
         for values in (values for values in cli_values if not self._values_files.fit(chart, values)):
-            message = f"--values {values.file.name} has no effect: no chart knows any of its keys"
+            message = f"`--values {values.file.name}` has no effect because no chart uses any of its keys"
             self._repository.note(message, kind="unused-values")
         missing = [part for part in release.values if part.is_unknown and not _names_secret(part)]
         if cli_values or not missing:
@@ -217,8 +217,8 @@ class Charts:
         self._repository.unread(
             path,
             VALUES,
-            "values that it names are not here",
-            "give them with `--values`",
+            "it refers to values that aren't available",
+            "pass the missing values with `--values`",
             fed_by=extent_of_values(missing),
         )
         # Values that the release names and that are missing may set any size, unless they are secrets.
@@ -294,7 +294,9 @@ class Charts:
             release, rendering.absent, is_wrapper=not _has_serving_workload(objects)
         )
         if not (layers or outcome.lost) and not _has_serving_workload(objects) and _has_workload_template(chart):
-            self._repository.unread(chart.path, CHART, "its own values switch off all workloads", "use `--values`")
+            self._repository.unread(
+                chart.path, CHART, "its default values disable all workloads", "pass your values with `--values`"
+            )
         elif objects:
             self._repository.deploys(chart.path, CHART)
         return objects
@@ -332,7 +334,7 @@ class Charts:
         packed, release = release, release.unpacked()
         value_lines = extent_of_values(values.values())
         extent = value_lines | extent_of_declaration(release.origin) | extent_of_values(release.declared)
-        reason = f"the chart {release.chart_name} is not in the repository"
+        reason = f"chart '{release.chart_name}' is not in the repository"
         advice = "run `helm dependency build`" if alias else PULL_ADVICE
         if (known_objects := objects_of_known(release, alias or release.chart_name, values)) is not None:
             for workload in (
@@ -353,7 +355,7 @@ class Charts:
         objects = [*objects_from(name, values, release.origin), *objects_of_subcharts(release, values)]
         if objects or release.chart_name != "common":
             self._repository.add_unread_lines(extent, reason, advice)
-            reason += "; its values were read" if objects else ""
+            reason += ", so only its values were read" if objects else ""
             self._repository.unread(path, CHART, reason, advice, fed_by=set())
         return list(map(as_guessed, objects))
 
@@ -361,8 +363,8 @@ class Charts:
 def _why_not_rendered(chart: Chart) -> tuple[str, str]:
     """Return the reason and the advice for a chart of which a template is not read."""
     if set(chart.unfollowed).isdisjoint(chart.templates):
-        return f"a template of the chart {chart.name} is not read", RENDER_ADVICE
-    return f"the chart {chart.name} has a link that is not followed", LINK_ADVICE
+        return f"a template in chart '{chart.name}' can't be read", RENDER_ADVICE
+    return f"chart '{chart.name}' contains a symlink that archlint can't follow", LINK_ADVICE
 
 
 def _inputs(release: Release, values: Part, *, dependency: str = "", is_rendered: bool = False) -> Inputs:

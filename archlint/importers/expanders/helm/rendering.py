@@ -227,7 +227,7 @@ class Rendering:
 
     def _parsed(self, chart: Chart, name: str) -> Template | None:
         """Return a chart's parsed template. If it cannot be read or parsed, record that and return None."""
-        fault = Fault("it is encrypted, no text, or outside the repository", is_refused=False)
+        fault = Fault("it is encrypted, binary or outside the repository", is_refused=False)
         if file := chart.file(name):
             self._templates.budget.next_template()
             try:
@@ -260,22 +260,22 @@ class Rendering:
         self._outcome.misses_helper |= interpreter.misses_helper
         if interpreter.misses_helper and (is_lost or output.fault):
             self._outcome.lacks_library = True
-            self._record_unread_template(chart, name, "it needs a helper that is not there", is_refused=self._is_exact)
+            self._record_unread_template(chart, name, "it uses an undefined helper template", is_refused=self._is_exact)
         elif output.fault or output.has_unknown_document:
             is_refused = self._is_exact and not output.has_unknown_document and UNKNOWN_TEXT not in text
-            reason = f"it gives no YAML with these values{f' ({output.fault})' if is_refused else ''}"
+            reason = f"it doesn't render to valid YAML with these values{f' ({output.fault})' if is_refused else ''}"
             self._record_unread_template(
                 chart, name, reason, "" if is_refused else RENDER_ADVICE, is_refused=is_refused
             )
         elif interpreter.stopped and self._is_exact and not self._has_stopped:
             self._has_stopped = True  # one entry, for mostly the values of a pipeline are missing in many templates
             reason = f"{name} {interpreter.stopped}"
-            advice = "correct the template, or give the values of production with `--values`"
+            advice = "fix the template, or pass the production values with `--values`"
             self._outcome.unread.append((self._root.chart.path, CHART, reason, advice, True))
         guessed = interpreter.guessed if instance.is_certain else [str(text)]
         if any(map(_CHANGES_OTHERS.search, guessed)):
             self._record_unread_template(
-                chart, name, "an unknown value decides on its objects", "give that value with `--values`"
+                chart, name, "the objects it renders depend on an unknown value", "pass that value with `--values`"
             )
             self._outcome.undecided += guessed
         return [certain for document in documents if (certain := _with_certainty(document, guessed)) is not None]

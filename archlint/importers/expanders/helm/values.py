@@ -42,7 +42,7 @@ def mapping_in(file: SourceFile) -> Part:
         except SourceError:
             raise error from None
     if documents and not documents[0].is_mapping:
-        raise SourceError(file.name, "a values file has keys and values, and this one has none")
+        raise SourceError(file.name, "a values file must be a mapping of keys to values")
     return documents[0] if documents else placed({}, Origin(file, 0, 0))
 
 

@@ -93,7 +93,7 @@ class Builder:
         if folder in self._entered_folders:
             build.lacks(Gap(path, "kustomization", "it includes itself", is_refused=True))
         elif len(self._entered_folders) > MAX_DEPTH:
-            build.lacks(Gap(path, "kustomization", f"it is more than {MAX_DEPTH} levels deep"))
+            build.lacks(Gap(path, "kustomization", f"it is nested more than {MAX_DEPTH} levels deep"))
         elif documents is None:
             build.lacks(self.manifests.gap(path, "kustomization"))
         elif documents:

@@ -84,13 +84,13 @@ class Layer:
                 f"line {part.origin.place.line} has an unknown key{_name_suffix(part)}", is_refused=holder != "options"
             )
         for key in filter(spec.__getitem__, _NOT_READ):
-            self._add_gap(f"`{key}` is not read", BUILD_ADVICE)
+            self._add_gap(f"archlint doesn't support `{key}`", BUILD_ADVICE)
         self.apply(spec)
         if unknown_keys:
             self._build.doubt(replicas=True)
         if self._build.is_exact and (duplicate := self._build.twin()):
             self._refuse(
-                f"it has one {duplicate.kind} twice{_name_suffix(duplicate.part['metadata']['name'], is_key=False)}"
+                f"it has a duplicate {duplicate.kind}{_name_suffix(duplicate.part['metadata']['name'], is_key=False)}"
             )
 
     def apply(self, spec: Part) -> None:
@@ -128,7 +128,7 @@ class Layer:
         )
         if entry["behavior"].text() in ("merge", "replace") and not any(is_match):
             self._report_missing_target(
-                entry["name"], f"line {entry.origin.place.line} changes a {kind} that is not there"
+                entry["name"], f"line {entry.origin.place.line} changes a {kind} that doesn't exist"
             )
         generate(self._build, kind, entry, options, self._open_file)
 
@@ -143,7 +143,7 @@ class Layer:
         for entry in self._list_entries(spec, "replicas"):
             if not transformers.set_replicas(build, entry):
                 self._report_missing_target(
-                    entry["name"], f"line {entry.origin.place.line} gives replicas to no workload"
+                    entry["name"], f"the `replicas` entry on line {entry.origin.place.line} matches no workload"
                 )
         transformers.set_images(build, spec["images"])
         transformers.set_images(build, spec["imageTags"])
@@ -203,12 +203,14 @@ class Layer:
         path = self._repository.resolve(self._folder, text) if text else None
         if path is not None and (self._repository.is_file(path) or self._builder.kustomization(path)):
             if "\\" in text:
-                message = f"Kustomize finds `{text}` only on Windows; write forward slashes"
+                message = f"the Kustomize path `{text}` only works on Windows. Use forward slashes"
                 self._repository.note(message, entry.origin, kind="windows-path")
             return path
         if "://" in text or text.startswith(_REMOTE):
             lines = tuple(sorted(extent_of_block(entry.origin)))
-            self._build.lacks(Gap(self._path, REMOTE_BASE, "archlint fetches nothing", BUILD_ADVICE, fed_by=lines))
+            self._build.lacks(
+                Gap(self._path, REMOTE_BASE, "archlint doesn't fetch remote files", BUILD_ADVICE, fed_by=lines)
+            )
         else:
             self._build.lacks(self._missing_path_gap(entry, path, "kustomization"))
         return None
@@ -219,7 +221,7 @@ class Layer:
         problem = "a folder without a kustomization" if is_folder else "a path that is not in the repository"
         # Kustomize may still find a path that lies outside the repository, or that the search excludes.
         is_absent = path is not None and is_certain(entry) and self._repository.is_absent(path, KUSTOMIZATION_NAMES)
-        return Gap(self._path, form, f"line {entry.origin.place.line} names {problem}", is_refused=is_absent)
+        return Gap(self._path, form, f"line {entry.origin.place.line} refers to {problem}", is_refused=is_absent)
 
     def _open_file(self, name: str) -> SourceFile | None:
         """Return the file with this path from the kustomization's folder, or None if it does not exist."""
@@ -235,9 +237,14 @@ class Layer:
                 documents = embedded(inline)
                 if all(part.is_mapping or part.is_list for part in documents):
                     return documents
-                raise SourceError(self._path, "it is a single value")
+                raise SourceError(self._path, "it isn't a mapping or a list")
             except SourceError as error:
-                gap = Gap(self._path, "patch", f"line {inline.origin.place.line} holds no patch: {error}", BUILD_ADVICE)
+                gap = Gap(
+                    self._path,
+                    "patch",
+                    f"the patch on line {inline.origin.place.line} can't be read because {error}",
+                    BUILD_ADVICE,
+                )
         elif (path := self._repository.resolve(self._folder, name.text() or "")) and self._repository.is_file(path):
             self._build.paths[path] = None
             if (
@@ -265,7 +272,7 @@ class Layer:
                 if not self._build.patch(patch, entry):
                     line = entry.origin.place.line
                     self._report_missing_target(
-                        patch, f"the patch of line {line} is for a path or an object that is not there"
+                        patch, f"the patch on line {line} targets a path or object that doesn't exist"
                     )
             if _has_variable(entry["target"]):
                 self._build.doubt(replicas=True)
@@ -283,7 +290,9 @@ class Layer:
             for document in self._inline_or_file_documents(entry["path"] or entry):
                 for replacement in list(document.each()) or [document]:
                     if not replacements.replace(self._build, with_canonical_keys(replacement, [], "replacements")):
-                        self._refuse(f"the source of the replacement of line {entry.origin.place.line} is not there")
+                        self._refuse(
+                            f"the replacement on line {entry.origin.place.line} uses a source that doesn't exist"
+                        )
 
     def _run_plug_ins(self, spec: Part, key: str) -> None:
         """Run each plug-in that the kustomization lists under `key`: `generators` or `transformers`."""
@@ -307,7 +316,7 @@ class Layer:
             for entry in filter(None, map(part.__getitem__, keys.split()) if keys else [settings]):
                 self.apply(placed({field: entry if entry.is_list else [entry]}, part.origin))
         elif not (transformers.run(self._build, part) or any(word in kind.lower() for word in _HARMLESS)):
-            self._build.lacks(Gap(self._path, "Kustomize plug-in", "archlint runs no plug-in", BUILD_ADVICE))
+            self._build.lacks(Gap(self._path, "Kustomize plug-in", "archlint doesn't run plugins", BUILD_ADVICE))
             if key == "transformers":
                 self._build.doubt(replicas=True)
 
@@ -329,7 +338,7 @@ class Layer:
             chart_values = [] if chart is None or len(values) > 1 else [charts.values(f"{chart}/values.yaml")]
             values = [*values[::-1], *filter(None, chart_values)] if merge_mode == "merge" else values[-1:]
         if entry["nameTemplate"]:
-            self._add_gap("`nameTemplate` is not read", BUILD_ADVICE)
+            self._add_gap("archlint doesn't support `nameTemplate`", BUILD_ADVICE)
         values += map(values_file, entry["additionalValuesFiles"].each())
         namespace = entry["namespace"].text() or spec["namespace"].text() or ""
         release = Release(

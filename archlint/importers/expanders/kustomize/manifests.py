@@ -45,7 +45,7 @@ class Manifests:
         """Return the gap that says why `documents` returned None for a file."""
         file, error = self.repository.file(path), self.errors.get(path)
         if file is None or error is None:
-            return Gap(path, form, "it does not open", BUILD_ADVICE)
+            return Gap(path, form, "it can't be opened", BUILD_ADVICE)
         # A file with placeholders may be valid once a pipeline has filled them in.
         is_broken = isinstance(error, SyntaxFault) and not has_placeholders(file.text)
         return Gap(path, form, error.cause, "" if is_broken else BUILD_ADVICE, is_broken)

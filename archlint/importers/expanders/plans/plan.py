@@ -21,7 +21,7 @@ from archlint.production.model import Deletion
 from archlint.production.parts import Fields, Items, Part
 from archlint.production.values import Link, LinkedFields, LinkedItems, Value
 
-TITLE = "a plan or state of Terraform in JSON"
+TITLE = "a Terraform plan or state in JSON"
 _USED_DATA_SOURCES = frozenset({"aws_iam_policy_document"})
 """Data sources that say something about the managed resources."""
 _OFF_UNLESS_SET = {"aws_db_instance": "multi_az", "aws_sqs_queue": "redrive_policy"}

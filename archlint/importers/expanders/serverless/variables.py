@@ -58,7 +58,7 @@ class Variables:
         """Count steps of work, and raise SourceError if the total or the depth is over its limit."""
         self._steps += steps
         if self._steps > MAX_STEPS or depth > MAX_DEPTH:
-            raise SourceError(self._service.file.name, "its variables refer to each other, or expand to too much")
+            raise SourceError(self._service.file.name, "its variables are circular or too large to expand")
 
     def _resolve_text(self, part: Part, depth: int) -> Part:
         """Return a text with its variables filled in.

@@ -167,7 +167,7 @@ class Figures:
         if veto := self._why_code_may_change(setting):
             return veto
         if library.producers and not self._has_all_producers():
-            return Doubt("jobs that are added elsewhere may change it", code_may_change_default=True)
+            return Doubt("jobs enqueued elsewhere may override it", code_may_change_default=True)
         return Doubt("its version is not known") if len(defaults) > 1 or "" in defaults else None
 
     def _has_all_producers(self) -> bool:
@@ -194,7 +194,7 @@ class Figures:
         if (words or "source" in self.use.library.reads) and (code is None or code.sources is None):
             return Doubt("its source was not read")
         texts = code.having(words) if code else []
-        return Doubt(f"{texts[0].name} may change it", code_may_change_default=True) if texts else None
+        return Doubt(f"{texts[0].name} may override it", code_may_change_default=True) if texts else None
 
     def _any_condition_holds(self, when: tuple[Mapping[str, str], ...]) -> bool | None:
         """Return whether one of the conditions holds, or there are none. Return None if that is unknown."""

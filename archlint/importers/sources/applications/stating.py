@@ -246,7 +246,7 @@ class Stating:
                 key += _overflow_key(use) if field == "pool.size" else ""
                 unit = ", in milliseconds" if figure.setting.unit == "ms" else ""
                 self._draft.library_keys.setdefault(
-                    f"{statement.route}.{field}", f"For {use.library.name}, `{field}` is `{key}`{unit}."
+                    f"{statement.route}.{field}", f"In {use.library.name}, the setting for `{field}` is `{key}`{unit}."
                 )
             if field.startswith("settings.") and figure.value is not None:
                 statement.entry("settings", field.removeprefix("settings."), figure.value, figure.origin)
@@ -281,9 +281,9 @@ class Stating:
     def _offer_default(self, route: str, figure: Figure, use: Use) -> None:
         """Offer a library's default for the field at `route`, and add a note if it depends on cores or on code."""
         library, name = use.library.name, _setting_key(figure, use)
-        default_text = f"{figure.per_core:g} for each processor of the node" if figure.per_core else figure.usual
-        tries = " tries in total" if figure.setting.unit == "retries" else ""
-        message = f"`{name}` of {library} is {default_text}{tries} by default"
+        default_text = f"{figure.per_core:g} per CPU core on the node" if figure.per_core else figure.usual
+        tries = " attempts in total" if figure.setting.unit == "retries" else ""
+        message = f"`{name}` in {library} defaults to {default_text}{tries}"
         if default_text:
             self._draft.offers.setdefault(route, message)
         is_minor = str(figure.setting.gives).startswith(("calls.timeout", *use.library.common))
@@ -291,7 +291,7 @@ class Stating:
         if not is_minor and (figure.per_core or (default_text and may_be_changed)):
             kind = _default_note_kind(figure)
             doubt = f", but {figure.doubt.reason}" if figure.doubt else ""
-            note = f"{message}{doubt}: state {route}"
+            note = f"{message}{doubt}. Declare the actual value as `{route}`"
             self._draft.note(note, figure.origin, kind=kind, subjects=[route, library, name], label=library)
 
 

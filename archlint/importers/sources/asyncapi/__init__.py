@@ -37,7 +37,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             if (version.text() or "").startswith(_SUPPORTED_VERSIONS):
                 drafting.add(read_document(part, references))
             else:
-                draft.error(f"version {version.text()} of AsyncAPI is not understood: 2 or 3 is", version.origin)
+                draft.error(f"AsyncAPI version {version.text()} isn't supported; use version 2 or 3", version.origin)
     drafting.draft()
 
 

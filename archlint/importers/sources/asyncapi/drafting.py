@@ -21,6 +21,7 @@ from archlint.importers.sources.asyncapi.bindings import (
 from archlint.importers.sources.asyncapi.brokers import Brokers
 from archlint.importers.sources.asyncapi.documents import Channel, Document, Operation, bindings_of
 from archlint.importers.sources.asyncapi.servers import DIRECT, FAMILIES, Server, production_servers
+from archlint.phrases import listed_names
 from archlint.production.parts import Part
 
 
@@ -188,8 +189,8 @@ class Drafting:
             channel for channel in document.channels if channel.address is not None and not servers[id(channel)]
         ]
         if left_out:
-            keys = ", ".join(channel.key for channel in left_out)
-            message = f"channels without a broker are left out: {keys}"
+            keys = listed_names(channel.key for channel in left_out)
+            message = f"ignored channels that have no broker: {keys}"
             self._draft.note(message, left_out[0].part.origin, kind="channels-without-broker", subjects=[keys])
 
     def _note_direct_peers(self) -> None:
@@ -197,7 +198,10 @@ class Drafting:
         for address, names in self._direct_peers.items():
             if len(names) > 1:
                 peers = ", ".join(sorted(names))
-                message = f"{peers} exchange messages at {address} without a broker; who calls whom is not said"
+                message = (
+                    f"{listed_names(sorted(names))} exchange messages at {address} without a broker, "
+                    "so the direction of the calls is unknown"
+                )
                 self._draft.note(message, kind="direct-peers", subjects=[peers, address])
 
     def _note_left_out(self, document: Document) -> None:
@@ -205,23 +209,25 @@ class Drafting:
         for entry in document.root["operations"].values():
             action = entry["action"]
             if entry.is_mapping and not entry["$ref"] and action.text() not in ("send", "receive"):
-                self._draft.note("the `action` of an operation is neither send nor receive; left out", action.origin)
+                self._draft.note("ignored an operation whose `action` isn't `send` or `receive`", action.origin)
         drafted = set(map(id, _brokers_to_draft(document.servers)))
         left_out = [server for server in document.servers if server.family and id(server) not in drafted]
         if left_out:
-            names = ", ".join(server.key for server in left_out)
-            message = f"servers of other environments are left out: {names}"
+            names = listed_names(server.key for server in left_out)
+            message = f"ignored servers for other environments: {names}"
             self._draft.note(message, left_out[0].part.origin, kind="other-servers", subjects=[names])
         for server in document.servers:
             if not server.family and server.protocol not in DIRECT:
-                subject = f"the protocol `{server.protocol}`" if server.protocol else "a server without a protocol"
-                message = f"{subject} is not known: whether {server.key} is a broker, cannot be said"
+                problem = (
+                    f"uses the unknown protocol `{server.protocol}`" if server.protocol else "doesn't set a protocol"
+                )
+                message = f"server '{server.key}' {problem}, so archlint can't tell if it is a broker"
                 kind = "unknown-protocol" if server.protocol else "no-protocol"
                 self._draft.note(message, server.part.origin, kind=kind, subjects=[server.key, server.protocol])
         unknown = [channel for channel in document.channels if channel.address is None]
         if unknown:
-            keys = ", ".join(channel.key for channel in unknown)
-            message = f"channels whose address is not known beforehand are left out: {keys}"
+            keys = listed_names(channel.key for channel in unknown)
+            message = f"ignored channels whose address isn't known in advance: {keys}"
             self._draft.note(message, unknown[0].part.origin, kind="dynamic-channels", subjects=[keys])
 
 

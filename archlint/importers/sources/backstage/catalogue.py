@@ -78,7 +78,7 @@ class Catalogue:
                             waiting.append(located_file)
         for kind, parts in self._unknown_kinds.items():
             count = f"{len(parts)} entities" if len(parts) > 1 else "an entity"
-            message = f"{count} of kind {kind}, which says nothing of components; left out"
+            message = f"ignored {count} of kind {kind}, which doesn't describe components"
             self._draft.note(message, parts[0].origin, kind="unknown-entity-kind", subjects=[kind], label=kind)
         return self._entities
 
@@ -92,14 +92,14 @@ class Catalogue:
         name = metadata["name"].text()
         reference = parse_reference(name or "", kind, metadata["namespace"].text() or "default") if name else None
         if name is not None and "${{" in name:
-            message = f"`{name}` is to be filled in from a template; left out"
+            message = f"ignored `{name}` because it contains a template placeholder"
             self._draft.note(message, metadata["name"].origin, kind="templated-entity")
         elif reference is None or not as_name(name or ""):
-            reason = f"has a name that Backstage does not take: `{name}`" if name else "has no `metadata.name`"
-            self._draft.error(f"an entity of kind {kind} {reason}; left out", (metadata or part).origin)
+            reason = f"has a name that Backstage rejects: `{name}`" if name else "has no `metadata.name`"
+            self._draft.error(f"skipped an entity of kind {kind} because it {reason}", (metadata or part).origin)
         elif reference in self._entities:
             first = self._entities[reference].origin
-            message = f"{kind} `{name}` stands in {first} already; the first is kept"
+            message = f"{kind} '{name}' is already defined in {first}, so this duplicate is ignored"
             subjects = [name, first.file.name]
             self._draft.note(message, metadata["name"].origin, kind=f"duplicate-{kind}", subjects=subjects)
         else:
@@ -111,15 +111,15 @@ class Catalogue:
         for key in ("apiConsumedBy", "apiProvidedBy"):
             if part["spec"][key]:
                 origin = part["spec"][key].origin
-                message = f"`{key}` of {kind} {name} is no field of Backstage's model; read all the same"
+                message = f"{kind} '{name}' sets `{key}`, which isn't a Backstage field. It was read anyway"
                 self._draft.note(message, origin, kind=f"unknown-field-of-{kind}", subjects=[name, key], label=name)
         if kind.lower() in ("component", "resource", "api") and not part.at("spec", "type").text():
-            message = f"{kind} {name} has no `spec.type`, which Backstage asks for"
+            message = f"{kind} '{name}' doesn't set `spec.type`, which Backstage requires"
             self._draft.note(message, part["spec"].origin, kind=f"untyped-{kind}", subjects=[name], label=name)
         for key in _TYPED_LOCATIONS:
             value = part["metadata"]["annotations"][key]
             if (value.text() or "").startswith(("http://", "https://")):
-                message = f"`{key}` of {kind} {name} has no type, such as `url:`"
+                message = f"`{key}` on {kind} '{name}' is missing a type prefix such as `url:`"
                 self._draft.note(
                     message, value.origin, kind=f"untyped-location-of-{kind}", subjects=[name, key], label=name
                 )
@@ -141,6 +141,6 @@ def _files_of_location(part: Part, sources: Sources, draft: Draft) -> Iterator[S
         try:
             yield sources.beside(posixpath.normpath(path), part.file)
         except SourceError as error:
-            draft.note(f"the location `{path}` is not read: {error}", target.origin, kind="unread-location")
+            draft.note(f"skipped the location `{path}` ({error})", target.origin, kind="unread-location")
     if elsewhere:
-        draft.note("locations that lie elsewhere, or are patterns, are not read", elsewhere[0].origin)
+        draft.note("skipped locations that are remote or use wildcards", elsewhere[0].origin)

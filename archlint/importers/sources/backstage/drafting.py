@@ -7,8 +7,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from archlint.importers.drafting import kinds
 from archlint.importers.drafting.draft import Component, Draft, Section
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.notes import first_subjects, join_names
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.sources.backstage.catalogue import Entity, Reference, parse_reference
+from archlint.phrases import listed_names
 from archlint.production.parts import Part
 
 _NOT_RUN = frozenset(
@@ -39,10 +40,10 @@ class Drafting:
             else:
                 self._draft_component(entity)
         if left_out:
-            names = join_names([entity.reference.name for entity in left_out], most=6)
+            names = listed_names([entity.reference.name for entity in left_out], most=7)
             types = ", ".join(sorted({entity.spec["type"].text() or "" for entity in left_out}))
             runs = "runs only inside another component" if len(left_out) == 1 else "run only inside other components"
-            message = f"{names} {runs} ({types}); left out"
+            message = f"ignored {names} ({types}), which {runs}"
             subjects = first_subjects([entity.reference.name for entity in left_out], 6)
             self._draft.note(message, left_out[0].origin, kind="embedded-entities", subjects=subjects)
         self._find_providers()
@@ -57,8 +58,8 @@ class Drafting:
         """State the name, description, owner and domain of the system, if the catalogue has exactly one system."""
         systems = list(self._entities_of_kind("system"))
         if len(systems) > 1:
-            names = ", ".join(entity.reference.name for entity in systems[:6])
-            message = f"{len(systems)} systems ({names}) in one draft"
+            names = ", ".join(f"'{entity.reference.name}'" for entity in systems[:6])
+            message = f"merged {len(systems)} systems into one: {names}"
             self._draft.note(message, systems[1].origin, kind="several-systems", subjects=[names])
         if not systems:
             self._state_common_system()
@@ -162,7 +163,9 @@ class Drafting:
                 return "services", None
             return kind.section, kind
         if kind is None:
-            message = f"the type `{type_}` of {entity.reference.name} is not known; taken for a service of others"
+            message = (
+                f"'{entity.reference.name}' has the unknown type `{type_}`, so it is treated as an external service"
+            )
             subjects = [entity.reference.name, type_]
             self._draft.note(message, entity.spec["type"].origin, kind="unknown-entity-type", subjects=subjects)
             return "externals", None
@@ -212,7 +215,7 @@ class Drafting:
             if reference is not None:
                 yield part, reference
             elif part and not part.is_list:
-                message = f"an entry of `{field}` is no reference to an entity; left out"
+                message = f"ignored a `{field}` entry that isn't an entity reference"
                 self._draft.note(message, part.origin, kind="invalid-entity-reference")
 
     def _draft_api_calls(self, component: Component, api: Reference, part: Part) -> None:
@@ -245,7 +248,10 @@ class Drafting:
             self._note_missing_entity(component, part)
 
     def _note_missing_entity(self, component: Component, part: Part) -> None:
-        message = f"{component.name} needs `{part.text()}`, which no file describes; left out"
+        message = (
+            f"'{component.name}' depends on '{part.text()}', "
+            "which isn't defined in any file, so the dependency is ignored"
+        )
         self._draft.note(message, part.origin, kind="undescribed-entity", subjects=[component.name, part.text()])
 
     def _note_unused_apis(self) -> None:
@@ -255,8 +261,8 @@ class Drafting:
             if entity.reference not in self._providers and entity.reference not in self._components
         ]
         if unused:
-            names = join_names([entity.reference.name for entity in unused], most=6)
-            message = f"no component provides or consumes the API {names}; left out"
+            names = listed_names([entity.reference.name for entity in unused], most=7)
+            message = f"ignored APIs that no component provides or consumes: {names}"
             subjects = first_subjects([entity.reference.name for entity in unused], 6)
             self._draft.note(message, unused[0].origin, kind="unused-apis", subjects=subjects)
 

@@ -17,6 +17,7 @@ from archlint.importers.sources.cloud.facts import (
     state_zones,
 )
 from archlint.importers.sources.cloud.public import public_services
+from archlint.phrases import listed_names
 from archlint.production.parts import Origin
 from archlint.production.values import Value
 
@@ -436,7 +437,7 @@ def _add_client_call(
     if not clients.holds("calls", target.name):
         clients.call(target.name, origin, through=names or None, async_=not waits or None)
     elif names and names != clients.call(target.name, origin).stated("through"):
-        message = f"clients also reach {target.name} through {', '.join(names)}; one way is drafted"
+        message = f"clients also reach '{target.name}' through {listed_names(names)}, but only one route was imported"
         draft.note(message, origin, kind="several-entries", subjects=[target.name, *names])
 
 

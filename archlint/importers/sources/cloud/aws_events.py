@@ -128,7 +128,7 @@ def draft_scheduled_job(
     reached = [pair for target in targets for pair in cloud.components(_target_reference(target))]
     tasks = [target for target in targets if target.get("ecs_target", "ecs_parameters").block()]
     if not reached and not tasks and started is None:
-        message = f"the schedule {label} starts nothing that is a component here; left out"
+        message = f"ignored the schedule '{label}' because it doesn't trigger a known component"
         draft.note(message, expression.origin, kind="schedule-without-target", subjects=[label], label=label)
         return
     origin = expression.origin
@@ -216,7 +216,7 @@ def _relate_pipe(resource: Resource, cloud: Cloud, draft: Draft) -> None:
     enrichers = cloud.components(resource.get("enrichment"))
     targets = cloud.components(resource.get("target")) or cloud.components(resource.get("target_parameters"))
     if source is None or source.component is None or not targets:
-        message = f"the pipe {resource.label} has an end that is no component here; left out"
+        message = f"ignored the pipe '{resource.label}' because its source or target isn't a known component"
         draft.note(message, resource.origin, kind="pipe-without-end", subjects=[resource.label], label=resource.label)
         return
     for _, component in targets:

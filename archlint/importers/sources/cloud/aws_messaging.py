@@ -261,8 +261,8 @@ def source_of(consumer: Component, source_arn: Value, cloud: Cloud, draft: Draft
     """Return the queue, topic or stream that starts a function. If the files do not describe it, add a note."""
     source = cloud.single(source_arn) or _draft_foreign_source(source_arn, cloud, draft)
     if source is None or source.component is None:
-        problem = f"{consumer.name} takes events from a source that these files do not describe"
-        message = f"{problem}: state what it consumes"
+        problem = f"'{consumer.name}' receives events from a source that isn't defined in these files"
+        message = f"{problem}. Declare it under `consumes` in a manifest"
         draft.note(message, source_arn.origin, kind="undescribed-event-source", subjects=[consumer.name])
     return source
 

@@ -35,7 +35,10 @@ def _relate_topic(broker: Component, topic: Resource, cloud: Cloud, draft: Draft
             _state_subscription(consumer.item("consumes", f"{broker.name}/{name}", origin), subscription)
         if not receivers:
             subscription_name = bus_topic_name(subscription)
-            message = f"no file says who receives the subscription {subscription_name}: state it under `consumes`"
+            message = (
+                f"no consumer was found for the subscription '{subscription_name}'. "
+                "Declare it under `consumes` in a manifest"
+            )
             draft.note(message, subscription.origin, kind="no-receiver", subjects=[subscription_name])
 
 

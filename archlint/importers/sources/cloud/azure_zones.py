@@ -38,7 +38,9 @@ def state_azure_zones(cloud: Cloud, draft: Draft) -> None:
         if component is None or not resource.type.startswith("azurerm_") or component.stated("zones"):
             continue
         if (setting := _state_zones(component, resource, cloud)) is not None:
-            draft.library_keys[f"{component.route}.zones"] = f"That is {setting}. Check that the plan replaces nothing."
+            draft.library_keys[f"{component.route}.zones"] = (
+                f"In Terraform, use {setting}. Check that the plan doesn't replace any resources."
+            )
 
 
 def _state_zones(component: Component, resource: Resource, cloud: Cloud) -> str | None:
@@ -47,13 +49,13 @@ def _state_zones(component: Component, resource: Resource, cloud: Cloud) -> str 
     holder = cloud.single(host, *_SWITCHES) if host.part.value else resource
     if holder is not None and holder.type in _SWITCHES:
         _state_switch(component, holder, holder.get(_SWITCHES[holder.type]))
-        return f"`{_SWITCHES[holder.type]} = true` of {holder.type}, in a tier that has zones"
+        return f"`{_SWITCHES[holder.type]} = true` on `{holder.type}`, with a tier that supports zones"
     if resource.type == "azurerm_cosmosdb_account" and len(list(resource.get("geo_location").blocks())) == 1:
         _state_switch(component, resource, resource.at("geo_location").get("zone_redundant"))
-        return "`zone_redundant = true` in `geo_location`: fail over to another region, and add this one again"
+        return "`zone_redundant = true` in `geo_location`. Fail over to another region first, then add this one back"
     if resource.type == "azurerm_storage_account":
         _state_storage(component, resource)
-        return "ZRS or GZRS: convert the account in Azure first, and then change `account_replication_type`"
+        return "ZRS or GZRS. Convert the account in Azure first, then change `account_replication_type`"
     if resource.type.endswith("_flexible_server"):
         _state_standby(component, resource)
         return '`mode = "ZoneRedundant"` in `high_availability`'

@@ -126,7 +126,7 @@ def _note_unknown_types(cloud: Cloud, draft: Draft) -> None:
             unknown.setdefault(resource.type, []).append(resource)
     for type, resources in sorted(unknown.items()):
         labels = [resource.label for resource in resources]
-        more = f", and {len(resources) - 1} more" if len(resources) > 1 else ""
-        message = f"{type} is not understood: {resources[0].label}{more}"
+        more = f" and {len(resources) - 1} more" if len(resources) > 1 else ""
+        message = f"ignored '{resources[0].label}'{more} because archlint doesn't support `{type}`"
         subjects = [type, *first_subjects(labels, 1)]
         draft.note(message, resources[0].origin, kind="unknown-resource-type", subjects=subjects, label=type)

@@ -14,6 +14,7 @@ from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.technologies import collects_telemetry
 from archlint.importers.drafting.telemetry import is_telemetry
 from archlint.importers.sources.cloud.access import add_edge_if_missing, edge_targets, setting_values
+from archlint.phrases import listed_names
 from archlint.production.programs import Program
 from archlint.records import dataclass, replace
 
@@ -137,12 +138,12 @@ def _addressed(
         for fitting in endpoints.candidates(setting.text):
             if not fitting or is_secret(setting.name) or is_about_callers(setting.name):
                 continue
-            draft.unresolved_hosts.pop(f"{setting.name} of {caller.name}", None)
+            draft.unresolved_hosts.pop(f"{setting.name} in '{caller.name}'", None)
             if len(fitting) == 1:
                 yield setting, fitting[0]
             else:
-                names = " or ".join(endpoint.component.name for endpoint in fitting)
-                message = f"a call of {caller.name} is left out: its address may mean {names}"
+                names = listed_names((endpoint.component.name for endpoint in fitting), "or")
+                message = f"ignored a call from '{caller.name}' because its address could refer to {names}"
                 subjects = [caller.name, *(endpoint.component.name for endpoint in fitting)]
                 draft.note(message, setting.origin, kind="ambiguous-address", subjects=subjects)
 

@@ -21,19 +21,19 @@ def note_missing_edges(cloud: Cloud, draft: Draft) -> None:
     components = [(resource, resource.component) for resource in cloud if resource.component is not None]
     edges = {component.name: _neighbours(resource, component, cloud) for resource, component in components}
     without_target = [
-        (component.name, resource.origin)
+        (f"'{component.name}'", resource.origin)
         for resource, component in components
         if component.stated("kind") in LEADING and not names_behind(resource, cloud)
     ]
     _note_list(
-        draft, "no target was found behind {}: name it under `through` of the calls that pass it", without_target
+        draft, "no backend was found for {}. Set `through` on the calls that are routed this way", without_target
     )
     undrafted = [
         reference
         for resource, component in components
         for reference in _undrafted_references(resource, component, edges, cloud)
     ]
-    _note_list(draft, "these references are not drafted as dependencies: {}", undrafted)
+    _note_list(draft, "these references weren't imported as dependencies: {}", undrafted)
 
 
 def _neighbours(resource: Resource, component: Component, cloud: Cloud) -> set[str]:
@@ -56,7 +56,7 @@ def _undrafted_references(
         for target, other in cloud.components(value):
             is_drafted = other.name in edges[component.name] or component.name in edges[other.name]
             if not is_drafted and target.id not in cloud.dead_letters and not _NO_DEPENDENCY.search(key):
-                yield f"{component.name} to {other.name} ({key})", value.origin
+                yield f"'{component.name}' to '{other.name}' (`{key}`)", value.origin
 
 
 def _note_list(draft: Draft, sentence: str, cases: list[tuple[str, Origin]]) -> None:

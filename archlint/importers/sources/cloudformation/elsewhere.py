@@ -44,7 +44,7 @@ def note_values_from_other_stacks(template: Template, draft: Draft) -> None:
                 shown_keys = ", ".join(f"`{key}`" for key in keys[:_MAX_SHOWN]) + (
                     " and more" if keys[_MAX_SHOWN:] else ""
                 )
-                message = f"{name} takes values from other stacks, so calls may be missing: {shown_keys}"
+                message = f"'{name}' gets {shown_keys} from other stacks, so some of its calls may be missing"
                 subjects = [name, *first_subjects(keys, _MAX_SHOWN)]
                 draft.note(message, resource.origin, kind="values-of-other-stacks", subjects=subjects)
 

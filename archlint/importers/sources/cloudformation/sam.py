@@ -173,8 +173,11 @@ def _draft_event(event: _Event) -> None:
     """Draft an enabled event with the handler for its type, or add a note if the type is unknown."""
     handler = _EVENT_HANDLERS.get(event.type)
     if handler is None and event.type:
-        subject = f"the event {event.name} ({event.type}) starts {event.component.name}"
-        message = f"{subject}; archlint does not read that type: state what it consumes"
+        subject = f"'{event.component.name}' is triggered by the event '{event.name}'"
+        message = (
+            f"{subject}, but archlint doesn't support its type ({event.type}). "
+            "Declare it under `consumes` in a manifest"
+        )
         subjects = [event.component.name, event.name, event.type]
         event.draft.note(message, event.origin, kind="unknown-event-type", subjects=subjects, label=event.name)
     switches = (event.properties.get("Enabled"), event.properties.get("SqsSubscription").get("Enabled"))
@@ -198,7 +201,7 @@ def _draft_sns_event(event: _Event) -> None:
         if (item := topics.consume(event.component, queue, queued.origin, event.cloud)) is not None:
             state_count(item, "batch", queued.get("BatchSize"), 1)
     elif queued and queued.flag() is not False:
-        message = f"the queue that SAM puts before {event.component.name} is left out"
+        message = f"ignored the queue that SAM creates in front of '{event.component.name}'"
         event.draft.note(message, queued.origin, kind="implicit-queue", subjects=[event.component.name])
     subscriber = (queue and queue.component) or event.component
     item = topics.consume(subscriber, topic, event.origin, event.cloud) if topic is not None else None

@@ -5,12 +5,13 @@ from __future__ import annotations
 from functools import partial
 
 from archlint.importers.drafting.draft import Draft
-from archlint.importers.drafting.notes import first_subjects, join_names
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.expanded import Deployed
 from archlint.importers.sources.cloudformation.exports import Exports
 from archlint.importers.sources.cloudformation.intrinsics import UNKNOWN
 from archlint.importers.sources.cloudformation.template import Template, is_template
+from archlint.phrases import listed_names
 from archlint.production.parts import Part, SourceError
 from archlint.production.values import Link
 
@@ -56,7 +57,7 @@ def _link_nested_stacks(
             file = sources.beside(path, parent.file)
             documents = [part for part in file.documents if is_template(part)]
         except SourceError as error:
-            message = f"the nested template of {name} cannot be read: {error}"
+            message = f"skipped the nested stack '{name}' ({error})"
             draft.note(message, location.origin, kind="unread-nested-template", label=name)
             continue
         for part in documents:
@@ -66,7 +67,7 @@ def _link_nested_stacks(
             _nest_child(parent, name, resource, child, templates)
     if not_found:
         names = [str(template.name) for template in not_found]
-        message = f"the nested template {join_names(names, most=1)} is no file in this folder; left out"
+        message = f"skipped nested stacks whose templates aren't in this folder: {listed_names(names, most=2)}"
         subjects = first_subjects(names, 1)
         draft.note(message, not_found[0].origin, kind="missing-nested-templates", subjects=subjects, label=names[0])
 

@@ -41,7 +41,7 @@ from archlint.importers.sources.compose.project import Project
 from archlint.importers.sources.compose.proxies import labels_behind_proxy, proxy_label_origin, proxy_routes
 from archlint.importers.sources.compose.recognition import HOLDS_DATA, Kind, kind_of
 from archlint.importers.sources.compose.service import Service
-from archlint.phrases import listed
+from archlint.phrases import listed, listed_names
 from archlint.production.identity import COMPOSE, Address
 from archlint.production.parts import Origin
 from archlint.production.programs import Program
@@ -117,7 +117,7 @@ class Drafting:
                 if key not in self._clusters:
                     state_lone_copies(component, program)
         if self._is_deployed_elsewhere:
-            message = "another source deploys these services: what Compose assumes, such as one host, is left out"
+            message = "other files deploy these services, so Compose defaults such as a single host aren't assumed"
             self._draft.note(message, self._project.section("services").origin)
         self._note_unset_addresses()
         self._note_unconnected(reaches)
@@ -165,7 +165,9 @@ class Drafting:
             names = ", ".join(sorted({name for key in dropped for name in profiles[key]}))
             verb = "starts" if len(dropped) == 1 else "start"
             origin = self._services[dropped[0]].spec["profiles"].origin
-            message = f"{listed(dropped, most=_MAX_NAMES)} {verb} only with a profile ({names}); left out"
+            message = (
+                f"ignored {listed_names(dropped, most=_MAX_NAMES)}, which only {verb} with a Compose profile ({names})"
+            )
             self._draft.note(message, origin, kind="needs-profile", subjects=[names, *first_subjects(dropped)])
         self._services = {key: self._services[key] for key in self._services if key in starting}
 
@@ -173,13 +175,13 @@ class Drafting:
         """Return whether a service is a mapping and has a usable name. Add a note if it is empty or only a layer."""
         if any(part.is_mapping for part in service.spec.parts):
             if service.is_layer:
-                problem = "says neither `image` nor `build`: a layer over another file, which is not among those given"
-                message = f"{service.key} {problem}"
+                problem = "has no `image` or `build`, so it seems to override a Compose file that wasn't provided"
+                message = f"'{service.key}' {problem}"
                 self._draft.note(
                     message, service.origin, kind="only-a-layer", subjects=[service.key], label=service.key
                 )
             return bool(as_name(service.key))
-        message = f"{service.key} is not described"
+        message = f"'{service.key}' has no service definition"
         self._draft.note(message, service.origin, kind="empty-service", subjects=[service.key], label=service.key)
         return False
 
@@ -294,8 +296,8 @@ class Drafting:
             origin = self._services[nodes[0]].origin.noted(f"one cluster: {listed(nodes, most=_MAX_NAMES)}")
         port = self._services[nodes[0]].fixed_port
         if known[0][0] > 1 and port is not None and not self._in_swarm:
-            problem = f"{component.name} has {known[0][0]} replicas and one port of the host: only the first can start"
-            message = f"{problem}; publish a proxy instead"
+            problem = f"'{component.name}' has {known[0][0]} replicas on one host port, so only the first can start"
+            message = f"{problem}. Publish the port through a proxy instead"
             self._draft.note(message, port.origin, kind="replicas-share-port", subjects=[component.name])
         is_default = len(known) == 1 and not known[0][2]
         has_several_profiles = (
@@ -315,7 +317,9 @@ class Drafting:
                 continue
             if not directory.share_a_network(service, self._services[reach.to]):
                 other = self._names[reach.to]
-                message = f"{component.name} names `{other}`, but they share no network; left out"
+                message = (
+                    f"'{component.name}' refers to '{other}', but they don't share a network, so the call is ignored"
+                )
                 self._draft.note(message, reach.origin, kind="no-shared-network", subjects=[component.name, other])
                 continue
             if reach.to not in by_target or (by_target[reach.to].telemetry and not reach.telemetry):
@@ -346,7 +350,10 @@ class Drafting:
         origin, reaches = stated.origin, connections.addresses
         if name not in self._services:
             if stated["required"].flag() is not False:
-                message = f"{component.name} depends on `{name}`, which no file describes; left out"
+                message = (
+                    f"'{component.name}' depends on '{name}', "
+                    "which isn't defined in any file, so the dependency is ignored"
+                )
                 self._draft.note(message, origin, kind="undescribed-dependency", subjects=[component.name, name])
             return
         if self._first_member(name) == self._first_member(service.key) or origin is None:
@@ -424,10 +431,9 @@ class Drafting:
         connected_components = {self._first_member(key) for key in connected if key in self._services}
         unconnected = [key for key in self._components if key not in connected_components]
         if unconnected and len(self._components) > 1:
-            reach, pronoun = ("reaches", "it") if len(unconnected) == 1 else ("reach", "them")
             message = (
-                f"nothing says what {listed(unconnected, most=_MAX_NAMES)} {reach}, or what reaches {pronoun}: "
-                "connections that stand in code or in other files are not known"
+                f"no connections to or from {listed_names(unconnected, most=_MAX_NAMES)} were found. "
+                "They may be configured in code or in other files"
             )
             subjects = first_subjects(unconnected)
             self._draft.note(
@@ -441,8 +447,8 @@ class Drafting:
             origin = self._project.section("services").origin
             verb = "has" if len(names) == 1 else "have"
             message = (
-                f"{listed(list(names), most=_MAX_NAMES)} {verb} no value here or in a `.env` in the same folder: "
-                "what is reached by them is not known"
+                f"{listed(list(names), most=_MAX_NAMES)} {verb} no value here or in this folder's `.env`, "
+                "so some calls may be missing"
             )
             self._draft.note(message, origin, kind="unset-addresses", subjects=first_subjects(list(names)))
 

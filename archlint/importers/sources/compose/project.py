@@ -132,7 +132,7 @@ class Project:
         try:
             env_file = self._sources.beside(relative_path(full_path, _folder(file) or "."), file)
         except SourceError as error:
-            self._draft.note(f"{path} is not read: {error}", file=file.name, kind="unread-compose-file")
+            self._draft.note(f"skipped {path} ({error})", file=file.name, kind="unread-compose-file")
             return {}
         return {key: text.value for key, text, _ in variables_of(env_file, {}) if text is not None and not text.missing}
 
@@ -148,13 +148,13 @@ class Project:
             if text is None:
                 continue
             if path is None or "://" in path or path.startswith("git@"):
-                self._draft.note("an include that lies elsewhere, or is named by a variable, is not read", part.origin)
+                self._draft.note("skipped an `include` that is remote or depends on a variable", part.origin)
                 continue
             try:
                 included = self._sources.beside(self.scope.seen_from(file, path), file)
                 self._refuse_cycle(included, including)
             except SourceError as error:
-                self._draft.error(f"include `{path}`: {error}", part.origin)
+                self._draft.error(f"failed to include `{path}` ({error})", part.origin)
                 continue
             if not self._sources.allows(included):
                 continue
@@ -185,7 +185,7 @@ class Project:
         if included in including or len(including) > MAX_CHAIN:
             chain = [*including[including.index(included) if included in including else 0 :], included]
             names = " -> ".join(file.name for file in chain[:6])
-            raise SourceError(included.name, f"files include one another without an end: {names}")
+            raise SourceError(included.name, f"files include each other in a cycle: {names}")
 
     def services(self) -> dict[str, Layers]:
         """Return each service by name, with the layers of all files and of the services that it extends."""
@@ -205,13 +205,13 @@ class Project:
                 base_name, services = self._resolve_extends(extends, services)
                 base = services.get(base_name)
                 if base is None:
-                    raise SourceError("", f"{name} extends `{base_name}`, which is not there")
+                    raise SourceError("", f"'{name}' extends '{base_name}', which doesn't exist")
                 step = (base[0].file.name, base_name)
                 if step in chain or len(chain) > MAX_CHAIN:
                     names = " -> ".join(service for _, service in [*chain[:6], step])
-                    raise SourceError("", f"services extend one another without an end: {names}")
+                    raise SourceError("", f"services extend each other in a cycle: {names}")
             except SourceError as error:
-                self._draft.error(f"extends: {error}", extends.origin)
+                self._draft.error(f"failed to resolve `extends` ({error})", extends.origin)
                 break
             chain.append(step)
             levels.append(base)
@@ -223,12 +223,12 @@ class Project:
         """Return the name of the service that `extends` means, and the services of the file that should have it."""
         base_name = self.scope.text(extends["service"] if extends.is_mapping else extends)
         if base_name is None or base_name.known is None:
-            raise SourceError("", "`extends` does not say which service")
+            raise SourceError("", "no service is specified")
         file_name = self.scope.text(extends["file"])
         if file_name is None:
             return base_name.known, services
         if file_name.known is None:
-            raise SourceError("", "the file that `extends` names depends on a variable without a value")
+            raise SourceError("", "the file path depends on an unset variable")
         try:
             file = self._sources.beside(self.scope.seen_from(extends.file, file_name.known), extends.file)
         except SourceError as error:

@@ -169,7 +169,7 @@ class Service:
         except SourceError as error:
             self.misses_env_file = True
             if item["required"].flag() is not False:
-                message = f"the env file `{text.known}` is not read ({error}); it may show more"
+                message = f"skipped the env file `{text.known}` ({error}), so some settings may be missing"
                 self._draft.note(message, part.origin, kind="unread-env-file")
             return {}
         known = self.spec.scope.of(item.file)

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.names import as_name
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.sources.envoy.calls import state_use
 from archlint.importers.sources.envoy.clusters import Cluster, draft_cluster, hosts_of, points_at_proxy
@@ -20,6 +21,7 @@ from archlint.importers.sources.envoy.uses import (
     technologies_of,
     uses_of,
 )
+from archlint.phrases import listed_names
 from archlint.production.parts import Part, SourceFile
 
 _GENERIC_NAMES = frozenset(
@@ -111,15 +113,17 @@ def _note_gaps(document: Part, uses: Sequence[Use], clusters: dict[str, Cluster]
     }
     unused = [name for name in clusters if name not in used]
     if unused:
-        names = ", ".join(unused[:5]) + (" ..." if len(unused) > 5 else "")
-        message = f"no static route leads to {names}: what uses it is not known"
-        draft.note(message, static["clusters"].origin, kind="unused-clusters", subjects=[names])
+        message = f"these clusters have no static route, so their callers are unknown: {listed_names(unused, most=6)}"
+        draft.note(message, static["clusters"].origin, kind="unused-clusters", subjects=first_subjects(unused))
     undefined = sorted(name for name in used if name not in clusters)
     if undefined:
-        message = f"routes lead to {', '.join(undefined[:5])}, which is no static cluster; left out"
+        message = f"ignored routes to clusters that aren't defined statically: {listed_names(undefined[:5])}"
         draft.note(message, static.origin, kind="undefined-clusters", subjects=undefined[:5])
     if "ocal_ratelimit" in document.file.text or "ocalRateLimit" in document.file.text:
-        draft.note("a local rate limit holds for each proxy alone, whose number is not known; left out", static.origin)
+        draft.note(
+            "ignored a local rate limit because it applies per proxy and the number of proxies is unknown",
+            static.origin,
+        )
 
 
 IMPORTER = Importer(

@@ -75,12 +75,14 @@ def _route_timeout(route: Part, draft: Draft) -> tuple[Decimal | None, Origin]:
     """Return the timeout of a route in seconds, and its origin. 0 means no timeout, and None means unknown."""
     stated = route["timeout"]
     if grpc := field_at(route, "max_grpc_timeout"):
-        draft.note("with `max_grpc_timeout` each gRPC request brings its own timeout; left out", grpc.origin)
+        draft.note(
+            "ignored the route timeout because `max_grpc_timeout` lets each gRPC request set its own", grpc.origin
+        )
         return None, grpc.origin
     if not stated:
         return Decimal(15), route["cluster"].origin.noted("Envoy's default")
     if seconds_in(stated) is None:
-        draft.note("the timeout of a route is no duration such as `1.5s`; left out", stated.origin)
+        draft.note("ignored a route timeout that isn't a duration such as `1.5s`", stated.origin)
     return seconds_in(stated), stated.origin
 
 

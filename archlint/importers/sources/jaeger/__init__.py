@@ -87,7 +87,7 @@ def _add_dependencies(part: Part, graph: Graph) -> None:
 
 
 IMPORTER = Importer(
-    title="traces, or dependencies between services that were traced",
+    title="a trace or service dependency export",
     recognises=recognises,
     draft_from=draft_from,
     is_partial=True,

@@ -13,6 +13,7 @@ from archlint.importers.sources.jaeger.naming import PeerNames
 from archlint.importers.sources.jaeger.peers import Message, Peer, message_of, peer_of, protocol_of, writes
 from archlint.importers.sources.jaeger.spans import Span
 from archlint.importers.sources.jaeger.tracing import Traces
+from archlint.phrases import counted
 
 MIN_TRACES = 100
 PERCENTILES = ((0.5, "p50", MIN_TRACES), (0.95, "p95", MIN_TRACES), (0.99, "p99", 1000))
@@ -111,8 +112,7 @@ class Tracing:
                 elif span.kind == "client":
                     unnamed.append(span)
         if unnamed:
-            phrase = "call names" if len(unnamed) == 1 else "calls name"
-            note = f"{len(unnamed)} {phrase} no host, store or service; left out"
+            note = f"ignored {counted(len(unnamed), 'call')} with no target host, datastore or service"
             self._draft.note(note, unnamed[0].origin, kind="unnamed-calls", subjects=[])
 
     def _add_call_to_peer(self, span: Span, peer: Peer, names: PeerNames) -> None:

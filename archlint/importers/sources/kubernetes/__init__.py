@@ -55,14 +55,14 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         objects = Objects((item for item in objects if item.address not in excluded), objects.twice, objects.templates)
         draft.production.hidden += excluded
     for item in unread_custom_resources(objects) if not sources.named else ():
-        reason = f"archlint does not know the kind {item.plain_kind}"
+        reason = f"archlint doesn't support the kind {item.plain_kind}"
         entry = Entry(item.origin.file.name, "unread", "custom resource", reason=reason, advice="add it to a manifest")
         sources.inventory.add(entry)
         sources.inventory.add_unread_lines(extent_of_values([item.part]), sources.opened.tree, entry)
     draft_objects(objects, draft, is_all_read=not (excluded or sources.inventory.of("unread")))
     for part in (part for file in sources.files for part in file.documents):
         if part["metadata"].is_mapping and part["spec"] and not (part["kind"].text() and part["apiVersion"].text()):
-            draft.note("an object without `kind` or `apiVersion` is left out", part.origin)
+            draft.note("ignored an object that is missing `kind` or `apiVersion`", part.origin)
 
 
 def _target_of(file: SourceFile) -> Target:

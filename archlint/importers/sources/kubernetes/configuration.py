@@ -104,12 +104,12 @@ def state_calls(workload: Workload, directory: Directory, objects: Objects, oper
     component = workload.at
     draft.given_settings.setdefault(component.name, []).append(_settings_of_pod(workload, objects))
     for container in filter(_is_cloud_sql_proxy, workload.containers):
-        draft.unresolved_hosts.setdefault(f"{_CLOUD_SQL_PROXY} of {component.name}", container.origin)
+        draft.unresolved_hosts.setdefault(f"{_CLOUD_SQL_PROXY} in '{component.name}'", container.origin)
     evidence_by_target: dict[Target, Evidence] = {}
     for evidence in _addresses_of_pod(workload, objects):
         target = directory.host(evidence.address.host, workload.namespace)
         if target is None and _HOST_SETTING.fullmatch(evidence.about):
-            draft.unresolved_hosts.setdefault(f"{evidence.about} of {component.name}", evidence.origin)
+            draft.unresolved_hosts.setdefault(f"{evidence.about} in '{component.name}'", evidence.origin)
         if target is None or target.name == component.name:
             continue
         component.given_address(target.name, evidence.origin)

@@ -205,7 +205,7 @@ def register_services(
         elif external or _has_endpoints(service, objects):
             external_services.append(Outside(service, external or "", service.name))
     draft_external_services(external_services, directory, taken_names, draft)
-    several = "pods of several workloads, of which only the first by name is used"
+    several = "pods from several workloads, so archlint uses only the first in alphabetical order"
     note_objects(draft, ambiguous, f"selects {several}", f"select {several}")
     return _resolve_selector_typos(unselected, directory, objects, pods)
 

@@ -127,7 +127,9 @@ def draft_objects(objects: Objects, draft: Draft, *, is_all_read: bool = True) -
     _note_selector_mismatches(workloads, draft)
     _note_unknown_strategies(workloads, draft)
     _state_system_name(workloads, draft)
-    note_objects(draft, objects.templates, "is a template: render it first", "are templates: render them first")
+    note_objects(
+        draft, objects.templates, "is a template and must be rendered first", "are templates and must be rendered first"
+    )
     note_duplicates(objects, draft)
     note_unknown_kinds(objects, draft)
     draft.configured -= {
@@ -141,8 +143,8 @@ def _without_toolboxes(workloads: list[Workload], draft: Draft) -> list[Workload
     note_objects(
         draft,
         [workload.item for workload in workloads if workload.is_toolbox],
-        "only sleeps; left out",
-        "only sleep; left out",
+        "is ignored because it only sleeps",
+        "are ignored because they only sleep",
     )
     return [workload for workload in workloads if not workload.is_toolbox]
 
@@ -372,8 +374,8 @@ def _note_selector_mismatches(workloads: Sequence[Workload], draft: Draft) -> No
     note_objects(
         draft,
         mismatched,
-        "selects labels that its own pods do not have",
-        "select labels that their own pods do not have",
+        "has a selector that doesn't match its own pod labels",
+        "have selectors that don't match their own pod labels",
     )
 
 
@@ -387,10 +389,8 @@ def _note_unknown_strategies(workloads: Sequence[Workload], draft: Draft) -> Non
         and word not in _STRATEGIES
         and is_certain(workload.item.spec["strategy"]["type"])
     ]
-    plural = "have strategies of deployment that Kubernetes does not know, and so are never updated"
-    note_objects(
-        draft, unknown, "has a strategy of deployment that Kubernetes does not know, and so is never updated", plural
-    )
+    plural = "have an invalid deployment strategy, so Kubernetes never updates them"
+    note_objects(draft, unknown, "has an invalid deployment strategy, so Kubernetes never updates it", plural)
 
 
 def _state_system_name(workloads: Sequence[Workload], draft: Draft) -> None:

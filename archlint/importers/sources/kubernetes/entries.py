@@ -123,8 +123,8 @@ def state_entries(objects: Objects, workloads: Sequence[Workload], directory: Di
     note_objects(
         draft,
         list(unresolved),
-        "leads to a Service that these files do not describe",
-        "lead to Services that are not described",
+        "routes to a Service that isn't defined in these files",
+        "route to Services that aren't defined in these files",
     )
 
 

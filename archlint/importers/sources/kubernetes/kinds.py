@@ -9,6 +9,7 @@ from archlint.importers.sources.kubernetes.annotations import BACKEND_CONFIG, MI
 from archlint.importers.sources.kubernetes.entries import INGRESS_ROUTES, OPENSHIFT_ROUTE, ROUTES
 from archlint.importers.sources.kubernetes.operators import others, postgres, strimzi
 from archlint.importers.sources.kubernetes.retried_writes import SERVICE_PROFILE
+from archlint.importers.sources.kubernetes.telling import name_object
 from archlint.production.objects import Object, Objects
 from archlint.production.parts import Part
 from archlint.production.workloads import KNATIVE, SCALED_OBJECT, SERVING, WORKING
@@ -51,11 +52,11 @@ def note_duplicates(objects: Objects, draft: Draft) -> None:
     duplicates = [(dropped, kept) for dropped, kept in objects.twice if not _is_ignored_kind(dropped.kind)]
     if duplicates:
         dropped, kept = duplicates[0]
-        more = f", and so are {len(duplicates) - 1} more objects" if len(duplicates) > 2 else ""
-        more = f", and so is {duplicates[1][0]}" if len(duplicates) == 2 else more
+        more = f", and {len(duplicates) - 1} more objects have duplicates" if len(duplicates) > 2 else ""
+        more = f", and {name_object(duplicates[1][0])} has a duplicate too" if len(duplicates) == 2 else more
         message = (
-            f"{dropped} is described twice, also in {kept.origin}{more}; the fuller is read, "
-            "unless a kustomization chooses one (`--from kustomize`)"
+            f"{name_object(dropped)} is also defined in {kept.origin}{more}. "
+            "The more complete definition is used unless a kustomization selects one (`--from kustomize`)"
         )
         subjects = [kept.origin.file.name, *first_subjects([item for item, _ in duplicates], 1)]
         draft.note(message, dropped.origin, kind="duplicate-objects", subjects=subjects)
@@ -105,6 +106,6 @@ def note_unknown_kinds(objects: Objects, draft: Draft) -> None:
         if kind in _READ_KINDS or _is_ignored_kind(kind):
             continue
         name = f"{plain} ({group})" if group else plain
-        count = f"{len(items)} objects" if len(items) > 1 else "one object"
-        message = f"objects of kind {name} are not understood; {count} left out"
+        count = f"{len(items)} objects" if len(items) > 1 else "1 object"
+        message = f"ignored {count} of the unsupported kind {name}"
         draft.note(message, items[0].origin, kind="unknown-kind", subjects=[kind], label=plain)

@@ -7,11 +7,13 @@ from decimal import Decimal
 from types import MappingProxyType
 
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.quantities import share
 from archlint.importers.drafting.verdicts import state_verdicts
 from archlint.importers.sources.kubernetes.amounts import count_or_share
-from archlint.importers.sources.kubernetes.telling import note_objects
+from archlint.importers.sources.kubernetes.telling import name_object, note_objects
 from archlint.importers.sources.kubernetes.workloads import Workload
+from archlint.phrases import listed_names
 from archlint.production.certainty import Selectors, is_certain
 from archlint.production.objects import Object, Objects
 from archlint.production.parts import Origin, Part
@@ -117,16 +119,16 @@ class Scaling:
         note_objects(
             draft,
             duplicates,
-            "scales what another one scales too; the lower bound counts",
-            "scale what others scale too; the lower bound counts",
+            "targets the same workload as another autoscaler, so archlint uses the lower minimum",
+            "target the same workloads as other autoscalers, so archlint uses the lower minimum",
         )
         if workload_keys:
             without_target = [item for item in without_target if not _state_stray(strays.autoscaler(item, self.of))]
             note_objects(
                 draft,
                 without_target,
-                "scales what these files do not describe",
-                "scale what these files do not describe",
+                "targets a workload that isn't defined in these files",
+                "target workloads that aren't defined in these files",
             )
 
     def _note_fixed_scalers(self, objects: Objects, draft: Draft) -> None:
@@ -135,7 +137,10 @@ class Scaling:
             item for item, scaler in _scalers(objects) if scaler.most is not None and scaler.most <= (scaler.least or 0)
         ]
         note_objects(
-            draft, fixed, "never scales: its bounds are one number", "never scale: their bounds are one number"
+            draft,
+            fixed,
+            "never scales because its maximum isn't above its minimum",
+            "never scale because their maximum isn't above their minimum",
         )
 
     def of(self, workload: Workload) -> Scaler | None:
@@ -335,7 +340,10 @@ def state_budgets(
     seen: set[tuple[object, ...]] = set()
     for budget in objects.of("PodDisruptionBudget"):
         if (part := _share_above_100(budget)) is not None:
-            message = f"Kubernetes refuses {budget}: `{part.name}: {part.text()}` is above 100%; left out"
+            message = (
+                f"ignored {name_object(budget)} "
+                f"because `{part.name}: {part.text()}` is above 100%, which Kubernetes rejects"
+            )
             subjects = [budget.name, part.name]
             draft.note(message, part.origin, kind="refused-budget", subjects=subjects, label=budget.name)
             continue
@@ -428,17 +436,17 @@ def state_budget(component: Component, budget: Object) -> None:
 
 def _note_unmatched_budgets(budgets: list[Object], draft: Draft) -> None:
     """Add notes on budgets that select no pod of these files, and on those that block evictions or have no selector."""
-    names = ", ".join(budget.name for budget in budgets[:5]) + (" ..." if len(budgets) > 5 else "")
-    message = f"no pods of these files are selected by PodDisruptionBudget {names}"
-    draft.note(message, budgets[0].origin, kind="unmatched-budgets", subjects=[names])
+    names = [budget.name for budget in budgets]
+    message = f"no pods in these files match PodDisruptionBudget {listed_names(names, 'or', most=6)}"
+    draft.note(message, budgets[0].origin, kind="unmatched-budgets", subjects=first_subjects(names))
     for budget in budgets:
         blocking = blocking_field(budget)
         if blocking is not None:
-            message = f"{budget} lets no pod be evicted: `{blocking.name}: {blocking.text()}`"
+            message = f"{name_object(budget)} blocks all evictions (`{blocking.name}: {blocking.text()}`)"
             subjects = [budget.name, blocking.name]
             draft.note(message, blocking.origin, kind="blocking-budget", subjects=subjects, label=budget.name)
         elif _budget_selector(budget) is None:
-            message = f"{budget} has no selector, so it protects no pod"
+            message = f"{name_object(budget)} has no selector, so it protects no pods"
             draft.note(
                 message, budget.origin, kind="budget-without-selector", subjects=[budget.name], label=budget.name
             )

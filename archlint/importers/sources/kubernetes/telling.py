@@ -9,13 +9,18 @@ from archlint.importers.drafting.notes import first_subjects, join_names
 from archlint.production.objects import Object
 
 
+def name_object(item: Object) -> str:
+    return f"{item.plain_kind} '{item.name}'"
+
+
 def note_objects(draft: Draft, items: Sequence[Object], singular: str, plural: str) -> None:
-    """Add one note: `Service a <singular>` for one object, `3 objects <plural>: a, b, c` for several, none for none."""
+    """Add one note: `Service 'a' <singular>` for one object, `2 Service objects ('a', 'b') <plural>` for several."""
     if len(items) == 1:
-        draft.note(f"{items[0]} {singular}", items[0].origin, kind=singular, subjects=items, label=items[0].name)
+        message = f"{name_object(items[0])} {singular}"
+        draft.note(message, items[0].origin, kind=singular, subjects=items, label=items[0].name)
     elif items:
         kinds = {item.plain_kind for item in items}
-        names = join_names([item.name if len(kinds) == 1 else str(item) for item in items])
-        of_kind = f" of kind {items[0].plain_kind}" if len(kinds) == 1 else ""
-        message = f"{len(items)} objects{of_kind} {plural}: {names}"
+        names = join_names([f"'{item.name}'" if len(kinds) == 1 else name_object(item) for item in items])
+        shared_kind = f" {items[0].plain_kind}" if len(kinds) == 1 else ""
+        message = f"{len(items)}{shared_kind} objects ({names}) {plural}"
         draft.note(message, items[0].origin, kind=plural, subjects=first_subjects(items))

@@ -37,7 +37,7 @@ def state_unselected(
             _draft_service_without_pods(service, directory, draft)
         else:
             unsure.append(service)
-    note_objects(draft, unsure, "selects no pod that these files describe", "select no pod that these files describe")
+    note_objects(draft, unsure, "matches no pods in these files", "match no pods in these files")
 
 
 def _folder(item: Object) -> str:

@@ -33,7 +33,7 @@ def flow_of(draft: Draft, service: str, name: str, origin: Origin) -> Statement 
     """
     entry = slug(service)
     if not entry:
-        draft.note("an objective names no service; left out", origin)
+        draft.note("ignored an SLO because it doesn't specify a service", origin)
         return None
     generic_words = {*entry.split("-"), *_MEASURE_WORDS}
     rest = "-".join(word for word in slug(name).split("-") if word not in generic_words)
@@ -50,7 +50,7 @@ def state_goal(draft: Draft, flow: Statement, target: Part, share: float | None,
     """
     if share is None or not 0 < share <= 1:
         kind = "invalid-target"
-        reason = f"`{target.text()}` is no target"
+        reason = f"`{target.text()}` isn't a valid target"
     elif isinstance(indicator, Unclassified):
         kind = ""
         reason = indicator.why
@@ -63,14 +63,16 @@ def state_goal(draft: Draft, flow: Statement, target: Part, share: float | None,
     else:
         kind = "unsupported-quantile"
         supported = ", ".join(f"{100 * float(known_quantile):g}%" for known_quantile in QUANTILES)
-        reason = f"a latency for {100 * (indicator.quantile or share):g}% of requests; the manifest knows {supported}"
-    draft.note(f"{reason}; left out", target.origin, kind=kind)
+        reason = (
+            f"its latency target covers {100 * (indicator.quantile or share):g}% of requests (supported: {supported})"
+        )
+    draft.note(f"ignored an SLO because {reason}", target.origin, kind=kind)
     return False
 
 
 def indicator_from_name(name: str) -> Indicator:
     """Guess the indicator of an objective that has only a name and a target."""
-    return Availability() if names_availability(name) else Unclassified("an objective without an indicator")
+    return Availability() if names_availability(name) else Unclassified("it has no indicator")
 
 
 def state_window(draft: Draft, flow: Statement, text: str | None, origin: Origin) -> None:
@@ -81,7 +83,7 @@ def state_window(draft: Draft, flow: Statement, text: str | None, origin: Origin
     if seconds and not _WINDOW_PART.sub("", text).strip():
         flow.state("slo.window", quantities.duration(seconds), origin)
     else:
-        draft.note(f"`{text}` is no window; left out", origin, kind="invalid-window")
+        draft.note(f"ignored the invalid SLO window `{text}`", origin, kind="invalid-window")
 
 
 def texts_below(part: Part) -> str:

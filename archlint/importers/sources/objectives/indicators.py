@@ -74,7 +74,7 @@ def classify_events(queries: str, name: str, description: str = "", *, counts_go
     ]
     if limits:
         distinct = set(limits)
-        return limits[0] if len(distinct) == 1 else Unclassified("an indicator with several limits")
+        return limits[0] if len(distinct) == 1 else Unclassified("its indicator has several thresholds")
     # The count of a histogram of durations counts all requests, whatever they took.
     query_words = _words(_COUNTER.sub(" ", re.sub(_STRING, lambda text: _outcome_or_time_word(text[0]), queries)))
     is_named_availability = bool(name_words & _AVAILABILITY_WORDS)
@@ -85,14 +85,14 @@ def classify_events(queries: str, name: str, description: str = "", *, counts_go
         or _names_another_measure(name)
         or _compares_with_limit(queries)
     ):
-        return Unclassified("an indicator of a latency or another measure, whose limit is not known")
+        return Unclassified("its indicator measures latency or another metric with an unknown threshold")
     # Requests that have succeeded and are still bad were bad for another reason.
     is_of_successes = not counts_good and "-" not in re.sub(_STRING, "", queries) and _selects_only_successes(queries)
     if is_named_availability or (
         (name_words | query_words) & _OUTCOME_WORDS and not query_words & _OTHER_MEASURE_WORDS and not is_of_successes
     ):
         return Availability()
-    return Unclassified("an indicator that shows neither an availability nor a latency")
+    return Unclassified("its indicator measures neither availability nor latency")
 
 
 def classify_threshold(query: str, limit: float) -> Indicator:
@@ -101,7 +101,7 @@ def classify_threshold(query: str, limit: float) -> Indicator:
     if not isinstance(indicator, Latency):
         return indicator
     if re.search(r"[*/]|_sum\b|\bavg", re.sub(_STRING, "", query)):
-        return Unclassified("a threshold on a mean, or on a figure in another unit")
+        return Unclassified("its threshold applies to an average or to a value in another unit")
     return Latency(indicator.seconds, float(quantile[1]) if quantile else None)
 
 
@@ -124,7 +124,7 @@ def _bucket_limits(queries: str) -> list[Indicator]:
         for operator, text in _BOUND.findall(matchers):
             bounds = _finite_bounds(text[1:-1]) if operator in ("=", "=~") else None
             if bounds is None:
-                limits.append(Unclassified("a pattern of buckets that is not one limit"))
+                limits.append(Unclassified("its bucket pattern doesn't match a single threshold"))
             limits += [_latency_limit(bound, metric or matchers) for bound in bounds or ()]
     return limits
 
@@ -142,9 +142,9 @@ def _latency_limit(bound: float, metric: str) -> Indicator:
     """Return a bound as a latency in seconds, or as unclassified. The unit must be in the name of the metric."""
     unit = unit_of(re.sub(r"\W", "_", _without_labels(metric)))
     if _words(_without_labels(metric)) & _OTHER_MEASURE_WORDS:
-        return Unclassified("a limit on something else than the latency of requests")
+        return Unclassified("its threshold isn't for request latency")
     if unit is None or bound <= 0:
-        return Unclassified(f"a limit of {bound:g} whose unit is not known")
+        return Unclassified(f"its threshold of {bound:g} has an unknown unit")
     return Latency(round(bound / PER_SECOND[unit], 9))
 
 

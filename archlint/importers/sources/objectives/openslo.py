@@ -76,14 +76,14 @@ def _classify_indicator(slo: Part, goal: Part, holder: Part, indicators: Mapping
     if indicator["thresholdMetric"]:
         limit = goal["value"].number()
         if limit is None or (goal["op"].text() or "lte") not in ("lt", "lte"):
-            return Unclassified("a threshold that is no upper limit")
+            return Unclassified("its threshold isn't an upper limit")
         return classify_threshold(_query_text(indicator["thresholdMetric"]), limit)
     if ratio := goal.first("ratioMetric", "ratioMetrics") or indicator.first("ratioMetric", "ratioMetrics"):
         query = _query_text(ratio.first("good", "bad", "raw"))
         counts_good = bool(ratio["good"]) or ratio["rawType"].text() == "success"
         return classify_events(query, name, description, counts_good=counts_good)
     if reference or inline:
-        return Unclassified("an indicator that is not in these files, or has no metric")
+        return Unclassified("its indicator isn't in these files or has no metric")
     return indicator_from_name(name)
 
 

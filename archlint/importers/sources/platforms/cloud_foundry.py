@@ -72,9 +72,11 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
         filled = _fill_variables(manifest, _variables_for(repository, path, manifest))
         counts = [process["instances"] for app in _applications(filled) for process in _processes(app).values()]
         if any(count.is_unknown for count in counts):
-            repository.unread(path, FORM, "variables hide its instances", "give them with --var-file")
+            repository.unread(
+                path, FORM, "its instance count depends on variables", "pass the variables with `--var-file`"
+            )
         elif all(count.integer() == 0 for count in counts):
-            repository.unread(path, FORM, "it starts no instance", "give what `cf create-app-manifest` writes")
+            repository.unread(path, FORM, "it starts no instances", "check the output of `cf create-app-manifest`")
         if strategy := repository.pipelines.strategy_of_push():
             filled = merged(filled, placed({_STRATEGY: strategy}, filled.origin))
         yield ExpandedFile(manifests[path].file, [filled])
@@ -99,7 +101,7 @@ def _with_inherited(repository: Repository, path: str, manifest: Part) -> Part:
         return manifest
     inherited = repository.documents(parent) if parent else ()
     if not inherited:
-        repository.unread(path, FORM, "the manifest that it inherits from is not in the repository")
+        repository.unread(path, FORM, "the manifest it inherits from is not in the repository")
     return merged(inherited[0], manifest) if inherited else manifest
 
 
@@ -253,7 +255,7 @@ def _draft_bound_service(component: Component, service: Part, draft: Draft) -> N
     name = as_name(service.text() or "")
     kind = kinds.kind_of_type(name.removeprefix(component.name)) if name else None
     if kind is None or kind.section not in ("datastores", "caches", "brokers"):
-        message = f"the name of the service {name} does not show what it is; left out"
+        message = f"ignored the bound service '{name}' because its type can't be inferred from its name"
         if name and all(remark.message != message for remark in draft.remarks):
             draft.note(message, service.origin, kind="unknown-service", subjects=[name], label=name)
         return

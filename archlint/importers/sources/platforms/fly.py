@@ -89,7 +89,9 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         )
     if uncounted := [component for component, _ in running if component.stated(INSTANCES) is None]:
         draft.note(
-            "fly.toml does not say how many machines run: state `replicas` (`fly scale show`)", uncounted[0].origin
+            "fly.toml doesn't say how many machines run. "
+            "Get the count with `fly scale show` and set `replicas` in a manifest",
+            uncounted[0].origin,
         )
 
 

@@ -71,7 +71,9 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
             overrides = _read_config(repository, chosen)
             config = overrides and merged(bases[path], overrides)
         if config is None or not (config["servers"] or config["accessories"]):
-            repository.unread(chosen or path, FORM, "the servers of production are not known", "choose with --env")
+            repository.unread(
+                chosen or path, FORM, "its production servers are unknown", "choose a destination with `--env`"
+            )
         else:
             hosts = {host for _, role in _roles(config) for host in _host_names(role)}
             configs[Application(path, FORM, config["service"].text() or path, hosts)] = chosen, config
@@ -104,7 +106,7 @@ def _read_config(repository: Repository, path: str) -> Part | None:
     except SourceError:
         if posixpath.basename(posixpath.dirname(path)) == "config":
             repository.claim([path])
-            repository.unread(path, FORM, "it is not YAML until its ERB is run")
+            repository.unread(path, FORM, "it isn't valid YAML until its ERB is rendered")
         return None
 
 
@@ -204,7 +206,7 @@ def _state_hosts(component: Component, hosts: list[str], stated: Part, draft: Dr
         component.state(INSTANCES, len(names), stated.origin.noted("one container on each host"))
         component.state("domains.host", names[0] if len(names) == 1 else names, stated.origin)
     elif hosts:
-        message = f"ERB chooses the hosts of {component.name}: state its `replicas`"
+        message = f"the hosts for '{component.name}' are computed in ERB. Set its `replicas` in a manifest"
         draft.note(message, stated.origin, kind="computed-hosts", subjects=[component.name])
 
 

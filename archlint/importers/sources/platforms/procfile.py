@@ -115,7 +115,9 @@ def draft_from(sources: Sources, draft: Draft) -> None:
                 is_ambiguous = len(sources.files) > 1 or draft.find(process) is not None
                 name = as_name(f"{folder or 'app'}-{process}" if is_ambiguous else process)
                 _draft_process(name, line, file, draft)
-    draft.note("a Procfile does not say how many processes run: state `replicas`", file=sources.files[0].name)
+    draft.note(
+        "a Procfile doesn't say how many processes run. Set `replicas` in a manifest", file=sources.files[0].name
+    )
 
 
 def _processes_to_draft(file: SourceFile, sources: Sources, draft: Draft) -> dict[str, re.Match[str]]:

@@ -46,7 +46,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
 
 
 IMPORTER = Importer(
-    title="a service graph: Kiali's, or metrics of OpenTelemetry or Istio",
+    title="a service graph (from Kiali, or from OpenTelemetry or Istio metrics)",
     recognises=recognises,
     draft_from=draft_from,
     is_partial=True,

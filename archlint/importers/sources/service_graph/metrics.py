@@ -132,7 +132,7 @@ def read_series(series: Iterable[Series], graph: Graph, draft: Draft) -> None:
         elif counter.value:
             _add_call(counter, *ends, graph)
     if incomplete:
-        message = f"{incomplete} series name only one end of a call, or none; left out"
+        message = f"ignored {incomplete} series with a missing caller or callee"
         draft.note(message, kind="incomplete-series", subjects=[])
 
 

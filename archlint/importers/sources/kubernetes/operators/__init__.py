@@ -67,4 +67,9 @@ def draft_components(resources: Sequence[Resource], around: DraftContext) -> Non
         if resource.item.kind == strimzi.KAFKA and resource.section == "brokers"
     }
     orphans = strimzi.state_topics(around.objects, clusters, around)
-    note_objects(around.draft, orphans, "belongs to no Kafka of these files", "belong to no Kafka of these files")
+    note_objects(
+        around.draft,
+        orphans,
+        "doesn't belong to any Kafka cluster in these files",
+        "don't belong to any Kafka cluster in these files",
+    )

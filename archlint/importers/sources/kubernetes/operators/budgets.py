@@ -25,7 +25,7 @@ _BUDGET = "scheduling.disruption_budget"
 _REMEDY_FOR_DEFAULT_BUDGET = {
     CLUSTER: "For CloudNativePG, raise `instances`, or set `enablePDB: false`.",
     ZALANDO: "Raise `numberOfInstances`, or set `enable_pod_disruption_budget: false` for the operator.",
-    "RedisFailover.databases.spotahome.com": "This operator always makes the budget: raise `redis.replicas`.",
+    "RedisFailover.databases.spotahome.com": "This operator always creates the budget, so raise `redis.replicas`.",
 }
 """The kinds whose operator makes a budget by default, each with the remedy in that operator's words."""
 _BUDGET_PATHS: Mapping[str, tuple[str | int, ...]] = {

@@ -71,7 +71,7 @@ def _state_zalando(resource: Resource, component: Component, around: DraftContex
     if synchronous.flag() is not None and (count(spec["numberOfInstances"]) or 0) > 1:
         component.state("replication.mode", "sync" if synchronous.flag() else "async", synchronous.origin)
     if spec["standby"].is_mapping:
-        message = f"{component.name} is a standby: state its source as `replica_of`"
+        message = f"'{component.name}' is a standby. Declare its primary with `replica_of` in a manifest"
         around.draft.note(message, spec["standby"].origin, kind="standby", subjects=[component.name])
     schedule = spec["logicalBackupSchedule"]
     if spec["enableLogicalBackup"].flag() and is_certain(schedule):
