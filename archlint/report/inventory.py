@@ -46,10 +46,8 @@ def what_was_not_read(contents: Contents, *, with_environments: bool = True) -> 
     if groups := _unread_groups(contents):
         example = next((group[0] for group in groups if group[0].advice), groups[0][0])
         forms = ", ".join(counted(len(group), group[0].form) for group in groups)
-        reason = f" ({example.reason})" if example.reason else ""
-        advice = f" To include it, {example.advice}." if example.advice else ""
         lead = ", such as" if len(contents.of("unread")) > 1 else " at"
-        lines.append(f"Not read: {forms}{lead} {example.path}{reason}.{advice}")
+        lines.append(f"Not read: {forms}{lead} {_path_with_reason(example)}")
     return [visible(line) for line in (*lines, *_set_aside_lines(contents))]
 
 
@@ -130,7 +128,9 @@ def _unread_groups(contents: Contents) -> list[list[Entry]]:
 
 
 def _path_with_reason(entry: Entry) -> str:
-    return f"{entry.path}: {'; '.join(filter(None, (entry.reason, entry.advice)))}."
+    reason = f" ({entry.reason})" if entry.reason else ""
+    advice = f" To include it, {entry.advice}." if entry.advice else ""
+    return f"{entry.path}{reason}.{advice}"
 
 
 def _names_that_fit(names: Sequence[str], width: int) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from archlint.phrases import listed_names
-from archlint.system.elements import Call, Component, Flow
+from archlint.system.elements import Call, Component, Consume, Element, Flow, Publish
 
 
 def name_targets(call: Call) -> str:
@@ -20,10 +20,16 @@ def name_flows(names: Sequence[str], most: int | None = None) -> str:
     return f"the flows {listed_names(names, most=most)}"
 
 
-def name_element(element: Call | Component | Flow) -> str:
-    """Return `the call from 'web' to 'orders'`, `'web'` or `the 'buy' flow`."""
+def name_element(element: Element) -> str:
+    """Return a phrase such as `the call from 'web' to 'orders'`, `'web'` or `the 'buy' flow`."""
     if isinstance(element, Call):
         return f"the call from '{element.caller.label}' to {name_targets(element)}"
     if isinstance(element, Flow):
         return name_flows([element.label])
-    return f"'{element.label}'"
+    if isinstance(element, Consume):
+        return f"the '{element.consumer.label}' consumer of '{element.name}'"
+    if isinstance(element, Publish):
+        return f"publishing from '{element.publisher.label}' to '{element.name}'"
+    if isinstance(element, Component):
+        return f"'{element.label}'"
+    return f"{element.kind} '{element.name}'"

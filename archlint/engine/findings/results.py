@@ -186,6 +186,12 @@ class MissingFields:
     is_managed: bool = False
 
 
+def name_owner(owner: str) -> str:
+    """Return the `owner` of missing fields with its name in quotes: `'web'`, or `flow 'buy'`."""
+    kind, space, name = owner.rpartition(" ")
+    return f"{kind}{space}'{name}'"
+
+
 @dataclass(frozen=True, slots=True)
 class ReportedFinding:
     """A finding with its place, ready to be written in any format.

@@ -16,13 +16,16 @@ from collections import Counter, defaultdict
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.results import name_owner
 from archlint.engine.running.missing_fields import has_field, missing_fields_of
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.subjects import IN_FILES
 from archlint.engine.running.visiting import is_built_in
+from archlint.phrases import listed
 from archlint.plugin import INFO, WARNING, Check, Element, Finding
 from archlint.records import replace
 from archlint.system.elements import System
+from archlint.system.naming import name_element
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
@@ -164,19 +167,25 @@ def _unproven_finding(check: Check, element: Element, needs: tuple[str, ...]) ->
         message = f"Can't verify '{element.name}' because the files don't determine {_join_in_backticks(needs)}"
         remedy = "Set the value in the files, or pass it with `--values` or `--var-file`."
         return Finding(at=element, severity=WARNING, key="unproven", message=message, remedy=remedy)
-    entries = [f"{_join_in_backticks(entry.fields)} on '{entry.owner}'" for entry in missing_fields_of(element, needs)]
+    entries = [
+        f"{_list_fields(entry.fields)} on {name_owner(entry.owner)}" for entry in missing_fields_of(element, needs)
+    ]
     if len(entries) > _MAX_NAMED_OWNERS:
         entries[_MAX_NAMED_OWNERS:] = [f"fields on {len(entries) - _MAX_NAMED_OWNERS:,} more"]
-    missing = " and ".join(entries)
+    missing = ", and ".join(entries)
     reason = f"without {missing}" if missing else "from the declared values"
     return Finding(
         at=element,
         field=next((need for need in needs if has_field(element, need)), ""),
         severity=WARNING,
-        message=f"Can't verify {element.kind} '{element.name}' {reason}",
+        message=f"Can't verify {name_element(element)} {reason}",
         remedy=f"Set {missing}." if missing else f"Run `archlint explain {check.code}` to see what the check needs.",
         cause=f"unproven {check.code} {_join_in_backticks(needs)}",
     )
+
+
+def _list_fields(fields: tuple[str, ...]) -> str:
+    return listed([f"`{field}`" for field in fields])
 
 
 def _join_in_backticks(fields: tuple[str, ...]) -> str:

@@ -97,7 +97,7 @@ class Findings:
             if with_fixes and repeat.remedy and (kind := kind_of_fix(repeat)) not in said:
                 said.add(kind)
                 text = f"{with_full_stop(repeat.message)} Fix: {repeat.remedy}"
-            rule = self._writer.text(f"{repeat.severity.label} {repeat.selector}")
+            rule = self._writer.text(f"{repeat.selector} ({repeat.severity.label})")
             items.append(f"Also {rule} at {self._named_place(repeat)}: {self._writer.text(text)}")
         return cut(_ROOM_FOR_REPEATS, items)
 

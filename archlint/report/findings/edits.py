@@ -125,6 +125,6 @@ def named_edit_lines(report: Report, since: Since) -> Iterator[str]:
     replacements = [edit for edit in since.named_edits if edit.kind == "replaced"]
     edits = [edit for edit in edits if edit.kind != "replaced"]
     for edit in (*replacements, *edits[:_MOST_ON_SCREEN]):
-        yield f"{label_of(edit)}: {edit.file}:{edit.line} {sentence_of(edit)}."
+        yield f"{label_of(edit)}: {sentence_of(edit)} ({edit.file}:{edit.line})."
     if len(edits) > _MOST_ON_SCREEN:
         yield f"Other edits: {summary_line(edits[_MOST_ON_SCREEN:])} (`--format markdown` lists them)."

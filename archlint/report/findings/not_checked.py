@@ -8,9 +8,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.results import name_owner
 from archlint.knowledge.subjects import subjects_by_field
 from archlint.manifest.text.credentials import without_credentials
-from archlint.phrases import listed
+from archlint.phrases import listed, listed_names
 from archlint.records import replace
 from archlint.report.style import wrapped
 
@@ -76,7 +77,8 @@ def _open_limits(report: Report) -> Iterator[str]:
     if report.uncompared_ceilings:
         yield listed(report.uncompared_ceilings, most=_NAMES_OF_LIMITS)
     if report.without_limits:
-        yield f"limits of {listed(report.without_limits, most=_NAMES_OF_LIMITS)}"
+        names = (entry.partition(" ")[0] for entry in report.without_limits)  # as in JSON: `search (Solr)`
+        yield f"technology limits ({listed_names(names, most=_NAMES_OF_LIMITS)})"
 
 
 def _without_managed_sizes(entry: MissingFields) -> MissingFields:
@@ -117,12 +119,6 @@ def _fields_by_owner(missing: Sequence[MissingFields]) -> Iterator[tuple[str, tu
         name = f"{system}/{owner}" if has_several_systems and owner != f"system {system}" else owner
         # Each text is searched alone: in a sentence, a component named `auth` would hide the words after it.
         yield without_credentials(name), outermost(map(without_credentials, fields[system, owner]))
-
-
-def name_owner(owner: str) -> str:
-    """Return the owner of missing fields with its name in quotes: `'web'`, or `flow 'buy'`."""
-    kind, space, name = owner.rpartition(" ")
-    return f"{kind}{space}'{name}'"
 
 
 def outermost(fields: Iterable[str]) -> tuple[str, ...]:

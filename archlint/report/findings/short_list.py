@@ -46,8 +46,8 @@ def repeat_lines(
         summary = _in_short(repeat)
         if summaries[summary] > 1 and (subject := subject_of(repeat)):
             summary += f" ({subject})"
-        severity = "" if repeat.severity == findings[0].severity else f"{repeat.severity.label} "
-        text = f"Also {severity}{repeat.selector} at {repeat.file}:{repeat.place.line}: {summary}"
+        severity = "" if repeat.severity == findings[0].severity else f" ({repeat.severity.label})"
+        text = f"Also {repeat.selector}{severity} at {repeat.file}:{repeat.place.line}: {summary}"
         yield from wrapped(text, options.columns, indent, indent + _INDENT)
     if rest := len(repeats) - len(shown):
         yield f"{indent}Also {rest:,} more (`--format json` lists all)"

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.needed_ignores import merge_ignores
-from archlint.engine.findings.results import MissingFields
+from archlint.engine.findings.results import MissingFields, name_owner
 from archlint.phrases import listed
 from archlint.records import replace
-from archlint.report.findings.not_checked import name_owner, outermost
+from archlint.report.findings.not_checked import outermost
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
