@@ -31,7 +31,7 @@ def with_step_in_each(remedy: Remedy, step: Remedy) -> Fix:
 
 def accept_risk(code: str) -> str:
     """Return the instruction to accept a finding of this check, with no period."""
-    return f"Accept the risk and suppress this finding (`# archlint: ignore[{code}] REASON`)"
+    return f"Accept the risk with a suppression comment on this line (`# archlint: ignore[{code}] REASON`)"
 
 
 def listed_changes(changes: Sequence[Remedy]) -> Fix:

@@ -23,7 +23,7 @@ def assume_data_matters(store: Component) -> tuple[str, ...]:
         return ()
     denial = _BEST_EFFORT
     if isinstance(store, Datastore):
-        denial += ", or declare it a projection with `rebuildable: true`"
+        denial += ", or declare it as a projection with `rebuildable: true`"
     return (f"losing the data in '{store.label}' is harmful. If not, set {denial}",)
 
 

@@ -18,9 +18,9 @@ def can_use_outbox(publish: Publish) -> bool:
 
 def advise_outbox(publish: Publish) -> Remedy:
     """Return the instruction to publish from an outbox, with no period, or "" if no store can hold one."""
-    return (
-        "Publish through a transactional outbox (" + quoted_edit("via: outbox") + ")" if can_use_outbox(publish) else ""
-    )
+    if not can_use_outbox(publish):
+        return ""
+    return "Publish through a transactional outbox (" + quoted_edit("via: outbox") + ")"
 
 
 def place_of_outbox(store: Component) -> str:
@@ -59,7 +59,9 @@ def change_log_of(store: Component) -> str:
 
 def advise_failing() -> Remedy:
     """Return the instruction to fail the work if its publish fails, with no period."""
-    return "Fail the operation when the publish fails, so it is retried (" + quoted_edit("on_failure: fail") + ")"
+    return (
+        "Return an error when publishing fails, so the operation is retried (" + quoted_edit("on_failure: fail") + ")"
+    )
 
 
 def advise_instead_of_drop(publish: Publish) -> Remedy:

@@ -27,7 +27,9 @@ def lock_for_rolling_deploys(service: Component) -> Remedy:
     """Return the sentence to append to advice for a rolling deploy, or "" unless the service must run alone."""
     if not must_run_alone(service):
         return ""
-    return " " + advise_leader_lock(service) + ". Otherwise both versions run them during a deploy."
+    return (
+        " " + advise_leader_lock(service) + ". Otherwise the old and new versions both run the tasks during a deploy."
+    )
 
 
 def _unused_lock_name(service: Component) -> str:

@@ -38,4 +38,4 @@ def limit_new_slot(store: Component) -> Remedy:
         return ""
     if is_too_old_for_limit(store) or named_setting(store, KEPT):
         return ""
-    return ", and cap the WAL its replication slot retains: " + set_wal_limit(store, free_disk_bytes(store))
+    return ", and limit how much WAL the replication slot can retain: " + set_wal_limit(store, free_disk_bytes(store))

@@ -190,13 +190,18 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
     storm, overload = hit.storm, hit.overload if hit.verdict != "many tries" else None
     factors = amplification.factors(storm)
     factors_text = " x ".join("unlimited" if tries == math.inf else show(tries) for tries in factors)
+    layers_text = " across retry layers" if len(factors) > 1 else ""
     is_endless = _has_no_end(storm, amplification)
     multiple_text = "without limit" if is_endless else f"up to {show(storm.tries)}x"
     tries = storm.tries if overload is None else overload.tries
     other_layers = tuple(layer for layer in storm.layers if layer is not call and is_retried(layer))
     balancers = _retrying_balancers(storm)
     multiplying: list[Call | Component] = [*other_layers, *balancers]
-    remedy = f"Add a retry budget to {name_element(call)} (" + quoted_edit("retries.budget: 10%", call) + ")."
+    remedy = (
+        f"Add a retry budget that limits {name_element(call)} to 10% extra load ("
+        + quoted_edit("retries.budget: 10%", call)
+        + ")."
+    )
     if not is_retried(call):
         remedy = (
             f"Limit '{next(iter(balancers)).label}' to two attempts per request"
@@ -218,8 +223,8 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
         field="retries.budget" if is_retried(call) else "through" if call.through else "retries",
         severity=INFO if hit.verdict == "many tries" and _is_gentle(storm, analyses) else SEVERITY[hit.verdict],
         message=(
-            f"Retries multiply the load from '{call.caller.label}' to {name_targets(call)} ({factors_text} attempts). "
-            f"{_consequence(hit, overload, is_endless=is_endless)}"
+            f"Retries multiply the load from '{call.caller.label}' to {name_targets(call)} "
+            f"({factors_text} attempts{layers_text}). {_consequence(hit, overload, is_endless=is_endless)}"
         ),
         summary=fitting(
             f"retries multiply load on '{hit.target.label}' {multiple_text}",
@@ -231,8 +236,8 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
             *(_overload_evidence(overload) if overload is not None else ()),
         ),
         formula=(
-            "amplification = product of min(attempts, "
-            "1 + budget); no recovery if peak x amplification >= capacity and wait > timeout"
+            "amplification = product of min(attempts, 1 + budget); "
+            "no recovery if peak x amplification >= capacity and wait > timeout"
         ),
         clears=tuple(_clears(call, hit, overload, amplification)),
         remedy=remedy,
@@ -331,15 +336,15 @@ def _consequence(hit: Hit, overload: Overload | None, *, is_endless: bool) -> st
     """Return the part of the message that says what the retries do to the target."""
     target = hit.target.label
     if overload is None:
-        when = f"writes to '{target}' conflict" if _retries_only_conflicts(hit.storm) else f"'{target}' fails"
+        when = f"'{target}' has write conflicts" if _retries_only_conflicts(hit.storm) else f"'{target}' fails"
         tries = "an unlimited number of calls" if is_endless else f"up to {show(hit.storm.tries, 'calls')}"
         return f"When {when}, it receives {tries} for each original request"
     outcome = "can't recover" if hit.verdict == "trapped" else "recovers only by chance"
     wait = "forever" if overload.longest_wait == math.inf else f"up to {show(overload.longest_wait, 's')}"
     return (
-        f"In a retry storm, '{target}' receives {show(overload.demand, '/s')}{' or more' * is_endless} "
+        f"In a retry storm, '{target}' receives requests at {show(overload.demand, '/s')}{' or more' * is_endless} "
         f"but can serve only {show(overload.capacity, '/s')}. "
-        f"Requests wait {wait} while callers time out after {show(overload.timeout, 's')}, so '{target}' {outcome}"
+        f"Requests wait {wait} and callers time out after {show(overload.timeout, 's')}, so '{target}' {outcome}"
     )
 
 
@@ -494,6 +499,6 @@ def no_retry_budget(call: Call | Flow, analyses: Analyses) -> Iterator[Finding]:
         exposure=tries / MUCH,
         evidence=(_tries_evidence(tries, is_endless=is_endless),),
         formula="amplification = product of min(attempts, 1 + budget) over all layers",
-        remedy="Add a retry budget to cap the extra load (" + quoted_edit("retries.budget: 10%") + ").",
+        remedy="Add a retry budget to cap the extra load at 10% (" + quoted_edit("retries.budget: 10%") + ").",
         shares=tuple(dict.fromkeys(f"retries of {layer.label}" for layer in layers)),
     )

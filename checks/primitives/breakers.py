@@ -328,7 +328,8 @@ def _shard_loss_findings(call: Call, severity: Severity) -> Iterator[Finding]:
         severity=severity,
         message=(
             f"The circuit breaker on {name_element(call)} trips at a {show(breaker.error_rate, 'fraction')} error "
-            f"rate, but losing the busiest shard fails only {show(share, 'fraction')} of calls"
+            f"rate, but losing the busiest shard fails only {show(share, 'fraction')} of calls, "
+            "so the breaker stays closed"
         ),
         summary=fitting(
             f"circuit breaker misses a failed {name_targets(call)} shard", "circuit breaker misses a failed shard"
@@ -431,7 +432,7 @@ def breaker_without_fallback(call: Call, analyses: Analyses) -> Iterator[Finding
     if not exceeds(downtime, allowed):
         return
     share_text = "" if share == 1 else f"{show(share, 'fraction')} of "
-    lack = "has no fallback (`fallback: none`)" if call.spec.fallback else "declares no `fallback`"
+    lack = "sets `fallback: none`" if call.spec.fallback else "declares no `fallback`"
     shorter = at_most(allowed / share, "s")
     yield Finding(
         at=call,
@@ -440,7 +441,7 @@ def breaker_without_fallback(call: Call, analyses: Analyses) -> Iterator[Finding
             f"'{call.caller.label}' {lack} for {name_targets(call)}. Once the circuit breaker trips, "
             f"{share_text}'{flow.name}' requests fail for {show(open_time, 's')}, "
             f"even if {name_targets(call)} recovers after a second. "
-            f"The error budget is only {show(allowed, 's')} per {show(window, 's')}"
+            f"The error budget allows only {show(allowed, 's')} of downtime per {show(window, 's')}"
         ),
         summary=fitting(
             f"one breaker trip uses up the '{flow.name}' error budget",
@@ -458,7 +459,7 @@ def breaker_without_fallback(call: Call, analyses: Analyses) -> Iterator[Finding
             "Return a degraded response while the breaker is open (" + quoted_edit("fallback: {use: degrade}") + ")",
         ),
         related=(
-            Related(call, "has no fallback", "fallback"),
+            Related(call, "has no fallback" if call.spec.fallback else "declares no fallback", "fallback"),
             Related(flow, "sets the availability target", "slo.availability" if objective else "sla"),
         ),
     )

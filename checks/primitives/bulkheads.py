@@ -209,7 +209,7 @@ def bulkhead_below_normal_load(call: Call, analyses: Analyses) -> Iterator[Findi
         message=(
             f"At peak, each '{call.caller.label}' instance needs {show(round(needed, 1), 'calls')} in flight to "
             f"{name_targets(call)} ({show(rate / count, '/s')} x {show(hold_time, 's')}). "
-            f"Its bulkhead allows only {show(max_concurrent)}, so it rejects calls even when the target is healthy"
+            f"Its bulkhead allows only {show(max_concurrent)}, so calls are rejected even when the target is healthy"
         ),
         summary=fitting(f"bulkhead for {name_targets(call)} rejects normal load", "a bulkhead rejects normal load"),
         exposure=needed / max_concurrent if max_concurrent else None,

@@ -132,7 +132,7 @@ def cache_without_invalidation_or_ttl(cache: Cache, analyses: Analyses) -> Itera
         unstated=unstated,
         question=bool(unstated) and not (spec.ttl is not None and source_changes and not writes_to(cache)),
         remedy=either(
-            "Set a TTL based on how long users can tolerate stale data, such as " + quoted_edit("ttl: 5m"),
+            "Set the TTL to the longest time users can tolerate stale data, such as " + quoted_edit("ttl: 5m"),
             "Invalidate entries when their data changes (" + quoted_edit("invalidation: explicit") + ")",
         ),
     )
@@ -247,7 +247,7 @@ def _findings_without_hit_ratio(
             severity=WARNING,
             message=(
                 f"'{store.label}' can serve reads at {show(capacity, '/s')}, "
-                f"but {FLUSH} of '{cache.label}' raises the load to at least {show(reads, '/s')}"
+                f"but {FLUSH} of '{cache.label}' raises reads to at least {show(reads, '/s')}"
             ),
             summary=_overload_summary(store, reads, capacity),
             exposure=reads / capacity if capacity else None,
@@ -276,7 +276,9 @@ def _findings_without_capacity(cache: Cache, store: Component, analyses: Analyse
             f"and '{store.label}' doesn't declare its read capacity"
         ),
         summary=fitting(
-            f"'{store.label}' gets {cold} if '{cache.label}' is empty", f"a cold cache sends {cold} to '{store.label}'"
+            f"'{store.label}' reads reach {cold} if '{cache.label}' is empty",
+            f"cold cache raises '{store.label}' reads to {cold}",
+            f"cold cache raises load on '{store.label}'",
         ),
         evidence=(Evidence("store reads before", base, "/s"), Evidence("hits at peak", hits, "/s")),
         formula="datastore reads after = reads before + cache hits at peak",
@@ -317,7 +319,7 @@ def _overload_finding(
         severity=INFO if is_brief else ERROR if loss.is_usual and not is_throttled else WARNING,
         message=(
             f"'{store.label}' can serve reads at {show(capacity, '/s')}{next_to_writes}, but {loss.event} of "
-            f"'{cache.label}' raises the load to {show(reads, '/s')} ({entries} lost){refill}"
+            f"'{cache.label}' raises reads to {show(reads, '/s')} ({entries} lost){refill}"
         ),
         also_assumes=() if is_certain else (f"'{cache.label}' has no replicas, since none are declared",),
         summary=_overload_summary(store, reads, capacity),

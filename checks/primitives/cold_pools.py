@@ -34,13 +34,13 @@ def _full_pool_finding(cache: Cache, loss: EntryLoss, pool: FullPool, *, is_cert
         field="pool.size",
         severity=ERROR if is_certain else WARNING,
         summary=fitting(
-            f"a cold '{cache.label}' exhausts the '{call.caller.label}' pool", "a cold cache exhausts a connection pool"
+            f"cold cache exhausts the '{call.caller.label}' connection pool", "a cold cache exhausts a connection pool"
         ),
         message=(
-            f"The connection pools from '{call.caller.label}' to {name_targets(call)} can handle "
+            f"The connection pools from '{call.caller.label}' to {name_targets(call)} can handle calls at "
             f"{show(throughput, '/s')}, but {loss.event} of '{cache.label}' raises the load to "
             f"{show(pool.rate, '/s')}. That needs {show(pool.demand, 'connections')}, "
-            f"and the pools have {show(pool.size)}{refill}"
+            f"and the pools have only {show(pool.size)}{refill}"
         ),
         exposure=pool.demand / pool.size,
         evidence=(

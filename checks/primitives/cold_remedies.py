@@ -29,7 +29,7 @@ def cold_cache_remedy(cache: Cache, store: Component, capacity: float, cold_read
     enough = _edit_capacity(store, capacity, cold_reads / left_for_reads(store, analyses.load))
     more_capacity = f"Raise the capacity of '{store.label}' to " + enough + ", enough to handle an empty cache"
     limit = (
-        f"Limit each instance's concurrent reads from '{store.label}' and reject the excess, "
+        f"Allow each calling instance only a few concurrent reads from '{store.label}' and reject the rest, "
         f"so '{store.label}' stays up while '{cache.label}' warms up"
     )
     if calls := calls_of_misses(cache, store):

@@ -14,7 +14,7 @@ from archlint.analysis.technology import runs
 from archlint.checks.alternatives import quoted_on_each, with_alternative
 from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.default_round_trips import with_default_round_trips
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitted, fitting
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -255,10 +255,10 @@ def lock_without_timeout_or_fencing(lock: Lock, analyses: Analyses) -> Iterator[
             severity=WARNING if _only_saves_work(lock) else None,
             remedy=(
                 "Issue an increasing fencing token to each holder, "
-                "and reject writes with an older one in the datastore (" + quoted_edit("fencing: true") + ")."
+                "and have the datastore reject writes with an older token (" + quoted_edit("fencing: true") + ")."
             ),
             evidence=(Evidence("ttl", ttl, "s"),),
-            related=(Related(lock, "expires after this time", "ttl"),),
+            related=(Related(lock, "sets the lock TTL", "ttl"),),
         )
 
 
@@ -334,7 +334,7 @@ def order_claimed_not_provided(topic: Topic, analyses: Analyses) -> Iterator[Fin
         if gap is not None:
             cause_text = f" ({gap.cause})" if gap.cause else ""
             finding = _broken_order_finding(topic, f"in {gap.technology}, {gap.otherwise}{cause_text}", "", gap)
-            assumes = f"the {gap.technology} default" if gap.is_default else ""
+            assumes = f"the default ordering behaviour of {gap.technology}" if gap.is_default else ""
             yield replace(finding, assumes=assumes, traits=default_trait_if(gap.is_default))
 
 
@@ -356,7 +356,7 @@ def _broken_order_finding(topic: Topic, reason: str, field: str, gap: Missing | 
         at=topic,
         field="ordering",
         message=f"'{topic.label}' declares `ordering: {ordering}`, but {reason}",
-        summary=fitted(f"'{topic.label}' can deliver out of order"),
+        summary=fitting(f"'{topic.label}' can deliver out of order", f"'{topic.short_label}' isn't ordered"),
         remedy=with_alternative(
             keep_order,
             "Drop the ordering guarantee if no consumer needs it (" + quoted_edit("ordering: none") + ")",

@@ -88,8 +88,8 @@ def cache_drops_entries_on_error(cache: Cache, analyses: Analyses) -> Iterator[F
         field="on_error",
         severity=WARNING if refuses_excess(store) or readers_hold_back(cache, store) else ERROR,
         message=(
-            f"When '{store.label}' fails, '{cache.label}' drops its entries and passes on up to {show(reads, '/s')}. "
-            f"'{store.label}' can serve only {show(capacity, '/s')}, so it stays overloaded"
+            f"When '{store.label}' fails, '{cache.label}' drops cached entries and forwards reads at up to "
+            f"{show(reads, '/s')}. '{store.label}' can serve only {show(capacity, '/s')}, so it stays overloaded"
         ),
         summary=fitting(
             f"misses in '{cache.label}' keep '{store.label}' overloaded",

@@ -176,7 +176,7 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
     change_log = change_log_of(reached_by(others[0])[0])
     pattern = next((name for name in patterns_of(call.caller) if name in LOG_BASED or name == "saga"), None)
     problem = (
-        "with no shared transaction"
+        "and nothing coordinates the writes"
         if pattern is None
         else f"and nothing shows that its `{pattern}` pattern covers these writes"
     )
@@ -185,7 +185,7 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
     is_mild = is_conditional or (are_derived and not must_be_kept(call.caller))
     # A write with a key of its own needs no record of keys before it.
     follows_claim = call.spec.idempotency in (None, NONE) and all(map(may_keep_only_keys, others))
-    claim = f"only idempotency keys are stored in {listed_names(other_stores)}. If not, set `backup` there"
+    claim = f"only idempotency keys are stored in {listed_names(other_stores)}. If records are too, set `backup` there"
     assumed_harm = () if is_mild else assume_data_matters(reached_by(call)[0])
     from_log = f"Move this write out of the request, into a consumer that updates '{store}' from {change_log}"
     yield Finding(
@@ -194,7 +194,7 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
         also_assumes=(claim,) if follows_claim else (*_assumed_apart([call, *others]), *assumed_harm),
         message=(
             f"'{service}' writes to {all_stores} in one request, {problem}. "
-            "A crash between the writes leaves them out of sync"
+            "A crash in between leaves the data out of sync"
         ),
         summary=_dual_write_summary(all_stores, call.caller),
         related=tuple(Related(other, "this is the other write", field="to") for other in others),
@@ -296,7 +296,7 @@ def _publish_remedy(publish: Publish, stores: list[Component], severity: Severit
     return either(
         # A reconciliation makes the finding information, and does not end it.
         "" if severity == INFO else reconcile + " (" + quoted_edit("reconciliation: {every: 1h}") + ")",
-        manual_step(f"Keep only the publish here, and write to '{label}' from a consumer of '{publish.name}'"),
+        manual_step(f"Only publish the message, and move the '{label}' write to a consumer of '{publish.name}'"),
     )
 
 
@@ -307,7 +307,7 @@ def _outbox_remedy(publish: Publish, store: Component) -> Remedy:
     from_log = f"Publish from {change_log} (" + quoted_edit("via: cdc") + acks + ")" + limit_new_slot(store)
     if behaves(store, "stores-events"):  # each record is already a message
         return from_log + "."
-    save = f"Store the message {place_of_outbox(store)}, and publish it from there with a relay"
+    save = f"Store the message {place_of_outbox(store)}, and have a relay publish it"
     return either(save + " (" + quoted_edit("via: outbox") + acks + ")", from_log if change_log else "")
 
 
@@ -338,7 +338,9 @@ def _write_and_publish_findings(publish: Publish, analyses: Analyses) -> Iterato
             "A crash between the two steps can leave the data and the messages out of sync"
         )
     if is_called_relay(publish):
-        message += f". This is safe if '{service}' is a relay that marks messages as sent only after publishing them"
+        message += (
+            f". This doesn't apply if '{service}' is a relay that marks messages as sent only after publishing them"
+        )
     if is_replayed := all(_is_replayed(call, publish) for call, _ in writes):
         message += ". Redelivery completes both steps, unless the message is skipped as a duplicate"
     may_be_lost = is_disposable(publish.topic, publish.publisher) or is_of_best_effort_flows(publish)
@@ -471,7 +473,7 @@ def _lost_job_finding(consume: Consume, early: LibraryDefault, analyses: Analyse
         summary=f"'{name}' loses jobs if it crashes",
         message=(
             f"{library} removes a job from '{consume.name}' before the job finishes, "
-            f"so it is lost if '{name}' is killed"
+            f"so the job is lost if '{name}' is killed"
         ),
         remedy=f"Enable `{key}` in {library}. " + _commit_later_remedy(consume, analyses),
         also_assumes=assume_messages_matter(consume.topic) if is_harmful else (),

@@ -46,6 +46,7 @@ from archlint.analysis.timing.retries import key_of
 from archlint.checks.alternatives import ID_FROM_SENDER, quoted_on_each, with_alternative
 from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.assumed_harm import assume_duplicate_matters
+from archlint.checks.primitives.intervals import show_every
 from archlint.checks.scheduler_advice import advise_leader_lock, serves_requests
 from archlint.checks.summaries import fitting
 from archlint.fix import joined
@@ -72,7 +73,7 @@ from archlint.system.naming import name_element, name_targets
 
 _RESUME = (
     "record each write before sending it, skip recorded writes on a rerun, "
-    "and alert on any that got no response (" + quoted_edit("idempotency: natural") + ")"
+    "and alert on any with no recorded response (" + quoted_edit("idempotency: natural") + ")"
 )
 _EVERY_ATTEMPT = "on every attempt"
 _KEEP_THE_PROVIDER = (
@@ -80,6 +81,7 @@ _KEEP_THE_PROVIDER = (
     "Declare one call per provider, each with its `share`."
 )
 _RESEND_NOUNS: dict[type[Resend], str] = {Retry: "retries", Hedge: "hedging", Restart: "restarts"}
+_FAILURE_NOUNS = {"timeout": "timeout", "5xx": "5xx response", "reset": "connection reset", "conflict": "conflict"}
 _OF_A_WRITE_BEHIND = (
     gaps.UNSAFE_WRITE_BEHIND,
     gaps.KEY_NOT_SAVED,
@@ -133,8 +135,8 @@ def _assumed_cause_of_write(duplicate: Duplicate) -> tuple[str, ...]:
         return ()
     service = write.caller.label
     return (
-        f"'{service}' writes to {name_targets(write)} when handling requests, not only messages. If not, "
-        "list the topic under `in`",
+        f"'{service}' writes to {name_targets(write)} for requests as well as messages. "
+        "If it writes only for messages, list the topic under `in`",
     )
 
 
@@ -274,12 +276,14 @@ def _use_a_key(call: Call, when: str, name: str) -> Remedy:
             + "). A crash between marking and sending loses that write."
         )
     if call.targets and all(map(keeps_objects, call.targets)):
-        return f"Name the object with the same ID {when}, so a duplicate only overwrites it (" + natural + ")."
+        return (
+            f"Use the same ID as the object name {when}, so a duplicate only overwrites the object (" + natural + ")."
+        )
     if _has_no_transactions(call):
         return f"Send the same record or batch ID {when}, and deduplicate on it in {target} (" + field + ")."
     if stays_in_a_store(call):
         return (
-            f"Use the same idempotency key {when}, and store it in the same write. Reject repeats in {target} "
+            f"Use the same idempotency key {when}, and store it atomically with the data. Reject repeats in {target} "
             "with a unique constraint or conditional write (" + field + ")."
         )
     if _may_ignore_keys(call):
@@ -352,7 +356,7 @@ def _fix_of_resend(call: Call, resend: Resend) -> Remedy:
         # Without a restart, a person runs the failed job again, and the writes are repeated all the same.
         return _fix_of_second_run(call)
     if saved_id := _saved_id(consumes_causing(call)):
-        return _key_or_else(call, f"{_EVERY_ATTEMPT}, taken from the message's '{saved_id}' field", saved_id, stop)
+        return _key_or_else(call, f"(the message's '{saved_id}') {_EVERY_ATTEMPT}", saved_id, stop)
     is_scheduled = isinstance(call.caller, Job) or call.trigger == "timer"
     return _key_or_else(call, _EVERY_ATTEMPT, "request_id", stop, has_sender=not is_scheduled)
 
@@ -367,9 +371,10 @@ def _resend_phrase(call: Call, resend: Resend) -> str:
         case Restart():
             return f"When a failed run restarts, '{caller}' repeats its {requests}"
         case Retry(failures=()):
-            return f"On any failure, '{caller}' retries {requests}"
+            return f"After any failure, '{caller}' retries {requests}"
         case Retry(failures=failures):
-            return f"On {listed(failures, 'or')} errors, '{caller}' retries {requests}"
+            nouns = [_FAILURE_NOUNS[failure] for failure in failures]
+            return f"After a {listed(nouns, 'or')}, '{caller}' retries {requests}"
 
 
 def _stop_resending(call: Call, resend: Resend) -> Remedy:
@@ -475,7 +480,9 @@ def _conflict_finding(call: Call, conflict: Conflict) -> Finding:
     """Return the finding for a write that runs again when a later call is retried after a conflict."""
     target = name_targets(call)
     store = name_targets(conflict.retried)
-    rerun = "The whole transaction reruns, so" if conflict.is_one_transaction else "If both are in one transaction,"
+    rerun = (
+        "The whole transaction reruns, so" if conflict.is_one_transaction else "If both calls are in one transaction,"
+    )
     after_commit = f"write to {target} after the commit, and list that call after {store} in `calls`"
     return Finding(
         at=call,
@@ -494,7 +501,7 @@ def _conflict_finding(call: Call, conflict: Conflict) -> Finding:
 def _how_to_name_writers(call: Call) -> str:
     if call.may_read:
         return "split the call into a `read` and a `write`, and list the flows that write under `in`"
-    return "set `in` on the call to the flows that do"
+    return "list the flows that do in the call's `in` field"
 
 
 def _resent_request_finding(call: Call, request: ResentRequest, shortfall: Shortfall | None) -> Finding:
@@ -527,14 +534,16 @@ def _timer_finding(call: Call, timer: Timer, shortfall: Shortfall | None) -> Fin
         one_runner = advise_leader_lock(caller) + "."
     times = show(timer.instances, "times") if shortfall is None else "more than once"
     runners = show(timer.instances, "processes" if timer.in_processes else "instances")
-    when = "on every run" if timer.period is None else f"every {show(timer.period, 's')}"
+    when = "on every run" if timer.period is None else show_every(timer.period)
     event = f"Each of the {runners} of '{caller.label}' writes to {name_targets(call)} {when}"
     return Finding(
         at=call,
         field="idempotency",
         message=_repeated_call_message(call, event, shortfall, f"may be applied {times}"),
         assumes="each process starts its own timer" if timer.in_processes else "",
-        summary=fitting(f"every '{caller.label}' instance runs the same timer", _duplicate_summary("timers", call)),
+        summary=fitting(
+            f"'{caller.label}' instances may duplicate scheduled writes", _duplicate_summary("timers", call)
+        ),
         remedy=with_alternative(
             one_runner, "Set " + quoted_edit("idempotency: natural") + " if each instance writes only its own data"
         ),
@@ -552,8 +561,8 @@ def _deploy_finding(call: Call, timer: Timer, shortfall: Shortfall | None) -> Fi
     if not overlaps(service):
         assumes = "a deploy starts the new instance before stopping the old one, since `deploy` doesn't say otherwise"
     event = (
-        f"During a deploy, the old and new instances of '{service.label}' both write to {name_targets(call)} every "
-        f"{show(given(timer.period), 's')}"
+        f"During a deploy, the old and new instances of '{service.label}' both write to {name_targets(call)} "
+        f"{show_every(given(timer.period))}"
     )
     return Finding(
         at=call,
@@ -650,7 +659,7 @@ def _consequence(duplicate: RepeatedMessage) -> str:
     if duplicate.writes:
         return f"may write to {_target_names(duplicate.writes)} twice"
     if only_reads(duplicate.at):
-        return "may repeat undeclared side effects (its declared calls are read-only)"
+        return "may repeat any undeclared side effects (its declared calls are read-only)"
     return "may process a message twice"
 
 
@@ -676,7 +685,7 @@ def _fix_of_message(duplicate: RepeatedMessage) -> Remedy:
         )
     if duplicate.needs_key:
         steps.append(_keys_for_message(duplicate))
-    if not duplicate.needs_key:
+    else:
         steps.append(f"{ID_FROM_SENDER}.")
     if not duplicate.needs_key and len(stored) == len(duplicate.writes):
         return with_alternative(

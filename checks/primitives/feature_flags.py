@@ -92,8 +92,8 @@ def no_kill_switch(system: System, analyses: Analyses) -> Iterator[Finding]:
             field="flags",
             message=(
                 f"A bad '{change.name}' change affects {users} for {show(restore, 's')} because there is no kill "
-                f"switch (`flags: false`). The error budget for '{flow.name}' is only {show(budget, 's')} per SLO "
-                "window"
+                f"switch (`flags: false`). The error budget for '{flow.name}' allows only "
+                f"{show(budget, 's')} of downtime per SLO window"
             ),
             summary=fitted(f"'{change.name}' changes have no kill switch"),
             exposure=restore * share / budget if budget else None,

@@ -205,7 +205,7 @@ def _duration(repeats: RepeatWindow) -> str:
     time = f"for {'at least ' if repeats.missing else ''}{show(repeats.seconds, 's')}"
     if repeats.queue is not None:
         return f"{time} through the fallback to '{repeats.queue.name}'"
-    return time if repeats.flow is None else f"{time} (retries in the '{repeats.flow.label}' flow)"
+    return time if repeats.flow is None else f"{time} by the '{repeats.flow.label}' flow"
 
 
 def _end_repeats_sooner(
@@ -215,13 +215,13 @@ def _end_repeats_sooner(
     key_lifetime = show(window.seconds, "s")
     if isinstance(edge, Publish):
         return (
-            f"Include the ID in the message, and deduplicate in every consumer of '{edge.name}' (`dedupe` with `by`). "
-            f"{ID_FROM_SENDER}."
+            f"Include the deduplication ID in the message, and deduplicate in every consumer of '{edge.name}' "
+            f"(`dedupe` with `by`). {ID_FROM_SENDER}."
         )
     if repeats.flow is not None:
         return either(
             manual_step(f"Stop retries in the '{repeats.flow.label}' flow within {key_lifetime}"),
-            "Store the key in your own datastore first, and keep it for longer than the retries last",
+            "Store the idempotency key in your own datastore first, and keep it for longer than the retries last",
         )
     if repeats.queue is not None:
         consumer = repeats.queue.consumer.label

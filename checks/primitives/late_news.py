@@ -13,6 +13,7 @@ from archlint.analysis.load.scaling import in_cell
 from archlint.analysis.primitives.cache_entries import writes_to
 from archlint.analysis.replication.writes import primary_of
 from archlint.analysis.timing.retry_policy import is_retried, retried_on
+from archlint.checks.primitives.intervals import show_every
 from archlint.checks.summaries import fitted
 from archlint.plugin import (
     WARNING,
@@ -94,7 +95,7 @@ def gossip_convergence(service: Service, analyses: Analyses) -> Iterator[Finding
         field="deploy.drain",
         message=(
             f"An instance of '{service.label}' stops {show(drain_time, 's')} after announcing its shutdown, "
-            f"but gossip takes about {show(spread_time, 's')} to reach all {show(count, 'instances')}. "
+            f"but gossip takes about {show(spread_time, 's')} to reach the last of {show(count, 'instances')}. "
             "Until then, requests to the stopped instance fail"
         ),
         summary=fitted(f"peers call stopped '{service.label}' instances"),
@@ -191,7 +192,7 @@ def polling_for_changes(call: Call, analyses: Analyses) -> Iterator[Finding]:
         at=call.caller if is_job else call,
         field="every",
         message=(
-            f"'{call.caller.label}' polls {name_targets(call)} every {show(every, 's')}, but {requirer} no older than "
+            f"'{call.caller.label}' polls {name_targets(call)} {show_every(every)}, but {requirer} no older than "
             f"{show(accepted, 's')}. A change made just after a poll arrives {show(every - accepted, 's')} too late"
         ),
         summary=fitted(f"'{call.caller.label}' sees changes up to {show(every, 's')} late"),

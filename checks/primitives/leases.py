@@ -24,6 +24,7 @@ from archlint.analysis.timing.retry_policy import try_limit
 from archlint.analysis.timing.usual_times import time_in_calls
 from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.citations import cite_limit
+from archlint.checks.primitives.intervals import show_every
 from archlint.checks.setting_advice import set_settings
 from archlint.checks.summaries import fitting
 from archlint.fix import Fix, as_fix
@@ -302,7 +303,7 @@ def _delayed_message_finding(consume: Consume, analyses: Analyses) -> Finding | 
         message=(
             f"'{consumer}' holds a delayed message from '{consume.name}' for up to {delay_text}, "
             f"but the message lease expires after {lease_text}{' by default' if lease.by_default else ''}. "
-            "Each expiry redelivers the message, and every duplicate runs"
+            "Each expiry redelivers the message, and every duplicate is processed"
         ),
         summary=fitting(
             f"{delay_text} delay in '{consumer}' outlasts its {lease_text} lease",
@@ -390,7 +391,7 @@ def _worker_findings(worker: Service) -> Iterator[Finding]:
             exposure=None if isinstance(longest, str) or not lease else longest / lease,
             formula="timeout <= visibility_timeout",
             remedy=_remedy_of_worker(longest, lease),
-            assumes="" if setting else "Celery's default visibility_timeout",
+            assumes="" if setting else "Celery's default visibility timeout",
             traits=default_trait_if(not setting),
             mistake=True,
         )
@@ -577,7 +578,8 @@ def _redelivery_finding(consume: Consume, lease: _Lease, work: _Work, analyses: 
         message=f"'{consumer}' {work.words.format(duration)} from '{consume.name}', but {_expiry_text(lease)}",
         source=lease.source,
         summary=fitting(
-            f"'{consumer}' can take {duration}, but its lease is {limit}", f"'{consumer}' can outlast its {limit} lease"
+            f"'{consumer}' message lease is too short ({limit} < {duration})",
+            f"'{consumer}' message lease is too short",
         ),
         mistake=True,
         exposure=work.time / lease.time if lease.time else None,
@@ -594,8 +596,8 @@ def _redelivery_finding(consume: Consume, lease: _Lease, work: _Work, analyses: 
 def _advised_lease(work: _Work, longest_lease: float, *, is_function: bool) -> _AdvisedLease | None:
     """Return a lease with a margin, or None if the broker allows no such lease."""
     if is_function:
-        return _AdvisedLease(work.time * MARGIN, f", {MARGIN} times the function timeout")
-    reason = f" to leave room for outliers far above the {work.statistic}"
+        return _AdvisedLease(work.time * MARGIN, f" ({MARGIN} times the function timeout)")
+    reason = f" to allow for messages much slower than the {work.statistic}"
     candidates = [_AdvisedLease(work.time * TAIL_MARGIN, reason)] if work.statistic else []
     candidates.append(_AdvisedLease(work.time / NEAR))
     return next((lease for lease in candidates if round_up(lease.seconds, "s").value < longest_lease * NEAR), None)
@@ -640,7 +642,7 @@ def _wait_longer(consume: Consume, lease: _Lease, advised: _AdvisedLease | None)
     # A setting of the topic wins over that of its broker.
     of_topic = named_setting(topic, lease.stated_as.removeprefix("settings."))
     change = set_settings(topic, {of_topic.key: value}) if of_topic else set_settings(topic.broker, {lease.key: value})
-    return "Extend the lease: " + change + f"{unit_note}{advised.reason}."
+    return f"Extend the lease{advised.reason}: " + change + f"{unit_note}."
 
 
 def _advise_renewal(consume: Consume, key: str, work: _Work) -> Remedy:
@@ -657,8 +659,7 @@ def _longer_lease(consume: Consume, lease: _Lease, advised: _AdvisedLease) -> Re
         return set_lease
     # A broker that is not known may allow only a short lease, but let a client renew it.
     return (
-        set_lease
-        + f". If the broker doesn't allow that, keep renewing the lease from '{consume.consumer.label}' for that long"
+        set_lease + f". If the broker's maximum is lower, have '{consume.consumer.label}' renew the lease for that long"
     )
 
 
@@ -694,7 +695,7 @@ def _no_margin_finding(consume: Consume, lease: _Lease, severity: Severity) -> F
         summary=fitting(f"message lease for '{consumer}' has no safety margin", f"'{consumer}' lease has no margin"),
         mistake=True,
         evidence=(Evidence("timeout of the function", lease.time, "s"), Evidence("lease", lease.time, "s")),
-        remedy=_set_lease(consume, MARGIN * lease.time) + f", {MARGIN} times the function timeout.",
+        remedy=_set_lease(consume, MARGIN * lease.time) + f" ({MARGIN} times the function timeout).",
         assumes=_DEFAULT_LEASE if lease.by_default else "",
         traits=default_trait_if(lease.by_default),
         cause="lease without a margin",
@@ -731,7 +732,7 @@ def _job_findings(job: Job) -> Iterator[Finding]:
         field="overlap",
         severity=WARNING,
         message=(
-            f"'{job.label}' starts every {show(every, 's')} but may run for {show(longest, 's')}, "
+            f"'{job.label}' starts {show_every(every)} but may run for {show(longest, 's')}, "
             f"so the next run starts before the previous one finishes{reasons}"
         ),
         summary=f"runs of '{job.label}' can overlap",

@@ -13,7 +13,8 @@ from archlint.analysis.primitives.cache_entries import memory_of, ttl_of, workin
 from archlint.analysis.replication.failover import provider_fails_over, spreads_itself
 from archlint.analysis.technology import does, runs, runs_itself, technology_of
 from archlint.checks.assumed_harm import assume_data_matters, traits_for
-from archlint.checks.summaries import fitted
+from archlint.checks.primitives.intervals import show_every
+from archlint.checks.summaries import fitted, fitting
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -146,6 +147,7 @@ def _rpo_finding(store: Datastore | Cache | Broker, kind: str, rpo: float, lost:
         + quoted_edit(f"backup.point_in_time: {show(rpo, 's')}")
         + ")."
     )
+    loss = f"'{store.label}' can lose {show(lost, 's')} of writes"
     add_copy = "Add `nodes` in other `zones`, and set `replication.mode` to sync so each write waits for a replica."
     return Finding(
         at=store,
@@ -155,13 +157,13 @@ def _rpo_finding(store: Datastore | Cache | Broker, kind: str, rpo: float, lost:
             f"{event} loses up to {show(lost, 's')} of writes (everything since the last backup). "
             f"Its RPO is {show(rpo, 's')}"
         ),
-        summary=fitted(f"'{store.label}' can lose {show(lost, 's')} of writes (RPO {show(rpo, 's')})"),
+        summary=fitting(f"{loss} (RPO {show(rpo, 's')})", loss),
         exposure=lost / rpo if rpo else None,
         evidence=(Evidence("since the last backup", lost, "s"), Evidence("RPO", rpo, "s")),
         formula="backup or log archive interval <= RPO",
         clears=(Clear("backup.point_in_time", rpo, show(rpo, "s"), WARNING),) if rpo else (),
         remedy=save_log if damaged else add_copy,
-        related=(Related(store, f"is backed up every {show(lost, 's')}", "backup"),),
+        related=(Related(store, f"is backed up {show_every(lost)}", "backup"),),
         when=1 if kind in ("zone", "region") else None,
     )
 
@@ -239,10 +241,10 @@ def cache_as_system_of_record(cache: Cache, analyses: Analyses) -> Iterator[Find
         at=cache,
         field="memory.size",
         message=(
-            f"'{cache.label}' needs {show(used, 'B')} but has only {show(room, 'B')}, so it {verb} "
+            f"'{cache.label}' needs {show(used, 'B')} of memory but has only {show(room, 'B')}, so it {verb} "
             f"{show(1 - room / used, 'fraction')} of its working set. That data exists nowhere else (`backed_by: none`)"
         ),
-        summary=f"'{cache.label}' {verb} data stored nowhere else",
+        summary=fitting(f"'{cache.label}' {verb} data stored nowhere else", f"'{cache.label}' loses data when full"),
         exposure=used / room if room else None,
         evidence=(Evidence("in use", used, "B"), Evidence("memory", room, "B")),
         formula="working set <= memory",
@@ -272,7 +274,7 @@ def _write_back_findings(cache: Cache, writers: tuple[Related, ...]) -> Iterator
         field="strategy",
         message=(
             f"'{cache.label}' acknowledges writes before they reach '{store.label}' (`strategy: write-back`) and "
-            f"isn't replicated. If it fails, those writes are lost, but '{store.label}' has an RPO of 0s"
+            f"isn't replicated. A cache failure loses those writes, but '{store.label}' has an RPO of 0s"
         ),
         summary=fitted(f"'{cache.label}' can lose acknowledged writes"),
         remedy=either(
@@ -327,7 +329,7 @@ def _eviction_findings(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
             f"'{cache.label}' has the only copy of critical data (`backed_by: none`), but can evict any entry when its "
             f"memory is full (`{policy.value if policy else 'memcached'}`)"
         ),
-        summary=f"'{cache.label}' evicts data stored nowhere else",
+        summary=fitting(f"'{cache.label}' evicts data stored nowhere else", f"'{cache.label}' loses data when full"),
         remedy=either(
             "Back the cache with a datastore (`backed_by`)",
             "Set " + quoted_edit("maxmemory-policy: noeviction", under="settings") + ", and alert on memory usage",

@@ -104,7 +104,7 @@ def no_load_shedding(service: Service, analyses: Analyses) -> Iterator[Finding]:
     served = replica_rate * count
     if admitted < math.inf and not exceeds(admitted, served):
         return
-    admitted_text = show(admitted, "/s") if admitted < math.inf else "unlimited traffic"
+    admitted_text = f"requests at up to {show(admitted, '/s')}" if admitted < math.inf else "unlimited traffic"
     stated_limit = [Evidence("admitted", admitted, "/s")] if admitted < math.inf else []
     limit = at_most(replica_rate if is_per_instance(service) else served, "/s")
     field = "rate_limit.rate" if stated(service.spec, "rate_limit.rate") is not None else "rate_limit"
@@ -116,7 +116,7 @@ def no_load_shedding(service: Service, analyses: Analyses) -> Iterator[Finding]:
     gates = (
         ()
         if admitted == own_limit
-        else tuple(Related(limiter, "allows this rate", "rate_limit") for limiter in upstream_limits)
+        else tuple(Related(limiter, "sets the upstream rate limit", "rate_limit") for limiter in upstream_limits)
     )
     yield Finding(
         at=service,
@@ -161,7 +161,7 @@ def _burst_findings(service: Service) -> Iterator[Finding]:
         at=service,
         field="load_shedding",
         message=(
-            f"'{service.label}' receives bursts of {show(burst, '/s')} but can serve only {show(served, '/s')}. "
+            f"'{service.label}' gets request bursts of {show(burst, '/s')} but can serve only {show(served, '/s')}. "
             f"It doesn't shed load, so each second of a burst delays all requests by {show(burst / served - 1, 's')}"
         ),
         summary=f"'{service.label}' doesn't shed excess load",
@@ -276,8 +276,8 @@ def rate_limit_below_peak(component: Component, analyses: Analyses) -> Iterator[
             f"'{name}' rate limit rejects {refused} of peak load", f"'{name}' rejects {refused} of peak load"
         ),
         message=(
-            f"'{name}' receives {show(arriving, '/s')} at peak but is rate-limited to {show(limit, '/s')}, "
-            f"so it rejects {refused} of requests"
+            f"Requests to '{name}' peak at {show(arriving, '/s')}, but its rate limit is {show(limit, '/s')}, "
+            f"so it rejects {refused} of them"
         ),
         exposure=arriving / limit if limit else None,
         evidence=(Evidence("requests at peak", arriving, "/s"), Evidence("admitted", limit, "/s")),

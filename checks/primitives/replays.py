@@ -10,7 +10,7 @@ from archlint.analysis.limits.retention import retention_of
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.load.lag import allowed_lag
 from archlint.analysis.primitives.messages import expiry_of, forgets_consumed_messages, keeps_expired
-from archlint.checks.summaries import fitted, fitting
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -123,7 +123,7 @@ def log_not_replayable(system: System, analyses: Analyses) -> Iterator[Finding]:
             field=history.field,
             severity=WARNING if history.by_default else ERROR,
             message=(
-                f"'{name}' relies on replaying '{topic.label}' (`{field}: true`), "
+                f"'{name}' is meant to be rebuildable from '{topic.label}' (`{field}: true`), "
                 f"but the topic deletes events {deleted}, so a rebuild misses those events"
             ),
             summary=fitting(f"rebuilding '{name}' misses {missed}", f"rebuilding '{name}' misses old events"),
@@ -224,7 +224,9 @@ def infinite_retention(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
             f"'{topic.label}' keeps messages forever and grows by {show(rate * MONTH, 'B')} per month including "
             f"replicas, so the disks on '{topic.broker.label}' ({show(room, 'B')}) fill up in {days}"
         ),
-        summary=fitted(f"'{topic.label}' fills its disks in {days}"),
+        summary=fitting(
+            f"'{topic.label}' fills its disks in {days}", f"'{topic.broker.label}' disks fill up in {days}"
+        ),
         exposure=HORIZON * MONTH * rate / room if room else None,
         evidence=(
             Evidence("bytes in, copies included", rate, "B/s"),
@@ -236,7 +238,7 @@ def infinite_retention(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
         remedy=(
             "Archive old messages to object storage or save `snapshots`, then set a `retention` that fits on the disks."
         ),
-        related=(Related(topic.broker, "has these disks", "disk.size"),),
+        related=(Related(topic.broker, "sets the disk size", "disk.size"),),
     )
 
 
@@ -315,7 +317,7 @@ def messages_expire_before_they_may_be_late(consume: Consume, analyses: Analyses
         formula="max_lag <= retention",
         clears=(Clear(field, lag, show(lag, "s"), ERROR),),
         remedy=f"Raise `{field}` to " + edit(field, round_up(lag / NEAR, "s").text) + ", above the maximum lag.",
-        related=(Related(allowed.at, "allows this lag", allowed.field),),
+        related=(Related(allowed.at, "sets the allowed lag", allowed.field),),
         key=f"{consume.consumer.name}",
     )
 
@@ -333,7 +335,10 @@ def _peak_lag_finding(consume: Consume, topic: Topic, lag: float, expiry: Settin
             f"'{name}' has lagged by {show(lag, 's')} (`peak_lag`), and '{topic.label}' deletes messages after "
             f"{show(retention, 's')}{expiry.mark}, so {effect}"
         ),
-        summary=fitted(f"'{name}' lagged {show(lag, 's')} with {show(retention, 's')} retention"),
+        summary=fitting(
+            f"'{name}' lagged {show(lag, 's')}; messages expire in {show(retention, 's')}",
+            f"'{name}' lag risks message expiry",
+        ),
         exposure=lag / retention if retention else None,
         evidence=(Evidence("lag", lag, "s"), Evidence("messages kept", retention, "s")),
         formula="peak_lag <= retention / 2",
@@ -341,8 +346,8 @@ def _peak_lag_finding(consume: Consume, topic: Topic, lag: float, expiry: Settin
         remedy=(
             f"Raise `{field}` to "
             + edit(field, round_up(2 * lag / NEAR, "s").text)
-            + f", well above that lag. Find out why '{name}' fell behind."
+            + f", well above the peak lag. Find out why '{name}' fell behind."
         ),
-        related=(Related(consume, "reached this lag", "peak_lag"),),
+        related=(Related(consume, "reports the peak lag", "peak_lag"),),
         key=f"{consume.consumer.name} measured",
     )

@@ -19,6 +19,7 @@ from archlint.analysis.replication.writes import (
 from archlint.analysis.settings.configuration import flag, named_setting, time
 from archlint.analysis.technology import behind_pooler, reached_by, runs
 from archlint.checks.primaries import from_primary, to_primary
+from archlint.checks.primitives.intervals import show_every
 from archlint.checks.setting_advice import set_settings
 from archlint.checks.summaries import fitted, fitting
 from archlint.plugin import (
@@ -214,7 +215,7 @@ def lag_above_staleness(call: Call, analyses: Analyses) -> Iterator[Finding]:
             evidence=(Evidence("lag", stale.age, "s"), Evidence("accepted", limit, "s")),
             formula="lag <= max_staleness",
             remedy=_ASK_MORE_COPIES if stale.field == "replication.read_quorum" else read_primary,
-            related=(Related(stale.source, "has this lag", "replication.lag_p99"),),
+            related=(Related(stale.source, "reports the replication lag", "replication.lag_p99"),),
         )
 
 
@@ -289,8 +290,8 @@ def _resurrection_findings(store: Datastore) -> Iterator[Finding]:
         at=store,
         field="anti_entropy.every",
         message=(
-            f"'{store.label}' repairs its replicas every {show(every, 's')}, but tombstones expire after "
-            f"{show(tombstone_time, 's')}, so a replica that missed a delete brings the record back"
+            f"'{store.label}' repairs its replicas {show_every(every)}, but tombstones expire after "
+            f"{show(tombstone_time, 's')}, so a replica that missed a delete brings the deleted record back"
         ),
         summary=fitted(f"deleted '{store.label}' records can reappear"),
         exposure=every / tombstone_time if tombstone_time else None,
@@ -307,7 +308,7 @@ def _resurrection_findings(store: Datastore) -> Iterator[Finding]:
             + edit("anti_entropy.every", round_down(tombstone_time / 2, "s").text)
             + " (`anti_entropy.every`), so each repair finishes before tombstones expire."
         ),
-        related=(Related(store, "keeps tombstones for this time", "delete.retention"),),
+        related=(Related(store, "sets the tombstone retention", "delete.retention"),),
     )
 
 
@@ -362,13 +363,13 @@ def conflict_resolution_undeclared(store: Datastore, analyses: Analyses) -> Iter
             at=store,
             field="conflict_resolution",
             message=(
-                f"'{store.label}' accepts writes on several nodes but doesn't resolve conflicts "
+                f"'{store.label}' accepts writes in multiple places but doesn't resolve conflicts "
                 "(`conflict_resolution: none`), so one of two concurrent updates to a record is lost"
             ),
             summary=fitted(f"'{store.label}' can lose conflicting writes"),
             remedy="Merge conflicting updates (" + quoted_edit("conflict_resolution: merge") + ").",
             related=(
-                Related(store, "accepts writes on several nodes", field),
+                Related(store, "accepts writes in multiple places", field),
                 *(Related(writer, "writes here") for writer in writers[:1]),
             ),
         )
@@ -465,7 +466,7 @@ def acknowledged_write_not_durable(store: Datastore, analyses: Analyses) -> Iter
             + quoted_edit("durability: {acknowledged_after: fsync}")
             + ")."
         ),
-        related=(Related(store, "allows less data loss", "rpo"),),
+        related=(Related(store, "sets the RPO", "rpo"),),
     )
 
 
@@ -497,16 +498,19 @@ def _early_ack_setting_findings(store: Datastore, allowed: float, analyses: Anal
     gap = missing(store, "DurableWrite", "writes", analyses)
     if gap is None or gap.said is None or runs(store, "redis", "valkey"):  # of these, LIM131 knows more
         raise NotApplicable
-    promise = "must not lose any writes (RPO 0), but with"
+    message = f"'{store.label}' must not lose any writes (RPO 0), but with {gap.cause}, {gap.otherwise}"
     if allowed:
-        promise = f"has an RPO of {show(allowed, 's')} but syncs only every {show(_sync_interval(store), 's')}. With"
+        message = (
+            f"'{store.label}' has an RPO of {show(allowed, 's')} but syncs only {show_every(_sync_interval(store))}. "
+            f"With {gap.cause}, {gap.otherwise}"
+        )
     yield Finding(
         at=store,
         field=gap.field,
-        message=f"'{store.label}' {promise} {gap.cause}, {gap.otherwise}",
+        message=message,
         summary=fitted(f"'{store.label}' can lose acknowledged writes"),
         evidence=(Evidence("rpo", allowed, "s"),),
         formula="time between syncs <= rpo",
-        remedy=("Acknowledge writes only once they are durable: " + set_settings(store, {str(gap.key): gap.fix}) + "."),
-        related=(Related(store, "allows less data loss" if allowed else "allows no data loss", "rpo"),),
+        remedy="Acknowledge writes only once they are durable: " + set_settings(store, {str(gap.key): gap.fix}) + ".",
+        related=(Related(store, "sets the RPO" if allowed else "allows no data loss", "rpo"),),
     )

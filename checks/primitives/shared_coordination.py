@@ -170,7 +170,7 @@ def consensus_on_the_data_path(store: Datastore, analyses: Analyses) -> Iterator
         at=calls[0] if calls else store,
         message=(
             f"Writes to '{store.label}' reach {show(writes.value, '/s')} at peak and each needs a quorum, but "
-            f"{technology.name} has only been benchmarked up to {show(highest_tested.value, '/s')}{wait_text}"
+            f"the highest known benchmark for {technology.name} is {show(highest_tested.value, '/s')}{wait_text}"
         ),
         summary=fitted(f"'{store.label}' exceeds its tested write rate"),
         source=cite_limit(highest_tested, is_verified=highest_tested.is_verified),
@@ -239,7 +239,8 @@ def cross_partition_transaction(transaction: Transaction, analyses: Analyses) ->
             field="protocol",
             message=(
                 f"The '{transaction.name}' transaction changes several records (`{steps[0]}`, `{steps[1]}`), but "
-                f"'{store.label}' commits each partition separately. A crash between the steps applies only the first"
+                f"'{store.label}' commits each partition separately. "
+                "After a crash between the steps, only the first is applied"
             ),
             summary=fitted(f"'{transaction.name}' transaction isn't atomic"),
             remedy=either(

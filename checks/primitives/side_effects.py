@@ -139,7 +139,11 @@ def side_effect_before_durable_write(call: Call, analyses: Analyses) -> Iterator
             f"'{service}' triggers a side effect in {other} before writing to {store}. If that write fails, "
             f"there is no record of the side effect{reason}, so the next attempt repeats it"
         ),
-        summary=fitting(f"'{service}' may repeat a side effect in {other}", f"a side effect in {other} may repeat"),
+        summary=fitting(
+            f"'{service}' may repeat a side effect in {other}",
+            f"a side effect in {other} may repeat",
+            f"'{service}' may repeat a side effect",
+        ),
         remedy=(
             f'Write a "pending" record with an ID to {store} first ({_reorder(call, record)}). '
             f"If {other} supports idempotency keys, also send that ID as the key ("

@@ -11,6 +11,7 @@ from archlint.analysis.primitives.cache_entries import hottest_reads, is_kept_fr
 from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.technology import does
 from archlint.analysis.timing.usual_times import usual_time
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     WARNING,
     Cache,
@@ -105,16 +106,16 @@ def stampede_unprotected(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
         return
     if not has_figures and protection is None and (rate is not None or time is not None):
         raise Unknown(*(name for name, value in (("hottest_key", rate), ("regeneration", time)) if value is None))
+    summary = f"cache stampede risk on '{cache.label}'"
     event = f"When the hottest entry in '{cache.label}' expires,"
     if has_figures:
         count = show(rate * time, "requests")
         message = (
             f"{event} {count} rebuild it at once ({show(rate, '/s')} x {show(time, 's')}), causing a cache stampede"
         )
-        summary = f"stampede risk on '{cache.label}' ({count})"
+        summary = fitting(f"{summary} ({count})", summary)
     else:
-        message = f"{event} all requests for it can rebuild it at once, causing a cache stampede"
-        summary = f"cache stampede risk on '{cache.label}'"
+        message = f"{event} every request that misses can rebuild it at the same time, causing a cache stampede"
     yield Finding(
         at=cache,
         field="stampede_protection",

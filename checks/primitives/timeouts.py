@@ -167,7 +167,11 @@ def _client_timeout(call: Call, analyses: Analyses) -> Bound | None:
 
 def _wait_summary(caller: str, wait: str, target: str) -> str:
     """Return the summary of a missing timeout. `target` is already quoted."""
-    return fitting(f"'{caller}' may wait {wait} for {target}", f"no timeout set for {target}")
+    return fitting(
+        f"'{caller}' may wait {wait} for {target}",
+        f"no timeout set for {target}",
+        f"'{caller}' may wait {wait} on a call",
+    )
 
 
 def _client_timeout_finding(call: Call, client: Bound, analyses: Analyses) -> Finding:
@@ -260,7 +264,7 @@ def _fallback_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Findi
                     f"If '{target.label}' hangs, the call waits {wait_text}"
                 ),
                 summary=_wait_summary(caller, short_wait_text, f"'{target.label}'"),
-                remedy="Set a `timeout` on the fallback that fits within the caller's remaining time.",
+                remedy="Set a `timeout` on the fallback that is shorter than the caller's remaining time.",
                 key=target.label,
             )
 

@@ -99,7 +99,7 @@ TRIES_AT_ONCE = Gap(
     "tries at once",
     Condition.CAUSE,
     "a hedge sends a harmful write to a provider twice at once",
-    "both attempts run concurrently and neither sees the other's write",
+    "each concurrent attempt finds that the write hasn't happened yet",
 )
 STATED_HARMFUL = Gap(
     "stated harmful",
@@ -118,7 +118,7 @@ GUARD_IS_NOT_AWAITED = Gap(
     "not waited for",
     Condition.ORDER,
     "it is `async`, is not `required`, or has a `fallback`",
-    "the request can continue without the duplicate check in {store}",
+    "the request can continue without waiting for the duplicate check in {store}",
 )
 GUARD_IS_PARTIAL = Gap(
     "some requests",
@@ -142,13 +142,13 @@ GUARD_IS_NOT_STATED = Gap(
     "not stated",
     Condition.ORDER,
     "only the order of the calls suggests it, and the later write states `idempotency: none`",
-    "'{caller}' declares no `guard` that stops it when {store} reports a duplicate key",
+    "'{caller}' may continue after {store} reports a duplicate key (no `guard` is declared)",
 )
 GUARD_HAS_NO_KEY = Gap(
     "no key",
     Condition.TRUTH,
     "its call states no key and no `compare-and-set`, or goes to a provider",
-    "the `guard` call has no key or condition that lets one of your datastores reject a duplicate",
+    "the `guard` call declares no key or condition that lets one of your datastores reject a duplicate",
 )
 NO_JOINT_COMMIT = Gap(
     "no joint commit",
@@ -234,7 +234,7 @@ BROKER_CANNOT = Gap(
     "broker cannot",
     Condition.TRUTH,
     "the broker cannot give that delivery",
-    "{technology} can't provide `delivery: {delivery}` here",
+    "{technology} can't provide `delivery: {delivery}` for this topic",
 )
 CONSUMER_ASKS_AGAIN = Gap(
     "consumer asks again",
@@ -264,7 +264,7 @@ BEYOND_BROKER = Gap(
     "write outside",
     Condition.TARGET,
     "the consumer writes outside the broker",
-    "a crash causes redelivery, and exactly-once delivery covers only the broker",
+    "exactly-once delivery covers only the broker, not reprocessing after a crash",
 )
 SENT_BACK = Gap(
     "redrive",
