@@ -97,7 +97,7 @@ def _accepted_risks(request: Request, system: str, output: str | None) -> tuple[
     unread = [unread.name for unread in report.unread_systems if unread.linked_to and not unread.is_path]
     if not unread:
         return accepted, []
-    return accepted, [f"the export omits risks accepted in {listed(unread, most=4)}, which couldn't be read"]
+    return accepted, [f"the export omits risks accepted in {listed(unread, most=4)}, which archlint didn't read"]
 
 
 def _only_manifest(request: Request, output: str | None) -> tuple[Request, Source]:
@@ -146,12 +146,12 @@ def _notes(system: System, catalogue: Catalogue, of_plugins: Container[str], out
     if keys := settings_left_out(system.document, catalogue, of_plugins):
         yield f"omitted settings that no check uses or that may be sensitive: {listed(keys, most=len(keys))}"
     if output is not None and not is_manifest(os.path.basename(output)):
-        yield f"to be found in an `others` folder, the file needs a name like {system.name}.archlint.yaml"
+        yield f"archlint only finds exports in an `others` folder if they are named like {system.name}.archlint.yaml"
     if system.spec.owner is None:
         yield f"'{system.name}' doesn't set `system.owner`, so findings can't say who to contact"
     technologies = (getattr(component.spec, "technology", None) for component in system.components.values())
     if custom := sorted({name for name in technologies if name and catalogue.is_custom(name)}):
         yield (
             f"the export uses {listed(custom)} but doesn't include your custom `technologies` files; "
-            "other teams need the same files to check these limits"
+            "other teams need the same files to check those technologies' limits"
         )

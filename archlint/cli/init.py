@@ -166,7 +166,7 @@ def _write_schema(folder: str) -> str:
     if not os.path.lexists(target):
         to_file(target, for_editors())
         to_stderr(
-            f"note: {SCHEMA} is only for editors, so add it to .gitignore. "
+            f"note: {SCHEMA} is only for editors, so add it to .gitignore instead of committing it. "
             "Regenerate it with `archlint schema --draft 7`"
         )
     return f"# yaml-language-server: $schema=./{SCHEMA}\n"

@@ -80,7 +80,7 @@ class Project:
         for document in (document for document in documents if system_of(document) == finding.system):
             path = dict(definitions(document)).get(Symbol(finding.system, "component", finding.component))
             if path is not None:
-                related = RelatedPlace(finding.file, finding.place, "the file that states it"), *finding.related
+                related = RelatedPlace(finding.file, finding.place, "set in this file"), *finding.related
                 return replace(finding, file=document.name, place=document.spans.nearest(path)[1], related=related)
         return None
 

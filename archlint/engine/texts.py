@@ -87,7 +87,7 @@ def find_manifests(request: Request, note: NoteCallback = ignore_note) -> list[P
     if start_paths and not manifests and not request.allow_empty:
         searched = ", ".join(str(path) for path in start_paths)
         reason = "; ".join(left_out) or "expected archlint.yaml or *.archlint.yaml"
-        message = f"no manifest found in {searched}: {reason} (use --allow-empty to allow this)"
+        message = f"no manifest found in {searched}: {reason} (pass --allow-empty if this is intended)"
         raise NoManifestError(message, tuple(map(str, start_paths)))
     for text in left_out:
         note(text)

@@ -21,7 +21,8 @@ _HARMLESS = re.compile(r".{1,4}|[0-9]+|[0-9a-f]{16}|[0-9a-f]{64}")
 """Computed words that may be cached: a suffix, a number, a resource id, and the checksum that restarts a pod."""
 EXPANDER_WORDS = """
 again chart decides deployed deploys describe default false fields guess items manifest module nothing template
-Terraform terraform Terragrunt understood unknown unread unused value whether x0unknown0x archlint fetched
+Terraform terraform Terragrunt unknown unread unused value whether x0unknown0x archlint fetched
+depend doesn objects renders support
 """
 """Words that the expanders often write. A word that is missing here only costs time."""
 

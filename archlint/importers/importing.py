@@ -340,7 +340,7 @@ def _note_unused_options(search: Search, sources: Iterable[str], draft: Draft) -
     """Add a note if `--var-file` or the chosen environment had no effect."""
     inventory, choice = search.inventory, search.inventory.choice
     if choice.var_files and _WITH_VARIABLES.isdisjoint(sources):
-        draft.note(f"`--var-file {choice.var_files[0]}` has no effect because none of the files read use variables")
+        draft.note(f"`--var-file {choice.var_files[0]}` has no effect because none of the input files use variables")
     wanted = Wanted(choice.environment)
     names = (*inventory.taken, *(file.name for file in search.opened))
     is_found = any(map(wanted.is_named_by, names)) or (kind_of(wanted.name.lower()) and inventory.taken)

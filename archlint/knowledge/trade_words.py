@@ -9,6 +9,7 @@ from archlint.knowledge.parsing import rows_of
 from archlint.records import dataclass
 
 _EMPTY = "-"
+_REPLACED = "="
 _STORES = ("datastores", "caches", "brokers")
 _GROUPS = {"store": _STORES, "component": (*_STORES, "services", "externals", "networks", "jobs")}
 
@@ -25,6 +26,7 @@ class TradeWord:
     value: str
     is_certain: bool
     note: str
+    note_has_replacement: bool
 
 
 @cache
@@ -51,8 +53,9 @@ def _parse_row(kinds: str, words: str, when: str, write: str, note: str = "") ->
         words=tuple(words.split()),
         when=None if when == _EMPTY else when,
         start=start,
-        route=() if write == _EMPTY else tuple(route.split(".")),
+        route=() if write in (_EMPTY, _REPLACED) else tuple(route.split(".")),
         value=value,
         is_certain=write.endswith(" !"),
         note=note,
+        note_has_replacement=write == _REPLACED,
     )

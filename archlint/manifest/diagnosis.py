@@ -72,8 +72,13 @@ def _warn_of_emptied_mapping(problem: Problem, tree: CorrectedTree) -> Problem:
     meant = tree.meant_path(holder)
     correction = problem.correction
     removes_holder = correction is not None and holder in (correction.path, *correction.removed)
-    is_removal = "remove" in (problem.hint or "").lower()
-    if not holder or isinstance(meant[-1], int) or tree.at(meant) != {} or removes_holder or not is_removal:
+    if (
+        not holder
+        or isinstance(meant[-1], int)
+        or tree.at(meant) != {}
+        or removes_holder
+        or not problem.advises_removal
+    ):
         return problem
     return replace(problem, hint=f"{problem.hint} If no fields remain, write `{meant[-1]}: {{}}`.")
 

@@ -113,9 +113,8 @@ class Matching:
             if drafted_name is None:
                 unmatched.append(((section, name), deployed_name))
             elif drafted_name in matches:
-                message = (
-                    f"'{name}' and '{matches[drafted_name][1]}' both match '{drafted_name}' in the deployment files"
-                )
+                other = matches[drafted_name][1]
+                message = f"'{name}' and '{other}' conflict; both match '{drafted_name}' in the deployment files"
                 hint = "Remove one of them, or set its `deployed` to a different name."
                 self.problems.append(Problem("MAN003", message, (section, name), "key", hint=hint))
             else:
@@ -198,7 +197,7 @@ class Matching:
             drafted = self.tree.at((section, name)) if name in self.names.values() else Node({}, ())
             for index, route in enumerate(fields.get(MISREAD, ())):
                 try:
-                    removed.update(map(drafted.at, resolve_all(parse_route(route), drafted.plain(), top=name)))
+                    removed.update(map(drafted.at, resolve_all(parse_route(route), drafted.plain(), top=f"'{name}'")))
                 except RouteError as error:
                     self.idle.append(((section, name, MISREAD, index), error.message))
         if removed:

@@ -211,7 +211,7 @@ def _parse_key(text: str, position: int) -> tuple[RouteStep, int]:
     match = _KEY.match(text, position)
     if match is None:
         problem = f"unexpected `{text[position]}` in a key" if position < len(text) else "the path ends with `.`"
-        raise RouteError(f'{problem}; quote keys with special characters ["like this"]', position + 1)
+        raise RouteError(f'{problem}; write keys with special characters as `["a.b"]`', position + 1)
     return RouteStep(match[0]), match.end()
 
 

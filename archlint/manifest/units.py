@@ -109,7 +109,7 @@ def parse_quantity(value: object, dimension: Dimension, worst: Worst = "high") -
     if number and dimension not in ("count", "amount"):
         raise _missing_unit_error(f"{value}", number, dimension)
     if dimension == "count" and not number.is_integer():
-        raise UnitError(f"expected a whole number, got {value}", "range")
+        raise UnitError(f"{value} is not a whole number", "range")
     return number
 
 
@@ -230,7 +230,7 @@ def _canonical_value(number: str, unit: str, text: str, dimension: Dimension) ->
         # 8.19 * 1e9 is 8189999999.999999.
         whole = float(round(converted))
         if abs(converted - whole) > 1e-9 * whole:
-            raise UnitError(f"expected a whole number, got `{text}`", "range")
+            raise UnitError(f"`{text}` is not a whole number", "range")
         return whole
     return converted
 
@@ -273,7 +273,7 @@ def _unreadable_error(text: str, grammar: Grammar) -> UnitError:
         from archlint.manifest.text.slips import on_comma
 
         return UnitError(on_comma(text), "unit")
-    return UnitError(f"expected {grammar.noun}, got `{text}`", "unit", example=grammar.example)
+    return UnitError(f"`{text}` is not {grammar.noun}", "unit", example=grammar.example)
 
 
 def meant_unit(unit: str, grammar: Grammar) -> str | None:

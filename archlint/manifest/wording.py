@@ -15,7 +15,7 @@ def not_a_name(value: object) -> str:
 
 
 def plain(value: object) -> str:
-    """Return a value of the manifest in words, such as "a mapping" or `the string "abc"`."""
+    """Return a value of the manifest in words, such as "a mapping" or `string "abc"`."""
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, Mapping):
@@ -24,7 +24,7 @@ def plain(value: object) -> str:
         return "a list"
     if isinstance(value, float):
         return {"nan": ".nan", "inf": ".inf", "-inf": "-.inf"}.get(str(value), f"{value:.12g}")
-    return f'the string "{shortened(value)}"' if isinstance(value, str) else "nothing" if value is None else str(value)
+    return f'string "{shortened(value)}"' if isinstance(value, str) else "nothing" if value is None else str(value)
 
 
 def label(path: Path) -> str:

@@ -155,7 +155,7 @@ class Client:
         form = {"start": str(start), "end": str(end)} | ({"match[]": selector} if selector else {})
         names = self._fetch_data(path, form) or []
         if not isinstance(names, list):
-            raise self._error("returned an unexpected response")
+            raise self._error("returned a response that isn't in the Prometheus API format")
         return [str(name) for name in names]
 
     def series(self, query: str, start: int, end: int, step: int) -> list[tuple[Labels, Points]]:
@@ -200,7 +200,7 @@ class Client:
                 if "values" in row
             ] or [bucket for row in data["result"] for bucket in _classic_buckets(row.get("histograms", ()))]
         except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:
-            raise self._error("returned an unexpected response") from error
+            raise self._error("returned a response that isn't in the Prometheus API format") from error
 
     def each(self, ask: Callable[[T], R], items: Iterable[T]) -> Iterator[R]:
         """Yield `ask(item)` for each item in order, running a few in parallel."""
@@ -342,7 +342,7 @@ class Client:
         if status == 429:
             return self._error(f"is rate limiting queries with HTTP {summary}; try again later")
         if status == 200 and "error" not in content:
-            body_kind = "HTML, not JSON" if is_html else "an unexpected response"
+            body_kind = "HTML, not JSON" if is_html else "something other than Prometheus JSON"
             return self._error(f"returned {body_kind}; it may be behind a login, or this may be a dashboard URL")
         if status in _TIMEOUT_STATUSES or (status >= 422 and _TIMEOUT_TEXT.search(text)):
             return self._error(f"returned HTTP {summary}", TimedOutError)

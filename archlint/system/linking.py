@@ -361,7 +361,7 @@ class _Linker:
         suggestion = self.directory.suggest(name, known)
         message = f"unknown {kind} '{name}'" + (f"; did you mean `{suggestion}`?" if suggestion else "")
         names = ", ".join(f"`{other}`" for other in islice(known, NAMES_SHOWN))
-        hint = f"Use an existing name, such as {names}. Or declare this {kind}." if names else f"Declare this {kind}."
+        hint = f"Use an existing name (such as {names}), or declare this {kind}." if names else f"Declare this {kind}."
         self.problems.append(
             Problem(
                 "MAN004",

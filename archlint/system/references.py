@@ -73,7 +73,7 @@ class Directory:
             return self._unresolved(system, reference)
         names = [f"{other.name}/{component}" for component in other.components]
         suggestion = self.suggest(reference, names)
-        message = f"'{reference}' is not defined in the manifest"
+        message = f"'{reference}' is not in the manifest"
         team = f"the '{other.spec.owner}' team" if other.spec.owner else "the owning team"
         ask = f"{team} what happened to it."
         shown = ", ".join(f"`{name}`" for name in names[:NAMES_SHOWN])
@@ -96,7 +96,7 @@ class Directory:
         suggestion = self.suggest(reference, self._referable_names(system))
         hint = f"; did you mean `{suggestion}`?" if suggestion else ""
         return Unresolved(
-            f"'{reference}' is not defined in the manifest{hint}",
+            f"'{reference}' is not in the manifest{hint}",
             tuple(self._referable_names(system)) if suggestion else (),
         )
 

@@ -157,11 +157,11 @@ def _possible_component_names(data: dict[str, Any] | None) -> Iterator[str]:
 
 def unknown_technology_words(name: str, nearest: Sequence[str]) -> tuple[str, str]:
     """Return the message and the Fix for a technology that the catalogue does not have."""
-    message = f"`{name}` is not in the technology catalogue, so its limits aren't checked"
+    message = f"`{name}` is not a known technology, so its limits aren't checked"
     if not nearest:
         return message, (
             "Declare its limits with `rate_limit` or `ceilings` on the component. "
-            "Or write a technology file and list its folder under `technologies` in the configuration."
+            "Or define it in a technology file, and list that file's folder under `technologies` in the configuration."
         )
     names = listed([f"`{slug}`" for slug in nearest], "or")
     remedy = (

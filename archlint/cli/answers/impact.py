@@ -11,6 +11,7 @@ from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options, request_of
 from archlint.cli.reports import ReportingCommand, put
 from archlint.files.errors import UsageError
+from archlint.phrases import counted
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -163,5 +164,5 @@ def _is_all_instances(analyses: Analyses, element: Component | Domain, text: str
         raise UsageError(f"`{text}`: set `{instances_field(element)}` on '{element.label}' first")
     running = peak_instances.value + standbys(element)
     if int(count) > running:
-        raise UsageError(f"`{text}`: '{element.label}' has only {running} running at peak")
+        raise UsageError(f"`{text}`: '{element.label}' runs only {counted(running, 'instance')} at peak")
     return int(count) == running

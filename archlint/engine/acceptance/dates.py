@@ -34,6 +34,6 @@ def notes_on_dates(ignores: Iterable[Ignore]) -> Iterator[Note]:
     for ignore in ignores:
         dates = _DATE.finditer(ignore.reason)
         if end := next((date[0] for date in dates if not _OF_THE_PAST.search(ignore.reason, 0, date.start())), None):
-            message = f"ignores never expire, so this one still applies after {end}; use a waiver with `until` instead"
+            message = f"ignore comments never expire, so this one still applies after {end}; use a waiver with `until`"
             subjects = (*map(str, ignore.path[:2]), *ignore.names)
             yield Note(message, ignore.system.document.name, ignore.place.line, kind="dated-ignore", subjects=subjects)

@@ -54,7 +54,7 @@ def parse_ignore(text: str, mark: str = MARK) -> ParsedIgnore:
         return ParsedIgnore(mistake=_syntax_mistake(text))
     names = tuple(dict.fromkeys(name.strip() for name in match[1].split(",") if name.strip()))
     if not names:
-        return ParsedIgnore(mistake=Mistake("The ignore doesn't list any checks in its brackets", _SYNTAX_REMEDY))
+        return ParsedIgnore(mistake=Mistake("The ignore comment doesn't list any checks", _SYNTAX_REMEDY))
     if match[2].startswith("[") or MARK in match[2]:
         message = f"`{shortened(text)}` has more than one ignore"
         return ParsedIgnore(mistake=Mistake(message, "List all checks in one pair of brackets."))
@@ -89,6 +89,6 @@ def _syntax_mistake(text: str) -> Mistake:
         return Mistake("Unexpected space between `ignore` and `[`", "Remove the space.")
     if text.startswith("ignore["):
         if "]" in text:
-            return Mistake("The ignore has nested brackets", "Use one pair of brackets.")
-        return Mistake("The ignore has no closing bracket", "Add the closing bracket.")
-    return Mistake("Expected a check in brackets after `ignore`", _SYNTAX_REMEDY)
+            return Mistake("The ignore comment has nested brackets", "Use one pair of brackets.")
+        return Mistake("The ignore comment has no closing bracket", "Add the closing bracket.")
+    return Mistake("Expected a check code or name in brackets after `ignore`", _SYNTAX_REMEDY)

@@ -53,7 +53,7 @@ def _describe_error(error: Any) -> Iterator[tuple[Path, On, str]]:
             yield (*path, key), "key", f"unknown field `{key}`{did_you_mean(key, known_keys)}"
     elif error.validator == "required":
         missing = error.message.split("'")[1]
-        yield path, "key", f"missing required field `{missing}`"
+        yield path, "key", f"missing field `{missing}`"
     elif error.validator == "type":
         yield path, "value", f"expected {_describe_types(expected)}, got {_describe_value(actual)}"
     elif error.validator == "enum":

@@ -61,7 +61,9 @@ class Sources:
         full_path = os.path.normpath(os.path.join(folder, with_slashes(path)))
         tree = self.opened.tree
         if all(why_outside(full_path, root, tree) for root in self.folders):
-            raise SourceError(file.name, f"`{path}` is outside the folder; pass a folder that contains both files")
+            raise SourceError(
+                file.name, f"`{path}` is outside the input folder; pass a folder that contains both files"
+            )
         repository = repository_of(folder, tree)
         reason = None if repository is None else why_outside(full_path, repository, tree)
         if reason is not None:

@@ -112,7 +112,7 @@ def record_pipeline(repository: Repository) -> None:
     """Record a deploying pipeline as unread if no file deploys, since production is then described elsewhere."""
     if not has_main_deployment(repository) and (deployment := repository.pipelines.deployment()):
         path, command = deployment
-        advice = "check the repository that has the deployment files, or export them"
+        advice = "run archlint in the repository that has the deployment files, or export them"
         repository.unread(path, "deployment", f"it runs `{command}`", advice)
 
 

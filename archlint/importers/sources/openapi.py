@@ -83,7 +83,7 @@ def _note_callbacks(document: Part, component: Component, draft: Draft) -> None:
     callbacks = [part["callbacks"] for _, part in _operations(document) if any(part["callbacks"].items())]
     callbacks += [document[key] for key in ("webhooks", "x-webhooks") if any(document[key].items())]
     if callbacks:
-        message = f"ignored callbacks and webhooks from '{component.name}' because its callers supply the addresses"
+        message = f"ignored callbacks or webhooks from '{component.name}' because its callers supply the addresses"
         draft.note(message, callbacks[0].origin, kind="callbacks", subjects=[component.name])
 
 

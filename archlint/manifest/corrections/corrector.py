@@ -139,7 +139,7 @@ class Corrector:
         if _is_unnamed_item(item, site.value):
             name = "main" if site.written[-1] == site.meant[-1] else str(site.written[-1])
             hint = f"Nest the fields under a name, such as `{name}:`."
-            self._report_key(site.written, f"expected named entries under `{site.meant[-1]}`, got fields", hint)
+            self._report_key(site.written, f"`{site.meant[-1]}` needs named entries, not fields", hint)
             self._visit(Site(item, site.value, site.written, (*site.meant, name)))
             return
         for name, value in site.value.items():
@@ -283,9 +283,10 @@ class Corrector:
         elif meaning and meaning.is_slip:
             self._move_to_meant_field(meaning, stray, problem)
         elif meaning and meaning.start is entry.holder:
-            self.problems.append(replace(problem, hint=messages.nearest_field(meaning)))
+            self.problems.append(replace(problem, hint=messages.nearest_field(meaning), advises_removal=True))
         else:
-            self.problems.append(replace(problem, hint=messages.no_such_field(entry.holder, stray.key)))
+            hint = messages.no_such_field(entry.holder, stray.key)
+            self.problems.append(replace(problem, hint=hint, advises_removal=True))
 
     def _correct_value(self, site: Site) -> None:
         """Report a refused value, and put a corrected value or an example into the tree."""
@@ -293,6 +294,8 @@ class Corrector:
         if self.is_exhausted:
             self.problems.append(problem)
             self.tree.put(site.meant, example(site.slot))
+        elif site.meant == ("archlint",) and guess(site.slot, site.value) is None:
+            self._place_value(replace(site, value=messages.VERSION), Move(problem, site.meant))
         elif word := meant_item(site.slot, site.value):
             self._place_value(replace(site, value=word), Move(problem, site.meant))
         else:
@@ -320,7 +323,8 @@ class Corrector:
         """Put the entry at the field that it means. If there is no such single field, report it with advice."""
         target = self._target_path(meaning, stray.holder) if meaning.route else None
         if target is None:
-            self.problems.append(replace(problem, hint=messages.advice(meaning)))
+            hint = messages.advice(meaning)
+            self.problems.append(replace(problem, hint=hint, advises_removal=not meaning.note_has_replacement))
             return
         site = Site(meaning.slot, meaning.value, stray.written, target)
         is_unchanged_value = meaning.value is stray.value
@@ -392,7 +396,7 @@ class Corrector:
         self.tree.add(site.slot, site.meant, items.value)
         self.tree.doubts.add(site.meant)
         hint = f"Remove it and add `{flow(items.value).strip('[]')}` to the `{site.meant[-1]}` list."
-        self.problems.append(replace(move.problem, hint=hint))
+        self.problems.append(replace(move.problem, hint=hint, advises_removal=True))
 
     def _place_value(self, site: Site, move: Move) -> None:
         """Put the corrected value into the tree, or an example if it cannot be corrected, and record the move."""
@@ -409,7 +413,7 @@ class Corrector:
             self.problems.append(replace(move.problem, hint=hint))
             return
         if corrected is None and is_in_place and (choice := messages.choice_of_words(site.slot)):
-            self.problems.append(replace(move.problem, hint=choice))
+            self.problems.append(replace(move.problem, hint=choice, advises_removal=True))
             return
         note = move.note or _note_on_guess(site, corrected)
         if not agrees:
@@ -445,7 +449,7 @@ class Corrector:
         self.tree.examples.add(path)
         # The reader has reported a null. And a mapping that a correction made shows the key in its line.
         if self.tree.written_path(path) not in nulls and self.tree.is_written_mapping(path[:-1]):
-            message = f"missing required field `{path[-1]}` in {messages.thing(path[:-1])}"
+            message = f"missing field `{path[-1]}` in {messages.thing(path[:-1])}"
             problem = Problem("MAN002", message, self.tree.written_path(path[:-1]), "key")
             self.moves.append(Move(problem, path, is_example=path != ("archlint",)))
 

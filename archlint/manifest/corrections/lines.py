@@ -58,7 +58,7 @@ def with_fix_of_split(split: Split, tree: CorrectedTree) -> Problem:
     keys = _listed_keys(dict.fromkeys(replaced))
     here = f"Replace all of {keys} with {listed(shown)}." if shown else f"Remove all of {keys}."
     sentences = [here, *(f"Set {line}." for line in split.elsewhere), split.note]
-    return replace(split.problem, hint=" ".join(filter(None, sentences)))
+    return replace(split.problem, hint=" ".join(filter(None, sentences)), advises_removal=not shown)
 
 
 def with_fixes(moves: Iterable[Move], tree: CorrectedTree) -> Iterator[Problem]:
@@ -72,7 +72,8 @@ def with_fixes(moves: Iterable[Move], tree: CorrectedTree) -> Iterator[Problem]:
             hint = f"{_instruction(move, line, correction, tree)} {move.note}".strip()
             if move.condition:
                 hint = f"{move.condition}, {hint[0].lower()}{hint[1:]} Otherwise just remove it."
-            yield replace(move.problem, message=_message(move, tree), hint=hint, correction=correction)
+            problem = replace(move.problem, message=_message(move, tree), hint=hint, correction=correction)
+            yield replace(problem, advises_removal=bool(move.condition or correction.removed))
 
 
 def _message(move: Move, tree: CorrectedTree) -> str:
@@ -130,7 +131,7 @@ def _instruction(move: Move, line: Path, correction: Correction, tree: Corrected
         return f"Move it to `{'.'.join(map(str, move.target))}`."
     shown = f"your own value, such as `{text}`" if move.is_example else f"`{text}`"
     if move.other is not None and line == move.target and not is_item:
-        shown += f", or `{_entry_text(line[-1], move.other, tree)}`"
+        shown += f" or `{_entry_text(line[-1], move.other, tree)}`"
     if correction.replaces == "entry" and correction.path == move.problem.path[:-1] and not correction.removed:
         return f"Replace all of `{correction.path[-1]}` with {shown}."
     if not correction.removed:

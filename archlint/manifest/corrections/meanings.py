@@ -121,6 +121,7 @@ class Meaning:
     is_slip: bool = False
     overwrites: bool = False
     is_guess: bool = False
+    note_has_replacement: bool = False
 
     @property
     def slot(self) -> Slot:
@@ -435,7 +436,7 @@ def _row_applies(row: TradeWord, entry: Entry) -> bool:
 def meanings_of_row(row: TradeWord, entry: Entry) -> Iterator[Meaning]:
     """Yield the meaning that a row of the trade words gives the entry, if the mapping has the row's field."""
     if not row.route:
-        yield Meaning(entry.holder, (), entry.value, row.note)
+        yield Meaning(entry.holder, (), entry.value, row.note, note_has_replacement=row.note_has_replacement)
         return
     start: Slot | None = entry.holder
     if row.start == "..":

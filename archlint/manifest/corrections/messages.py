@@ -42,12 +42,12 @@ _OWNER_BY_KIND = {
 }
 _SINGULAR = {
     "changes": "change type",
-    "consumes": "`consumes` entry",
+    "consumes": "consumer",
     "depends_on": "dependency",
     "externals": "external service",
     "measured": "measurement",
     "no_effect": "`no_effect` entry",
-    "publishes": "`publishes` entry",
+    "publishes": "producer",
     "then": "fallback",
 }
 _MAX_LISTED_FIELDS = 10
@@ -83,12 +83,10 @@ def no_such_field(holder: Slot, key: str) -> str:
     """Return the Fix of a key for which no field is known. The language may still have one by another name."""
     name = key if ELEMENT_NAME.fullmatch(key) and not holds_credentials(key) else "NAME"
     fields = [holder.fields[field] for field in similar_fields(holder, key)]
-    similar = [
-        f"A similar field, with an example value, is {_valid_lines(field)}. {field.summary}".strip() for field in fields
-    ]
+    similar = [f"You may mean something like {_valid_lines(field)}. {field.summary}".strip() for field in fields]
     is_helpful = 0 < len(similar) <= _MAX_SIMILAR_FIELDS and not _listed_fields(holder)
     look = " ".join(similar) if is_helpful else ""
-    way_out = f"If none fits, remove the key, or rename it to `x-{name}` to keep it as a custom field."
+    way_out = f"If no field fits, remove the key or rename it to `x-{name}` to keep it as a custom field."
     return " ".join(filter(None, (look, _where_fields_are(holder), way_out)))
 
 
@@ -180,7 +178,7 @@ def advice(meaning: Meaning) -> str:
     value = example(meaning.slot) if carried is None else carried.value
     line = line_elsewhere(replace(meaning, value=value))
     if carried is None:
-        line = f"your own value, such as {line}"
+        line = f"something like {line}"
     if meaning.is_guess:
         return f"Remove it here. {condition(meaning)}, set {line}. {meaning.note}".strip()
     return f"Remove it here and set {line}. {meaning.note}".strip()
@@ -207,7 +205,7 @@ def wrong_value(slot: Slot, value: object, written: Path, meant: Path) -> Proble
     label = thing(meant) if slot.is_item and slot.fields else wording.label(meant)
     error = _error_of_figure(slot, value)
     if meant == ("archlint",):
-        message = f"`archlint` is the manifest format version; expected {VERSION}, got {plain(value)}"
+        message = f"unsupported manifest format version; `archlint` must be {VERSION}, got {plain(value)}"
     elif isinstance(error, UnitError) and error.example:
         message = f"{label}: {error.fault}"  # the hint has a better example
     elif error is not None:
@@ -261,7 +259,7 @@ def _alternatives(slot: Slot) -> list[str]:
     if slot.list_item:
         kinds.append(f"a list of {slot.plan[2]}" if slot.plan[0] == "list" and slot.plan[2] else "a list")
     if slot.named_item:
-        kinds.append("a mapping keyed by name")
+        kinds.append("a mapping of names")
     if slot.fields:
         kinds.append("a mapping")
     return list(dict.fromkeys(kinds))

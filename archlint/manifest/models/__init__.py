@@ -27,7 +27,7 @@ class Section(NamedTuple):
 
 SECTIONS: Mapping[str, Section] = MappingProxyType(
     {
-        "archlint": Section("system", "LanguageVersion", "one", "Version of the manifest's language.", True),
+        "archlint": Section("system", "LanguageVersion", "one", "Manifest format version.", True),
         "from": Section(
             "live", "From", "one", "The deployment files that the manifest adds to; `none` to check only the manifest."
         ),
@@ -40,7 +40,9 @@ SECTIONS: Mapping[str, Section] = MappingProxyType(
             "components.clients", "ClientSpec", "named", "Groups of external clients, such as browsers or apps."
         ),
         "services": Section("components.services", "ServiceSpec", "named", "Programs that serve requests or messages."),
-        "datastores": Section("components.datastores", "DatastoreSpec", "named", "Stores of record."),
+        "datastores": Section(
+            "components.datastores", "DatastoreSpec", "named", "Databases and other systems of record."
+        ),
         "caches": Section("components.caches", "CacheSpec", "named", "Caches: copies of data that may be lost."),
         "brokers": Section("components.brokers", "BrokerSpec", "named", "Message brokers and logs with their topics."),
         "externals": Section(
@@ -51,7 +53,7 @@ SECTIONS: Mapping[str, Section] = MappingProxyType(
         "transactions": Section("transactions", "TransactionSpec", "named", "Transactions across several stores."),
         "locks": Section("locks", "LockSpec", "named", "Locks and leases that work waits for."),
         "guards": Section("guards", "GuardSpec", "list", "Limits on destructive actions."),
-        "flows": Section("flows", "FlowSpec", "named", "User journeys and what is promised for each."),
+        "flows": Section("flows", "FlowSpec", "named", "User journeys and their SLOs."),
         "changes": Section("changes", "ChangeSpec", "named", "Kinds of change, and how each is rolled out."),
         "operations": Section("operations", "OperationsSpec", "one", "Monitoring and incident response."),
         "verification": Section("verification", "VerificationSpec", "one", "What has been shown by test."),

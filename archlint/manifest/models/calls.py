@@ -71,15 +71,15 @@ class RetriesSpec(Control):
     SHORT = ShortForm("attempts", added=1)
 
     attempts: Either[PositiveCount, Literal["unlimited"]] | None = stated(
-        "Tries in total, the first included, or `unlimited`."
+        "Total attempts including the first, or `unlimited`."
     )
     on: list[RetryOn] | None = stated("Failures after which the call is tried again.")
-    backoff: Literal["none", "fixed", "linear", "exponential"] | None = stated("How the wait between tries grows.")
+    backoff: Literal["none", "fixed", "linear", "exponential"] | None = stated("How the delay between attempts grows.")
     base: Duration | None = stated("Wait before the first retry.")
-    max: Duration | None = stated("Longest wait between two tries.")
-    jitter: Literal["none", "full", "equal", "decorrelated"] | None = stated("How waits are spread at random.")
+    max: Duration | None = stated("Maximum delay between attempts.")
+    jitter: Literal["none", "full", "equal", "decorrelated"] | None = stated("How retry delays are randomised.")
     budget: OrNone[Fraction] | None = stated("Retries allowed as a share of first requests.")
-    per_try_timeout: Duration | None = stated("Time limit of one try, where `timeout` covers all of them.")
+    per_try_timeout: Duration | None = stated("Timeout per attempt, for when `timeout` covers all attempts.")
     layers: list[RetryLayerSpec] | None = stated("What repeats each of these tries again, such as a mesh.")
 
 
@@ -182,7 +182,7 @@ class CallFields(Spec):
 
     description: Label | None = stated("What the call is for. A note for people.")
     access: Literal["read", "write"] | None = stated(
-        "Whether the call changes something at its target; `read-write` is `write`."
+        "Whether the call reads or writes; `read-write` counts as `write`."
     )
     only_in: list[WorkName] | None = stated(
         "Operations, flows or consumed topics that make the call; all unless stated.", alias="in"
@@ -192,7 +192,7 @@ class CallFields(Spec):
     per_request_max: Amount | None = stated("Most calls that one request makes, such as for the largest customer.")
     parallel: Count = assumed(1, "Calls in flight at once for one request; one unless stated.")
     stage: Count | None = stated("Order within a request; equal stages run in parallel; list order unless stated.")
-    required: Flag = assumed(True, "Whether the request fails without it; yes unless stated.")
+    required: Flag = assumed(True, "Whether the request fails if this call fails. Defaults to true.")
     asynchronous: Flag = assumed(
         False, "Whether the request continues without the answer; no unless stated.", alias="async"
     )
@@ -200,28 +200,28 @@ class CallFields(Spec):
     rate: Rate | None = stated("Rate of background calls, whole caller.")
     every: DurationFloor | None = stated("Interval of background calls, per instance of the caller.")
     jitter: OrNone[DurationFloor] | None = stated("Time over which periodic calls are spread at random.")
-    timeout: OrNone[Duration] | None = stated("Time after which the caller gives up one try.")
+    timeout: OrNone[Duration] | None = stated("The caller's timeout for each attempt.")
     deadline: Literal["propagated", "own", "none"] | None = stated(
         "Whether the caller's deadline is propagated to the target and ends the call."
     )
     cancellation: Flag | None = stated("Whether the target stops working when the caller has given up.")
-    retries: OrNone[RetriesSpec] | None = stated("When and how often a failed call is tried again.")
+    retries: OrNone[RetriesSpec] | None = stated("Retry policy for failed calls.")
     idempotency: Either[IdempotencySpec, IdempotencyWord] | None = stated(
-        "Why a repeated call does no harm: a key, by nature, compare-and-set, or `none`."
+        "What makes the call safe to retry: an idempotency key, `natural`, `compare-and-set` or `none`."
     )
     guard: Flag | None = stated(
         "Whether the caller stops when this write refuses a known key, and makes no later call or publish."
     )
     duplicates: Duplicates | None = stated("How bad it is when this write does happen twice.")
-    circuit_breaker: OrNone[CircuitBreakerSpec] | None = stated("What stops calls to a failing target.")
+    circuit_breaker: OrNone[CircuitBreakerSpec] | None = stated("Circuit breaker that stops calls to a failing target.")
     bulkhead: OrNone[BulkheadSpec] | None = stated("What bounds the calls in flight to the target.")
     outlier_ejection: OrNone[OutlierEjectionSpec] | None = stated("What takes failing instances out of rotation.")
     adaptive_concurrency: OrNone[AdaptiveConcurrencySpec] | None = stated("What limits calls by latency observed.")
     hedge: OrNone[HedgeSpec] | None = stated("When a second request is sent in addition to a slow one.")
-    fallback: OrNone[FallbackSpec] | None = stated("What is done when the call fails.")
+    fallback: OrNone[FallbackSpec] | None = stated("Fallback to use when the call fails.")
     partial_results: Flag | None = stated("Whether the request can answer with some of the results missing.")
-    pool: OrNone[PoolSpec] | None = stated("Connection pool that the call takes from.")
-    connections: CallConnectionsSpec | None = stated("How connections are kept and used again.")
+    pool: OrNone[PoolSpec] | None = stated("Connection pool that the call uses.")
+    connections: CallConnectionsSpec | None = stated("How connections are kept alive and reused.")
     through: list[Reference] | None = stated(
         "Networks that the call passes, in order. To an external, unless stated: the `nat` in `depends_on`."
     )
@@ -301,8 +301,8 @@ class PublishSpec(Control):
         "What the producer can buffer while the broker is down."
     )
     idempotency: OrNone[IdempotencySpec] | None = stated(
-        "The deduplication ID, by which the broker drops a message that is published again."
+        "Deduplication ID that the broker uses to drop duplicate messages."
     )
     idempotent: Flag | None = stated("Whether the producer's own retries make no duplicates.")
-    timeout: OrNone[Duration] | None = stated("Time after which publishing has failed.")
+    timeout: OrNone[Duration] | None = stated("Timeout for publishing a message.")
     reconciliation: OrNone[ReconciliationSpec] | None = stated("What finds missing or extra messages.")

@@ -53,12 +53,12 @@ class SloSpec(Spec):
 
     SHORT = ShortForm("availability")
 
-    availability: Fraction | None = stated("Share of requests that must succeed over the window.")
+    availability: Fraction | None = stated("Share of requests that must succeed in the SLO window.")
     full_answers: Fraction | None = stated("Share of requests that must get a full answer, not a reduced one.")
     latency_p50: DurationFloor | None = stated("Objective for the median latency that the caller sees.")
     latency_p90: DurationFloor | None = stated("Objective for the 90th percentile of latency.")
     latency_p95: DurationFloor | None = stated("Objective for the 95th percentile of latency.")
-    latency_p99: DurationFloor | None = stated("Objective for the 99th percentile of latency.")
+    latency_p99: DurationFloor | None = stated("Target p99 latency.")
     latency_p999: DurationFloor | None = stated("Objective for the 99.9th percentile of latency.")
     completion: DurationFloor | None = stated("Time within which the asynchronous rest of the work is done.")
     window: Duration | None = stated("Period over which the objective is measured.")
@@ -69,8 +69,8 @@ class SlaSpec(Spec):
 
     SHORT = ShortForm("availability")
 
-    availability: FractionFloor | None = stated("Availability that the contract promises.")
-    latency_p99: Duration | None = stated("99th percentile of latency that the contract promises.")
+    availability: FractionFloor | None = stated("Availability guaranteed by the SLA.")
+    latency_p99: Duration | None = stated("The p99 latency guaranteed by the SLA.")
     source: Label | None = stated("Document or URL of the SLA. A note for people.")
 
 
@@ -112,7 +112,7 @@ class LoadSpec(Spec):
 
     SHORT = ShortForm("peak")
 
-    peak: Rate | None = stated("Highest one-minute mean of first requests in 30 days, whole component.")
+    peak: Rate | None = stated("Total request rate in the busiest minute of 30 days, excluding retries.")
     mean: Rate | None = stated("Mean of first requests over 30 days, whole component: for cost and growth.")
     burst: Rate | None = stated("Highest one-second rate, whole component.")
 
@@ -147,8 +147,8 @@ class DependencySpec(Spec):
 
     on: Reference = needed("Component that is needed.")
     phase: Phase = assumed("runtime", "When it is needed; at run time unless stated.")
-    required: Flag = assumed(True, "Whether the component fails without it; yes unless stated.")
-    fallback: OrNone[FallbackSpec] | None = stated("What is done when it is missing.")
+    required: Flag = assumed(True, "Whether the component fails without this dependency. Defaults to true.")
+    fallback: OrNone[FallbackSpec] | None = stated("Fallback to use when the dependency is unavailable.")
     refused_by: Literal["policy", "key"] | None = stated(
         "Of a queue that a topic fills: what keeps the topic from delivering, the queue's policy or its encryption key."
     )
@@ -193,12 +193,12 @@ class ComponentSpec(Spec):
     """What every component may state."""
 
     description: Label | None = stated("What the component is for, in a sentence. A note for people.")
-    owner: Label | None = stated("Team that owns it; one of `teams`, if these are stated.")
-    tier: Tier | None = stated("How much the system depends on it.")
-    technology: Slug | None = stated("What it runs on: a slug of the technology catalogue, `@version` if needed.")
+    owner: Label | None = stated("Owning team, which must be in `teams` if that section exists.")
+    tier: Tier | None = stated("How critical the component is to the system.")
+    technology: Slug | None = stated("Name from the technology catalogue, with an optional `@version`.")
     tags: list[Label] | None = stated("Free-form labels. A note for people.")
     as_of: Date | None = stated("Date on which its figures were true, if it differs from the manifest's date.")
-    sla: OrNone[SlaSpec] | None = stated("What its provider promises by contract.")
+    sla: OrNone[SlaSpec] | None = stated("The provider's contractual SLA.")
     measured: OrNone[MeasuredSpec] | None = stated("What was measured of it in production.")
     own: OwnSpec | None = stated("Reliability of all its replicas together, excluding dependencies.")
     depends_on: list[DependencySpec] | None = stated("What it needs without calling it for each request.")
@@ -254,7 +254,7 @@ class ConnectionsSpec(Spec):
 
     SHORT = ShortForm("max")
 
-    max: Count | None = stated("Connections accepted by the node that takes writes, the reserve included.")
+    max: Count | None = stated("Connection limit on the writer node, including reserved connections.")
     reserve: Count | None = stated("Connections kept for administration, which clients do not get.")
     peak: Count | None = stated("Most connections that were open at once in 30 days, on one node.")
 
@@ -272,7 +272,7 @@ class HealthCheckSpec(Spec):
     port_only: Flag | None = stated("Whether the probe only opens a connection, and waits for no answer.")
     boots: Flag | None = stated("Whether the probe is a command that first loads the application, or a JVM.")
     interval: Duration | None = stated("Time between probes of an instance.")
-    timeout: DurationFloor | None = stated("Time after which a probe has failed.")
+    timeout: DurationFloor | None = stated("Timeout for each probe.")
     failures: Count | None = stated("Failed probes in a row before action is taken.")
     startup_grace: DurationFloor | None = stated("Time after start during which failures do not count.")
     removal_limit: Fraction | None = stated("Largest share of instances that probes may take out at once.")

@@ -14,19 +14,19 @@ class FlowSpec(Spec):
     SHORT = ShortForm("entry")
 
     description: Label | None = stated("What the user does. A note for people.")
-    owner: Label | None = stated("Team that owns the journey.")
-    tier: Tier | None = stated("How much the business depends on it.")
-    entry: Reference = needed("First component that the journey calls.")
+    owner: Label | None = stated("Team that owns the flow.")
+    tier: Tier | None = stated("Business criticality.")
+    entry: Reference = needed("First component that the flow calls.")
     through: list[Reference] | None = stated("Networks that its requests pass before the entry, in order.")
     operation: Name | None = stated("Operation of the entry that it uses.")
-    peak: Rate | None = stated("Highest one-minute mean of first requests in 30 days.")
+    peak: Rate | None = stated("Request rate in the busiest minute of 30 days, excluding retries.")
     mean: Rate | None = stated("Mean of first requests over 30 days.")
     burst: Rate | None = stated("Highest one-second rate.")
     surge: Multiple | None = stated("Multiple of the peak that the flow must survive; overrides `system.surge`.")
     retries: OrNone[RetriesSpec] | None = stated(
-        "How its sender repeats a request: a user who tries again, an app, the webhook of a provider."
+        "Retries by the flow's client, such as a user, an app or a webhook provider."
     )
-    slo: OrNone[SloSpec] | None = stated("What is promised for the journey.")
+    slo: OrNone[SloSpec] | None = stated("The flow's SLO.")
     requires: list[Label] | None = stated(
         "Capabilities that every step of the journey must keep, such as ReadYourWrites."
     )

@@ -19,7 +19,7 @@ class StepSpec(Spec):
     undo: OrNone[Label] | None = stated("Compensation that reverses the step.")
     timeout: OrNone[Duration] | None = stated("Time after which the step has failed.")
     idempotency: Either[IdempotencySpec, IdempotencyWord] | None = stated(
-        "Why the step can be repeated: a key, by nature, compare-and-set, or `none`."
+        "What makes the step safe to retry: an idempotency key, `natural`, `compare-and-set` or `none`."
     )
 
 

@@ -61,6 +61,7 @@ class Problem:
     `on` says what of `path` is meant: its key, its value, or just `place`. Where `place` is None, the
     reader's SpanIndex turns path and `on` into one. `known` are the names that a reference may have meant.
     `lacks_mapping` marks a file that is empty, or whose top level is no mapping.
+    `advises_removal` marks a hint that offers to remove the entry from its mapping.
     """
 
     code: str
@@ -74,3 +75,4 @@ class Problem:
     correction: Correction | None = None
     lacks_mapping: bool = False
     unit_advice: UnitAdvice | None = None
+    advises_removal: bool = False

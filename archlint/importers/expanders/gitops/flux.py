@@ -23,7 +23,7 @@ _KUSTOMIZE_OPTIONS = (
     "namePrefix",
     "nameSuffix",
 )
-OTHER_REPOSITORY_ADVICE = "run archlint in that repository too"
+OTHER_REPOSITORY_ADVICE = "also run archlint in the repository it points to"
 
 
 def folder_of(kustomization: Resource, cluster: Cluster) -> str | None:

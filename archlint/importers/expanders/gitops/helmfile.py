@@ -137,9 +137,8 @@ class _Helmfile:
                 for base in document[key].each():
                     self._load(self._workspace.path(self._folder, base.text() or "") or "")
             elif document[key].is_unknown:
-                self._gaps[
-                    Gap(self._path, FORM, f"its `{key}` setting depends on values that no file sets", _RENDER_ADVICE)
-                ] = None
+                reason = f"its `{key}` setting depends on values that no file sets"
+                self._gaps[Gap(self._path, FORM, reason, _RENDER_ADVICE)] = None
             elif document[key].is_list:
                 self._state = with_entry(
                     self._state, key, with_items(document[key], [*self._state[key].each(), *document[key].each()])

@@ -178,7 +178,7 @@ class Configuration(FileReader):
     def _read_other_file(self, path: str, folder: str, child: Configuration | None) -> Configuration:
         """Return another Terragrunt file for this unit. Raises LimitError if files read each other too deeply."""
         if self._depth >= MAX_MODULE_DEPTH:
-            raise LimitError(f"Terragrunt includes are nested more than {MAX_MODULE_DEPTH} levels deep")
+            raise LimitError(f"Terragrunt file references are nested more than {MAX_MODULE_DEPTH} levels deep")
         return Configuration(self._unit, path, folder, child, self._depth + 1)
 
     def _include(self, name: str) -> Value:

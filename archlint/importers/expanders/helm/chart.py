@@ -95,10 +95,8 @@ class ChartLoader:
         """
         pulled = self.pulled.find(name, version)
         if pulled is None and self.pulled.has(name):
-            path, reason = (
-                self.repository.path_of(anchor.file),
-                f"the local copy of chart '{name}' is a different version",
-            )
+            path = self.repository.path_of(anchor.file)
+            reason = f"the local copy of chart '{name}' is a different version"
             self.repository.unread(
                 path, CHART, reason, PULL_ADVICE, is_other_version=True, fed_by=extent_of_declaration(anchor)
             )

@@ -128,14 +128,16 @@ class Figures:
             str(converted) for text in defaults if (converted := _to_manifest_value(text, setting)) is not None
         )
         if holds is None or self.applies is None:
-            return Figure(setting, None, use.origin, Doubt("the files do not show all of its settings"), default_text)
+            return Figure(setting, None, use.origin, Doubt("some of its settings aren't in these files"), default_text)
         if stated is not None and setting.words.get(stated.text) == "per-core":
             return Figure(setting, None, stated.origin, per_core=1)
         if stated is not None and stated.text.endswith(CORES):
             factor = stated.text.removesuffix(CORES) or "1"
             return Figure(setting, None, stated.origin, per_core=float(factor) if _NUMBER.fullmatch(factor) else None)
         if stated is not None and not stated.is_known:
-            return Figure(setting, None, stated.origin, Doubt(f"the files do not show `{setting.name}`"), default_text)
+            return Figure(
+                setting, None, stated.origin, Doubt(f"the value of `{setting.name}` isn't in these files"), default_text
+            )
         if stated is not None and (overriding_file := self._overriding_source(setting)):
             return Figure(setting, None, stated.origin, Doubt(f"{overriding_file} may override `{setting.name}`"))
         if stated is not None:
@@ -168,7 +170,7 @@ class Figures:
             return veto
         if library.producers and not self._has_all_producers():
             return Doubt("jobs enqueued elsewhere may override it", code_may_change_default=True)
-        return Doubt("its version is not known") if len(defaults) > 1 or "" in defaults else None
+        return Doubt("the library version is unknown") if len(defaults) > 1 or "" in defaults else None
 
     def _has_all_producers(self) -> bool:
         """Return whether this application's folder has all source files of the repository that add jobs."""
@@ -192,7 +194,7 @@ class Figures:
         """Return why the source code may change a setting, or None if it cannot."""
         code, words = self.use.application.code, (*self.use.library.veto_words, *setting.veto_words)
         if (words or "source" in self.use.library.reads) and (code is None or code.sources is None):
-            return Doubt("its source was not read")
+            return Doubt("the source code wasn't read")
         texts = code.having(words) if code else []
         return Doubt(f"{texts[0].name} may override it", code_may_change_default=True) if texts else None
 

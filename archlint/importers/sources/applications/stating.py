@@ -282,8 +282,10 @@ class Stating:
         """Offer a library's default for the field at `route`, and add a note if it depends on cores or on code."""
         library, name = use.library.name, _setting_key(figure, use)
         default_text = f"{figure.per_core:g} per CPU core on the node" if figure.per_core else figure.usual
-        tries = " attempts in total" if figure.setting.unit == "retries" else ""
-        message = f"`{name}` in {library} defaults to {default_text}{tries}"
+        message = f"`{name}` in {library} defaults to {default_text}"
+        if figure.setting.unit == "retries":
+            attempts = "only 1 attempt" if default_text == "1" else f"{default_text} attempts (including the first)"
+            message = f"`{name}` in {library} allows {attempts} by default"
         if default_text:
             self._draft.offers.setdefault(route, message)
         is_minor = str(figure.setting.gives).startswith(("calls.timeout", *use.library.common))

@@ -59,7 +59,7 @@ class Drafting:
         systems = list(self._entities_of_kind("system"))
         if len(systems) > 1:
             names = ", ".join(f"'{entity.reference.name}'" for entity in systems[:6])
-            message = f"merged {len(systems)} systems into one: {names}"
+            message = f"merged {len(systems)} systems into one, including {names}"
             self._draft.note(message, systems[1].origin, kind="several-systems", subjects=[names])
         if not systems:
             self._state_common_system()
@@ -215,7 +215,7 @@ class Drafting:
             if reference is not None:
                 yield part, reference
             elif part and not part.is_list:
-                message = f"ignored a `{field}` entry that isn't an entity reference"
+                message = f"ignored an entry in `{field}` that isn't an entity reference"
                 self._draft.note(message, part.origin, kind="invalid-entity-reference")
 
     def _draft_api_calls(self, component: Component, api: Reference, part: Part) -> None:

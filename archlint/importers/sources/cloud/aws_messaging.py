@@ -262,7 +262,7 @@ def source_of(consumer: Component, source_arn: Value, cloud: Cloud, draft: Draft
     source = cloud.single(source_arn) or _draft_foreign_source(source_arn, cloud, draft)
     if source is None or source.component is None:
         problem = f"'{consumer.name}' receives events from a source that isn't defined in these files"
-        message = f"{problem}. Declare it under `consumes` in a manifest"
+        message = f"{problem}. Declare the source under `consumes` in a manifest"
         draft.note(message, source_arn.origin, kind="undescribed-event-source", subjects=[consumer.name])
     return source
 

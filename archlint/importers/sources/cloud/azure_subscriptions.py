@@ -37,7 +37,7 @@ def _relate_topic(broker: Component, topic: Resource, cloud: Cloud, draft: Draft
             subscription_name = bus_topic_name(subscription)
             message = (
                 f"no consumer was found for the subscription '{subscription_name}'. "
-                "Declare it under `consumes` in a manifest"
+                "In a manifest, add it to the receiving service's `consumes`"
             )
             draft.note(message, subscription.origin, kind="no-receiver", subjects=[subscription_name])
 

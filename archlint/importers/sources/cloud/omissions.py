@@ -26,7 +26,9 @@ def note_missing_edges(cloud: Cloud, draft: Draft) -> None:
         if component.stated("kind") in LEADING and not names_behind(resource, cloud)
     ]
     _note_list(
-        draft, "no backend was found for {}. Set `through` on the calls that are routed this way", without_target
+        draft,
+        "no backend was found for {}. In a manifest, list each in `through` on the calls it routes",
+        without_target,
     )
     undrafted = [
         reference

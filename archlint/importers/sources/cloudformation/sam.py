@@ -176,7 +176,7 @@ def _draft_event(event: _Event) -> None:
         subject = f"'{event.component.name}' is triggered by the event '{event.name}'"
         message = (
             f"{subject}, but archlint doesn't support its type ({event.type}). "
-            "Declare it under `consumes` in a manifest"
+            "Declare the event source under `consumes` in a manifest"
         )
         subjects = [event.component.name, event.name, event.type]
         event.draft.note(message, event.origin, kind="unknown-event-type", subjects=subjects, label=event.name)

@@ -117,7 +117,7 @@ class Drafting:
                 if key not in self._clusters:
                     state_lone_copies(component, program)
         if self._is_deployed_elsewhere:
-            message = "other files deploy these services, so Compose defaults such as a single host aren't assumed"
+            message = "other files deploy these services, so Compose defaults, such as a single host, are ignored"
             self._draft.note(message, self._project.section("services").origin)
         self._note_unset_addresses()
         self._note_unconnected(reaches)

@@ -185,7 +185,7 @@ class Project:
         if included in including or len(including) > MAX_CHAIN:
             chain = [*including[including.index(included) if included in including else 0 :], included]
             names = " -> ".join(file.name for file in chain[:6])
-            raise SourceError(included.name, f"files include each other in a cycle: {names}")
+            raise SourceError(included.name, f"includes are circular or nested too deeply: {names}")
 
     def services(self) -> dict[str, Layers]:
         """Return each service by name, with the layers of all files and of the services that it extends."""
@@ -209,7 +209,7 @@ class Project:
                 step = (base[0].file.name, base_name)
                 if step in chain or len(chain) > MAX_CHAIN:
                     names = " -> ".join(service for _, service in [*chain[:6], step])
-                    raise SourceError("", f"services extend each other in a cycle: {names}")
+                    raise SourceError("", f"the chain is circular or too long: {names}")
             except SourceError as error:
                 self._draft.error(f"failed to resolve `extends` ({error})", extends.origin)
                 break

@@ -43,7 +43,7 @@ def state_consumers(objects: Objects, workloads: Sequence[Workload], directory: 
                 consumed.state("group", metadata["consumerGroup"].text(), metadata["consumerGroup"].origin)
             elif TRIGGERS.get(trigger_type := trigger["type"].text() or "") == "queue":
                 problem = f"'{workload.name}' scales on a queue ({trigger_type}) that wasn't imported"
-                message = f"{problem}. Declare it under `consumes` in a manifest"
+                message = f"{problem}. Declare the queue under `consumes` in a manifest"
                 subjects = [workload.name, trigger_type]
                 draft.note(message, trigger.origin, kind="undrafted-queue", subjects=subjects, label=trigger_type)
         triggers = list(scaled_object.spec["triggers"].each())

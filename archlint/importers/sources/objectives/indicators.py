@@ -92,7 +92,7 @@ def classify_events(queries: str, name: str, description: str = "", *, counts_go
         (name_words | query_words) & _OUTCOME_WORDS and not query_words & _OTHER_MEASURE_WORDS and not is_of_successes
     ):
         return Availability()
-    return Unclassified("its indicator measures neither availability nor latency")
+    return Unclassified("its indicator isn't recognised as availability or latency")
 
 
 def classify_threshold(query: str, limit: float) -> Indicator:

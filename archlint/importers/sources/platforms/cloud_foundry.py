@@ -76,7 +76,9 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
                 path, FORM, "its instance count depends on variables", "pass the variables with `--var-file`"
             )
         elif all(count.integer() == 0 for count in counts):
-            repository.unread(path, FORM, "it starts no instances", "check the output of `cf create-app-manifest`")
+            repository.unread(
+                path, FORM, "it starts no instances", "run archlint on the output of `cf create-app-manifest`"
+            )
         if strategy := repository.pipelines.strategy_of_push():
             filled = merged(filled, placed({_STRATEGY: strategy}, filled.origin))
         yield ExpandedFile(manifests[path].file, [filled])

@@ -51,7 +51,7 @@ class TopicLoadSpec(Spec):
 
     SHORT = ShortForm("peak")
 
-    peak: Rate | None = stated("Highest one-minute mean of messages in.")
+    peak: Rate | None = stated("Incoming message rate in the busiest minute.")
     mean: Rate | None = stated("Mean of messages in over 30 days.")
 
 
@@ -73,13 +73,13 @@ class TopicSpec(Spec):
     key: OrNone[Label] | None = stated("Field that chooses the partition.")
     partition_key: PartitionKey | None = stated("How messages spread over the partitions.")
     ordering: Literal["none", "per-key", "total"] | None = stated("Order in which consumers get the messages.")
-    delivery: Literal["at-least-once", "at-most-once", "exactly-once"] | None = stated("How often a message arrives.")
+    delivery: Literal["at-least-once", "at-most-once", "exactly-once"] | None = stated("Delivery guarantee.")
     message_schema: OrNone[MessageSchemaSpec] | None = stated(
         "How message schemas are kept compatible.", alias="schema"
     )
     message_size: Bytes | None = stated("Largest message.")
     load: TopicLoadSpec | None = stated("Messages into the topic, where producers do not state them.")
-    dead_letter: OrNone[Reference] | None = stated("Topic for messages that cannot be handled.")
+    dead_letter: OrNone[Reference] | None = stated("Dead-letter topic for messages that can't be processed.")
     alert: Flag | None = stated("Whether an alert is sent when messages wait in it.")
     settings: Settings | None = stated("What the topic's own configuration says.")
 
@@ -100,4 +100,4 @@ class BrokerSpec(NodesSpec):
     topics: dict[Name, TopicSpec] | None = stated("Topics, queues or streams.")
     voters: Count | None = stated("Nodes that vote for the leader.")
     capacity: BrokerCapacitySpec | None = stated("What the whole broker can handle.")
-    memory: NodeMemorySpec | None = stated("Memory of one node.")
+    memory: NodeMemorySpec | None = stated("Memory per node.")

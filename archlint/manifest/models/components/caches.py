@@ -24,7 +24,7 @@ StampedeProtection = Literal["none", "coalescing", "lock", "early-refresh", "sta
 
 
 class CacheMemorySpec(Spec):
-    """Memory of the whole cache."""
+    """Total cache memory."""
 
     SHORT = ShortForm("size")
 
@@ -39,7 +39,7 @@ class CacheSpec(NodesSpec):
     backed_by: OrNone[Reference] | None = stated("Component that is asked on a miss.")
     holds_jobs: Flag | None = stated("Whether jobs wait in it, as those of Sidekiq or Celery do in Redis.")
     hit_ratio: FractionFloor | None = stated("Share of reads that the cache answers.")
-    ttl: OrNone[Duration] | None = stated("Time after which an entry is no longer used.")
+    ttl: OrNone[Duration] | None = stated("Time until a cache entry expires.")
     ttl_jitter: OrNone[DurationFloor] | None = stated("Time over which expiries are spread. A note for people.")
     strategy: Literal["aside", "read-through", "write-through", "write-back"] | None = stated(
         "Who fills the cache, and when writes reach the store."
@@ -54,7 +54,7 @@ class CacheSpec(NodesSpec):
         "What is done when the store behind the cache fails."
     )
     max_stale: OrNone[Duration] | None = stated("Longest time that a stale entry may be served.")
-    memory: CacheMemorySpec | None = stated("Memory of the whole cache.")
+    memory: CacheMemorySpec | None = stated("Total cache memory.")
     load: StoreLoadSpec | None = stated("Demand on the whole cache.")
     capacity: StoreCapacitySpec | None = stated("What the whole cache can handle.")
     partition_key: PartitionKey | None = stated("How requests spread over the shards.")

@@ -12,7 +12,7 @@ from archlint.manifest.models.scheduling import SCHEDULING, SchedulingSpec
 class JobSpec(ComponentSpec):
     """Scheduled jobs."""
 
-    every: DurationFloor | None = stated("Time between two starts.")
+    every: DurationFloor | None = stated("Interval between the starts of consecutive runs.")
     at: Label | None = stated("When it starts: a time of day in quotes, or a cron expression.")
     jitter: OrNone[DurationFloor] | None = stated("Time over which starts are spread at random.")
     duration_max: Duration | None = stated("Longest time that it takes.")

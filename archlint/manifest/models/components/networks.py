@@ -52,7 +52,7 @@ class NextInstanceSpec(Control):
     SHORT = ShortForm("attempts", added=1)
 
     attempts: Either[PositiveCount, Literal["unlimited"]] | None = stated(
-        "Tries in total, the first included; `unlimited` tries each instance once."
+        "Total attempts including the first; `unlimited` tries each instance once."
     )
     on: list[RetryOn] | None = stated("Failures after which the request is sent again.")
     to: Literal["next", "same"] | None = stated("The instance that gets the next try.")
@@ -71,12 +71,12 @@ class NetworkSpec(ComponentSpec):
     kind: Name | None = stated("backbone, nat, balancer, gateway, resolver, pooler, sidecar or any other name.")
     nodes: Count | None = stated("Number of nodes.")
     zones: Either[list[ZoneName], dict[Name, Count]] | None = stated(
-        "Zones of the nodes: a list for an even spread, or a number for each."
+        "Zones the nodes run in: a list for an even spread, or a count per zone."
     )
     capacity: NetworkCapacitySpec | None = stated("What it can handle as a whole.")
     load: LoadSpec | None = stated("Demand on it as a whole.")
     latency: LatencySpec | None = stated("Time that it adds to a call.")
-    timeout: OrNone[Duration] | None = stated("Time after which it gives up a request in flight.")
+    timeout: OrNone[Duration] | None = stated("Timeout for in-flight requests.")
     idle_timeout: OrNone[Duration] | None = stated("Time after which it drops an idle connection.")
     connections: NetworkConnectionsSpec | None = stated("Connections that it accepts or, for a pooler, opens.")
     pool_mode: Literal["session", "transaction", "statement"] | None = stated(
@@ -88,8 +88,8 @@ class NetworkSpec(ComponentSpec):
     retries: OrNone[NextInstanceSpec] | None = stated("When it sends a failed request to the next instance.")
     outlier_ejection: OrNone[BalancerEjectionSpec] | None = stated("What takes failing instances out of rotation.")
     failover: OrNone[FailoverSpec] | None = stated("How a standby takes over.")
-    rate_limit: RateLimit | None = stated("Rate that it admits.")
+    rate_limit: RateLimit | None = stated("Rate limit on incoming requests.")
     health_check: EitherOrNone[HealthCheckSpec, list[HealthCheckSpec]] | None = stated(
-        "Probe of the targets behind it, or several."
+        "One or more health checks on its backends."
     )
-    slo: OrNone[SloSpec] | None = stated("What it promises.")
+    slo: OrNone[SloSpec] | None = stated("The component's SLO.")

@@ -49,12 +49,12 @@ ScalingMetric = Literal["concurrency", "cpu", "memory", "queue", "rate", "latenc
 class ReplicasSpec(Spec):
     """Bounds between which the number of instances moves."""
 
-    min: Count | None = stated("Fewest instances.")
-    max: Count | None = stated("Most instances.")
+    min: Count | None = stated("Minimum replica count.")
+    max: Count | None = stated("Maximum replica count.")
 
 
 class AutoscalingSpec(Control):
-    """What changes the number of instances."""
+    """Autoscaling policy for the replica count."""
 
     SHORT = ShortForm("metric")
 
@@ -80,11 +80,11 @@ class UslSpec(Spec):
 
 
 class ServiceCapacitySpec(Spec):
-    """What the instances can handle."""
+    """How much load the replicas can handle."""
 
-    per_replica: RateFloor | None = stated("Highest rate of one instance at which its objective was seen to hold.")
-    concurrency: AmountFloor | None = stated("Requests that one instance works on at once.")
-    service_time: Duration | None = stated("Mean time that a request holds one slot, without queueing.")
+    per_replica: RateFloor | None = stated("Highest measured request rate at which one replica still met its SLO.")
+    concurrency: AmountFloor | None = stated("Concurrent requests per instance.")
+    service_time: Duration | None = stated("Mean time a request occupies a worker, excluding queueing.")
     serial_fraction: Fraction | None = stated("Part of the work that only one instance at a time can do.")
     usl: UslSpec | None = stated("Coefficients of the universal scalability law.")
     measured: list[MeasuredRateSpec] | None = stated("Rates that different numbers of instances handled.")
@@ -109,7 +109,7 @@ class LoadSheddingSpec(Control):
 
 
 class MemorySpec(Spec):
-    """Memory of one instance."""
+    """Memory per instance."""
 
     SHORT = ShortForm("limit")
 
@@ -199,18 +199,18 @@ class ConsumeSpec(Control):
     processing: LatencySpec | None = stated("Time that one message takes.")
     batch: Either[Count, BatchSpec] | None = stated("Messages taken at once.")
     repeats: Literal["message", "batch"] | None = stated("What is delivered again when one message of a batch fails.")
-    lease: DurationFloor | None = stated("Time after which an unacknowledged message is delivered again.")
+    lease: DurationFloor | None = stated("Visibility timeout, after which an unacknowledged message is redelivered.")
     retry_delay: Duration | None = stated(
         "Longest wait before a message is tried again, or before a delayed task starts (countdown, ETA)."
     )
     commit: Literal["before-work", "after-work"] | None = stated(
         "When a message counts as done. `before-work` also where a timer may commit it while the work runs."
     )
-    dedupe: Either[DedupeSpec, IdempotencyWord] | None = stated("Why a second delivery does no harm.")
+    dedupe: Either[DedupeSpec, IdempotencyWord] | None = stated("How the consumer handles duplicate messages.")
     duplicates: Duplicates | None = stated("How bad it is when a message is handled twice.")
-    dead_letter: OrNone[Reference] | None = stated("Topic for messages that cannot be handled.")
+    dead_letter: OrNone[Reference] | None = stated("Dead-letter topic for messages that can't be processed.")
     max_deliveries: Either[PositiveCount, Literal["unlimited"]] | None = stated(
-        "Deliveries of one message before it is given up."
+        "Maximum delivery attempts per message."
     )
     redrive: Flag | None = stated("Whether dead letters are put back into the topic.")
     replay: Flag | None = stated("Whether the consumer reads the topic from its beginning, at start or to rebuild.")
@@ -239,28 +239,28 @@ class OperationSpec(Spec):
 class ServiceSpec(ComponentSpec):
     """A program that serves requests or consumes messages."""
 
-    replicas: Either[Count, ReplicasSpec] | None = stated("Number of instances, or its bounds.")
+    replicas: Either[Count, ReplicasSpec] | None = stated("Replica count, or its minimum and maximum.")
     zones: Either[list[ZoneName], dict[Name, Count]] | None = stated(
-        "Zones of the instances: a list for an even spread, or a number for each."
+        "Zones the replicas run in: a list for an even spread, or a count per zone."
     )
-    failover: OrNone[StandbySpec] | None = stated("Instances that only wait to take over, and how they do.")
+    failover: OrNone[StandbySpec] | None = stated("Standby instances and how they take over.")
     processes: Count | None = stated("Processes in one instance; each has its own pools.")
     processes_per_core: PositiveCount | None = stated(
         "Processes for each processor of the node, where their number follows the node and not the instance's limits."
     )
-    autoscaling: OrNone[AutoscalingSpec] | None = stated("What changes the number of instances.")
-    load: LoadSpec | None = stated("Demand on the whole service.")
-    capacity: ServiceCapacitySpec | None = stated("What the instances can handle.")
-    latency: LatencySpec | None = stated("What callers see at peak.")
-    slo: OrNone[SloSpec] | None = stated("What the service promises.")
+    autoscaling: OrNone[AutoscalingSpec] | None = stated("Autoscaling policy for the replica count.")
+    load: LoadSpec | None = stated("Total load on the service.")
+    capacity: ServiceCapacitySpec | None = stated("How much load the replicas can handle.")
+    latency: LatencySpec | None = stated("Latency seen by callers at peak load.")
+    slo: OrNone[SloSpec] | None = stated("The service's SLO.")
     queue: Either[QueueSpec, Literal["unbounded", "none"]] | None = stated(
         "Where requests wait; `unbounded` if nothing bounds it, `none` if one without a slot is refused."
     )
-    rate_limit: RateLimit | None = stated("Rate that the whole service admits.")
+    rate_limit: RateLimit | None = stated("Rate limit across the whole service.")
     load_shedding: OrNone[LoadSheddingSpec] | None = stated("Which requests are rejected under overload.")
-    memory: MemorySpec | None = stated("Memory of one instance.")
+    memory: MemorySpec | None = stated("Memory per instance.")
     health_check: EitherOrNone[HealthCheckSpec, list[HealthCheckSpec]] | None = stated(
-        "Probe of each instance, or several."
+        "One or more health checks on each instance."
     )
     api: OrNone[ApiSpec] | None = stated("The interface that others depend on.")
     deploy: DeploySpec | None = stated("How new instances replace old ones.")
@@ -269,7 +269,7 @@ class ServiceSpec(ComponentSpec):
     staff_only: Flag | None = stated(
         "Whether only staff use it: a tool of operations, or one behind the gateway's login."
     )
-    timeout: OrNone[Duration] | None = stated("Time after which the service itself ends a request and frees its slot.")
+    timeout: OrNone[Duration] | None = stated("Server-side timeout that aborts a request and frees its worker.")
     idle_timeout: OrNone[Duration] | None = stated("Time after which the service closes an idle connection.")
     stateful: Flag | None = stated("Whether an instance keeps state that is lost with it.")
     singleton: Flag | None = stated("Whether two instances do the same work twice, as a scheduler without a lock does.")
@@ -282,4 +282,4 @@ class ServiceSpec(ComponentSpec):
     operations: dict[Name, OperationSpec] | None = stated("Kinds of request, where they differ.")
     calls: list[CallSpec] | None = stated("Calls that the service makes.")
     publishes: list[PublishSpec] | None = stated("Messages that the service publishes.")
-    consumes: list[ConsumeSpec] | None = stated("Messages that the service takes from topics.")
+    consumes: list[ConsumeSpec] | None = stated("Topics that the service consumes from.")

@@ -53,7 +53,7 @@ class MemberSpec(Spec):
 
 
 class ReplicationSpec(Spec):
-    """How writes reach the copies."""
+    """How writes are replicated."""
 
     SHORT = ShortForm("mode")
 
@@ -119,7 +119,7 @@ class BackupSpec(Control):
 
     SHORT = ShortForm("every")
 
-    every: Duration | None = stated("Time between two backups.")
+    every: Duration | None = stated("Backup interval.")
     point_in_time: OrNone[Duration] | None = stated("Most data that a point-in-time restore loses, as a time.")
     retention: DurationFloor | None = stated("How long backups are kept.")
     location: Literal["same-zone", "same-region", "other-region", "other-account", "other-provider"] | None = stated(
@@ -139,25 +139,25 @@ class StoreLoadSpec(Spec):
 
 
 class StoreCapacitySpec(Spec):
-    """What the whole store can handle."""
+    """Total capacity of the datastore."""
 
     reads: RateFloor | None = stated("Highest rate of reads, whole store.")
     writes: RateFloor | None = stated("Highest rate of writes, whole store.")
 
 
 class DiskSpec(Spec):
-    """Disk of one node."""
+    """Each node's disk."""
 
     SHORT = ShortForm("size")
 
-    size: BytesFloor | None = stated("Space of one node.")
+    size: BytesFloor | None = stated("Disk space per node.")
     alert_at: OrNone[Fraction] | None = stated("Use at which an alert is sent.")
     shared_with: list[Reference] | None = stated("Components that write to the same disk.")
     persistent: Flag | None = stated("Whether the data is still there after the instance was replaced.")
 
 
 class NodeMemorySpec(Spec):
-    """Memory of one node."""
+    """Memory per node."""
 
     SHORT = ShortForm("limit")
 
@@ -176,30 +176,30 @@ class NodesSpec(ComponentSpec):
     """A component made of nodes that hold data."""
 
     mode: Name | None = stated("Mode of the technology: cluster, kraft, sentinel, or any other name.")
-    nodes: Count | None = stated("Nodes of all shards together, replicas included.")
+    nodes: Count | None = stated("Total nodes across all shards, including replicas.")
     zones: Either[list[ZoneName], dict[Name, Count]] | None = stated(
-        "Zones of the nodes: a list for an even spread, or a number for each."
+        "Zones the nodes run in: a list for an even spread, or a count per zone."
     )
     on_partition: Literal["reject", "serve"] | None = stated(
         "What an isolated part does with requests: reject (CP) or serve (AP)."
     )
     failover: OrNone[FailoverSpec] | None = stated("How another node takes over.")
-    replication: OrNone[ReplicationSpec] | None = stated("How writes reach the copies.")
+    replication: OrNone[ReplicationSpec] | None = stated("How writes are replicated.")
     durability: DurabilitySpec | None = stated("When an acknowledged write survives.")
     consensus: ConsensusSpec | None = stated("How nodes agree.")
-    rto: Recovery | None = stated("Time within which the component must serve again, by class of failure.")
-    rpo: Recovery | None = stated("Acceptable data loss, as a time, by class of failure.")
-    backup: OrNone[BackupSpec] | None = stated("Copies that survive the component.")
-    slo: OrNone[SloSpec] | None = stated("What the component promises.")
-    latency: LatencySpec | None = stated("What callers see at peak.")
-    connections: ConnectionsSpec | None = stated("Connections that are accepted.")
-    disk: DiskSpec | None = stated("Disk of one node.")
-    size: Bytes | None = stated("Data held: one logical copy.")
+    rto: Recovery | None = stated("Recovery time objective: maximum downtime, by failure type.")
+    rpo: Recovery | None = stated("Recovery point objective: acceptable data loss as a duration, by failure type.")
+    backup: OrNone[BackupSpec] | None = stated("Backups that survive the loss of the component.")
+    slo: OrNone[SloSpec] | None = stated("The component's SLO.")
+    latency: LatencySpec | None = stated("Latency seen by callers at peak load.")
+    connections: ConnectionsSpec | None = stated("Inbound connection limits and usage.")
+    disk: DiskSpec | None = stated("Each node's disk.")
+    size: Bytes | None = stated("Logical data size, excluding replicas.")
     shards: Count | None = stated(
         "Parts into which the data is split. Without `replication.factor`, each has nodes / shards copies."
     )
     health_check: EitherOrNone[HealthCheckSpec, list[HealthCheckSpec]] | None = stated(
-        "Probe of each node, or several."
+        "One or more health checks on each node."
     )
     deploy: DeploySpec | None = stated("How new nodes replace old ones.")
     spot: Spot | None = stated(SPOT)

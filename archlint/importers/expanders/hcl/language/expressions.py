@@ -73,7 +73,7 @@ class Evaluator(ABC):
         budget = self.budget
         budget.spend()
         if budget.depth >= MAX_DEPTH:
-            raise LimitError(f"expressions are nested more than {MAX_DEPTH} levels deep")
+            raise LimitError(f"expressions depend on each other more than {MAX_DEPTH} levels deep")
         budget.depth += 1
         try:
             value = self._evaluate_by_kind(expression, names)
