@@ -38,7 +38,7 @@ limits:
     key: tables
     per_key: 1
     note: "25 statements in 10 seconds; one table is assumed unless `settings.tables` states more"
-    advice: Update many rows per statement, or stream the rows with the Storage Write API
+    advice: Write many rows per statement, or stream the rows with the Storage Write API
     confidence: high
     source: *quotas
   - id: request_size

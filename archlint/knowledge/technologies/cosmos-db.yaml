@@ -218,7 +218,7 @@ limits:
     unit: units/s
     scope: account
     kind: hard
-    breaks: clients that create a new connection at startup are all throttled at once after a deploy
+    breaks: clients that create a new connection on every start are throttled. A deploy throttles them all at once
     error: "429 TooManyRequests"
     note: cannot be raised; keep one client for the life of the process
     confidence: high

@@ -33,7 +33,7 @@ guarantees:
   - gives: ReadYourWrites
     to: reads
     given: true
-    otherwise: reads by key go to the active replica
+    otherwise: reads by key go to the active copy
     source: {title: "Couchbase Server documentation: Consistency", url: "https://docs.couchbase.com/server/current/learn/data/consistency.html", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads

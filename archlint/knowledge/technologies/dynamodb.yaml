@@ -79,7 +79,7 @@ limits:
     scope: partition
     kind: hard
     measure: hottest_key_read_rate
-    breaks: even eventually consistent reads of the hot key are throttled
+    breaks: even small, eventually consistent reads of the hot key are throttled
     error: ProvisionedThroughputExceededException
     note: >-
       3,000 read units of two eventually consistent reads of up to 4 KB; half as many where reads are strongly
@@ -113,7 +113,7 @@ limits:
     scope: table
     kind: quota
     measure: read_rate
-    breaks: even eventually consistent reads are throttled
+    breaks: even small, eventually consistent reads are throttled
     error: LimitExceededException
     note: what table_read_capacity allows when all reads are eventually consistent and of up to 4 KB
     confidence: high

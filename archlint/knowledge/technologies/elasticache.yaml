@@ -144,7 +144,7 @@ limits:
     kind: hard
     measure: hottest_key_rate
     condition: {mode: serverless}
-    breaks: the hot key is throttled even if its reads are spread across replicas
+    breaks: the hot key is throttled however its reads are spread across replicas
     note: processing units, with reads from replicas; 30,000 without
     confidence: high
     source: *configuration

@@ -243,7 +243,7 @@ limits:
     kind: hard
     measure: broker_message_rate
     condition: {tier: basic}
-    breaks: senders are throttled. Small events reach this limit before the byte limit
+    breaks: senders are throttled. Many small events reach this limit before the byte limit
     error: "ServerBusyException"
     note: 40 throughput units of 1,000 events/s; a batch counts as its events
     confidence: high
@@ -255,7 +255,7 @@ limits:
     kind: hard
     measure: broker_message_rate
     condition: {tier: standard}
-    breaks: senders are throttled. Small events reach this limit before the byte limit
+    breaks: senders are throttled. Many small events reach this limit before the byte limit
     error: "ServerBusyException"
     note: 40 throughput units of 1,000 events/s; a batch counts as its events
     confidence: high

@@ -131,7 +131,7 @@ limits:
     kind: default
     key: MaximumEventAgeInSeconds
     key_unit: s
-    breaks: undelivered events are dropped unless the target has a dead-letter queue
+    breaks: events still undelivered by then are dropped unless the target has a dead-letter queue
     confidence: medium
     source: *retry
   - id: retry_attempts
@@ -140,7 +140,7 @@ limits:
     scope: target
     kind: default
     key: MaximumRetryAttempts
-    breaks: undelivered events are dropped unless the target has a dead-letter queue
+    breaks: events still undelivered by then are dropped unless the target has a dead-letter queue
     confidence: medium
     source: *retry
   - id: sla

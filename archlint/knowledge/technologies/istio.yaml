@@ -40,7 +40,7 @@ limits:
     unit: requests/s
     scope: mesh
     kind: tested
-    breaks: the source reports no results for a higher rate
+    breaks: the published benchmark has no results for a higher rate
     note: release 1.7; it passes through proxies, so it grows with their number
     confidence: high
     source: *performance

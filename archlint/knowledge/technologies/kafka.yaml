@@ -80,7 +80,7 @@ limits:
     kind: recommended
     measure: partition_replicas_per_broker
     condition: {mode: zookeeper}
-    breaks: after a broker crash, new partition leaders are elected one at a time, and the restart takes much longer
+    breaks: after an unclean broker shutdown, new leaders are elected one at a time, and restarting takes much longer
     note: nothing enforces it
     confidence: high
     source: *kip578

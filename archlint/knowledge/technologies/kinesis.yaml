@@ -282,13 +282,13 @@ guarantees:
   - gives: PerKeyOrder
     to: messages
     when: ["api=PutRecords"]
-    otherwise: a failed record doesn't block the rest of its batch, so it arrives out of order
+    otherwise: a failed record doesn't block the rest of its batch, so its retry arrives out of order
     remedy: Send records with the same key one at a time, using `PutRecord` with `SequenceNumberForOrdering`.
     source: {title: "Amazon Kinesis developer guide: Adding data to a stream", url: "https://docs.aws.amazon.com/streams/latest/dev/developing-producers-with-sdk.html", year: 2023}
   - gives: PerKeyOrder
     to: messages
     where: [batches]
-    otherwise: a failed record doesn't block the rest of its batch, so it arrives out of order
+    otherwise: a failed record doesn't block the rest of its batch, so its retry arrives out of order
     remedy: Send records with the same key one at a time, using `PutRecord` with `SequenceNumberForOrdering`.
     source: {title: "Amazon Kinesis developer guide: Adding data to a stream", url: "https://docs.aws.amazon.com/streams/latest/dev/developing-producers-with-sdk.html", year: 2023}
   - gives: PerKeyOrder

@@ -343,7 +343,7 @@ guarantees:
   - gives: PerKeyOrder
     to: dead-letters
     otherwise: a dead-lettered message is overtaken by later messages with the same key
-    remedy: Block the ordering key until the failed message is processed (no `dead_letter`), and alert on message age.
+    remedy: Block the message group until the failed message is processed (no `dead_letter`), and alert on message age.
     source: {title: "Amazon SQS developer guide: Dead-letter queues", url: "https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-dead-letter-queues", year: 2026}
   - gives: DurableWrite
     to: messages

@@ -25,7 +25,7 @@ limits:
     breaks: excess messages are queued, and fail after waiting 10 hours
     error: 30001 Queue overflow
     advice: >-
-      Send from a toll-free number, a short code or a 10DLC campaign, because carriers filter texts spread across long
+      Send from a toll-free number, a short code or a 10DLC campaign. Carriers filter texts spread across long
       codes
     note: each segment of a long text counts; state the rate of another kind of sender as `rate_limit`
     confidence: high
