@@ -25,9 +25,9 @@ def for_consumer(consume: Consume, *, limits_deliveries: bool = True) -> Remedy:
     reference, addition = _new_queue(consume.topic)
     if not limits_deliveries:
         return (
-            "Send failed messages to a dead-letter queue with an alert: set "
+            "Send failed messages to a dead-letter queue: set "
             + quoted_edit(f"dead_letter: {reference}")
-            + ", and "
+            + ". To declare the queue and its alert, "
             + addition
             + "."
         )

@@ -83,7 +83,7 @@ def cost_over_budget(system: System, analyses: Analyses) -> Iterator[Finding]:
     yield Finding(
         at=system,
         field="budget",
-        summary=f"costs {show(cost.least, 'USD/month')}, budget {show(budget, 'USD/month')}",
+        summary=f"{show(cost.least, 'USD/month')} exceeds the {show(budget, 'USD/month')} budget",
         message=(
             f"'{system.name}' costs {'at least ' if cost.missing else ''}{show(cost.least, 'USD/month')}, but its "
             f"budget is {show(budget, 'USD/month')}. The largest item is {largest_item}"

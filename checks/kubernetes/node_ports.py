@@ -100,7 +100,7 @@ def node_port_taken(service: Object, production: Production) -> Iterator[FileFin
             summary=f"node port {number} is used twice",
             message=message,
             quoted=(str(number),),
-            remedy="Change or remove the `nodePort` on one of them.",
+            remedy="Change or remove one of the conflicting `nodePort` values.",
             related=((first_origin, f"the port on {name_object(first)}"),),
         )
     if any(map(_has_unknown_node_port, neighbours)):

@@ -240,12 +240,12 @@ def alerts_without_runbooks(system: System, analyses: Analyses) -> Iterator[Find
         at=Element(system, "alerts", ("operations", "alerts"), alerts),
         field="runbooks",
         message=f"The {first.name} must be done manually{first.limit}, but alerts don't link to a runbook{more_text}",
-        summary=fitting(f"no runbook for the {first.name}", "alerts don't link to runbooks"),
+        summary=fitting(f"no runbook link for the {first.name}", "alerts don't link to runbooks"),
         evidence=(Evidence("manual recoveries", len(recoveries)),),
         remedy=(
             "Link each alert to a runbook ("
             + quoted_edit("runbooks: true")
-            + "). `archlint runbook -o runbook` generates drafts."
+            + "). To generate drafts, run `archlint runbook -o runbook`."
         ),
         related=tuple(
             Related(recovery.at, "needs manual recovery", recovery.field) for recovery in recoveries[:MAX_RELATED]
@@ -335,7 +335,12 @@ def alarm_never_comes(system: System, analyses: Analyses) -> Iterator[Finding]:
     from archlint.analysis.operations.alarms import flawed_alarms
 
     for alarm, flaw in flawed_alarms(system):
-        failure = "notifies nobody" if flaw.field == "action" else "can't fire"
+        if flaw.field == "action":
+            failure = "notifies nobody"
+        elif flaw.fires_late:
+            failure = "fires too late"
+        else:
+            failure = "can't fire"
         yield Finding(
             at=alarm,
             field=flaw.field,

@@ -195,8 +195,8 @@ def _fast_deploy_findings(system: System, name: str, strictest: Allowance, analy
         field="steps",
         message=(
             f"A deploy replaces all instances of '{service.label}' {duration_text}, but an alert takes "
-            f"{show(detection, 's')} to fire, so a bad version reaches all users first. It takes down the "
-            f"'{strictest.flow.name}' flow for {show(restore, 's')}, and the error budget is only "
+            f"{show(detection, 's')} to fire. A bad version reaches all users before then, and takes down the "
+            f"'{strictest.flow.name}' flow for {show(restore, 's')}. The error budget is only "
             f"{show(strictest.allowed, 's')} {strictest.period}"
         ),
         summary=f"a bad '{service.label}' deploy hits all users",
@@ -284,7 +284,11 @@ def _deploy_rollback_findings(service: Service, analyses: Analyses) -> Iterator[
     if rollback == "automatic" or not analyses.promises.concern(service):
         return
     is_down = stated(service.spec, "deploy.strategy") == "recreate" or stops_all_old(service)
-    effect = "The old instances may already have stopped, leaving it down" if is_down else "The deploy keeps retrying"
+    effect = (
+        "The old instances may already have stopped, leaving the service down"
+        if is_down
+        else "The deploy keeps retrying"
+    )
     yield Finding(
         at=service,
         field="deploy.rollback",
@@ -315,7 +319,9 @@ def _change_rollback_findings(system: System, analyses: Analyses) -> Iterator[Fi
             continue
         bad_per_year = None if spec.per is None or spec.failure_rate is None else spec.per * spec.failure_rate * YEAR
         frequency_text = (
-            "" if bad_per_year is None else f" (expect {show(round(bad_per_year, 1))} bad changes per year)"
+            ""
+            if bad_per_year is None
+            else f". Bad changes are expected at a rate of {show(round(bad_per_year, 1))} per year"
         )
         flow_name = strictest.flow.name if strictest is not None else flows[0].name
         budget_text = (
@@ -392,10 +398,10 @@ def machine_made_input_crashes_consumer(system: System, analyses: Analyses) -> I
 def _crash_finding(system: System, name: str, spec: ChangeSpec, flow: Flow, crashing: list[Component]) -> Finding:
     """Return the finding for a generated file that is not validated and can crash the components that read it."""
     first = crashing[0]
-    unchecked = "isn't validated" if spec.validated is False else "declares no validation"
+    unchecked = "isn't validated" if spec.validated is False else "has no declared validation"
     share = exposed_share(system, spec, first).least
     reached = "all" if share >= 1 else f"{show(share, 'fraction')} of the"
-    interval_text = "" if not spec.per else f" every {show(1 / spec.per, 's')}"
+    interval_text = "" if not spec.per else f" at {show(1 / spec.per, 's')} intervals"
     more_text = f" and {show(len(crashing) - 1)} more" if len(crashing) > 1 else ""
     change = _change_element(system, name)
     return Finding(
@@ -403,8 +409,8 @@ def _crash_finding(system: System, name: str, spec: ChangeSpec, flow: Flow, cras
         field="validated",
         severity=ERROR if share >= 1 and spec.validated is False else WARNING,
         message=(
-            f"'{name}' is generated automatically{interval_text} and {unchecked}. A bad file crashes {reached} "
-            f"instances of '{first.label}'{more_text}, so the '{flow.name}' flow fails"
+            f"The '{name}' file is generated automatically{interval_text} and {unchecked}. A bad file crashes "
+            f"{reached} instances of '{first.label}'{more_text}, so the '{flow.name}' flow fails"
         ),
         summary=fitting(
             f"a bad '{name}' file crashes '{first.label}'", f"a bad generated file crashes '{first.label}'"
@@ -497,11 +503,11 @@ def _large_first_step_finding(system: System, name: str, share: float, restore: 
         at=_change_element(system, name),
         field=field,
         message=(
-            f"Each '{name}' change reaches {show(share, 'fraction')} of users {stage}. A bad one costs the "
-            f"'{flow.name}' flow {show(cost, 's')} of downtime ({show(share, 'fraction')} x {show(restore, 's')}), "
-            f"but its error budget is {show(allowed, 's')} {strictest.period}"
+            f"Each '{name}' change reaches {show(share, 'fraction')} of users {stage}. A bad change uses "
+            f"{show(cost, 's')} of error budget ({show(share, 'fraction')} of users x {show(restore, 's')} to "
+            f"recover), but the '{flow.name}' flow only has {show(allowed, 's')} {strictest.period}"
         ),
-        summary=fitting(f"one bad '{name}' change exceeds the error budget", f"'{name}' rollout stages are too large"),
+        summary=fitting(f"one bad '{name}' change exceeds the error budget", f"'{name}' rolls out too fast"),
         exposure=cost / allowed if allowed else None,
         evidence=(
             Evidence("users affected", share, "fraction"),

@@ -105,13 +105,13 @@ def one_message_repeats_its_batch(consume: Consume, analyses: Analyses) -> Itera
             f"redelivers up to {counted(size - 1, 'already processed message')}. If the handler only logs the error "
             f"instead, the failed message is lost{reason}"
         ),
-        summary=fitting(f"one bad message makes '{name}' retry its batch", f"'{name}' can retry whole batches"),
+        summary=fitting(f"one bad message can make '{name}' retry a batch", f"'{name}' can retry whole batches"),
         mistake=True,
         exposure=size,
         remedy=(
             "Retry only the failed messages ("
             + quoted_edit("repeats: message")
-            + "; in Lambda, `ReportBatchItemFailures`)."
+            + "). In Lambda, use `ReportBatchItemFailures`."
         ),
         cause="repeats whole batches",
         also_assumes=assumed_by(shortfall),

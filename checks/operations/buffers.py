@@ -19,6 +19,7 @@ from archlint.analysis.operations.buffers import (
 from archlint.analysis.primitives.message_loss import is_disposable
 from archlint.checks.assumed_harm import assume_outage_matters
 from archlint.checks.outbox_advice import advise_outbox
+from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -171,7 +172,7 @@ def _producer_buffer_finding(publish: Publish, topic: Topic, endurance: Lasting,
             f"{show(endurance.seconds, 's')}{size_text}, but {outage.words} {show(outage.seconds, 's')}. After the "
             "buffer runs out, messages are lost or requests fail"
         ),
-        summary=f"buffer lasts {show(endurance.seconds, 's')}, but an outage lasts {show(outage.seconds, 's')}",
+        summary=f"message buffer covers {show(endurance.seconds, 's')} of a {show(outage.seconds, 's')} outage",
         exposure=outage.seconds / endurance.seconds if endurance.seconds else None,
         evidence=_buffer_evidence(endurance, outage, "B", "B/s"),
         formula="buffer / (message rate per instance x size) >= outage",
@@ -197,7 +198,9 @@ def _relay_backlog_findings(publish: Publish, topic: Topic, analyses: Analyses) 
         return
     is_disk = backlog.field == "disk.size"
     effect = (
-        "its disk is full and all writes fail" if is_disk else "it drops the log and those changes are never published"
+        "its disk is full and all writes fail"
+        if is_disk
+        else "it drops its change log, so those messages are never published"
     )
     size_text = (
         f" ({show(endurance.size, 'B')} at {show(endurance.rate, 'B/s')})" if endurance.size and endurance.rate else ""
@@ -239,7 +242,10 @@ def _full_queue_finding(consume: Consume, topic: Topic, endurance: Lasting, outa
             f"({show(endurance.size or 0.0, 'messages')} at {show(endurance.rate or 0.0, '/s')}), but {outage.words} "
             f"{show(outage.seconds, 's')}. Once the queue is full, messages are rejected or lost"
         ),
-        summary=f"'{topic.label}' fills up {show(endurance.seconds, 's')} into an outage",
+        summary=fitting(
+            f"'{topic.label}' fills up {show(endurance.seconds, 's')} into a consumer outage",
+            f"'{topic.label}' can fill up in {show(endurance.seconds, 's')}",
+        ),
         exposure=outage.seconds / endurance.seconds if endurance.seconds else None,
         evidence=_buffer_evidence(endurance, outage, "messages", "/s"),
         formula="length / messages per second >= outage",

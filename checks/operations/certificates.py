@@ -147,7 +147,7 @@ def _unwatched_renewal_finding(place: Element, end: datetime.date) -> Finding:
         ),
         summary=f"no expiry alert on certificate '{place.name}'",
         remedy=(
-            "Check that it was renewed, and update `expires`. Add an alert for overdue renewals ("
+            "Check that the certificate was renewed, and update `expires`. Add an alert for overdue renewals ("
             + quoted_edit("alert_before: 14d")
             + ")."
         ),
@@ -162,8 +162,8 @@ def _stalled_renewal_finding(place: Element, end: datetime.date) -> Finding:
         field="expires",
         severity=WARNING,
         when=4,
-        message=f"Certificate '{place.name}' is close to expiry ({end}), so automatic renewal may have stopped working",
+        message=f"Certificate '{place.name}' expires soon ({end}), so its automatic renewal may have stopped",
         summary=fitting(f"certificate '{place.name}' expires on {end}", f"a certificate expires on {end}"),
-        remedy="Check that it was renewed, then update or remove `expires`.",
+        remedy="Check that the certificate was renewed, then update or remove `expires`.",
         key=place.name,
     )

@@ -179,11 +179,13 @@ def recreate_behind_service(service: Service | Datastore | Cache | Broker, analy
     is_single = isinstance(max_replicas, Known) and max_replicas.value == 1
     noun = "replicas" if isinstance(service, Service) else "nodes"
     count = f"all {show(max_replicas.value, noun)}" if isinstance(max_replicas, Known) else "all its instances"
+    if isinstance(max_replicas, Known) and max_replicas.value == 2:
+        count = f"both {noun}"
     stopped_text = "its only instance before the new one starts" if is_single else f"{count} before new ones start"
     change = "`deploy.max_unavailable` to " + edit("deploy.max_unavailable", 0)
     if recreates:
         change = "`deploy.strategy` to " + implied_edit("deploy.strategy", "rolling") + "`rolling`"
-    remedy = "Set " + change + ", if old and new versions can run in parallel." + lock_for_rolling_deploys(service)
+    remedy = "If old and new versions can run in parallel, set " + change + "." + lock_for_rolling_deploys(service)
     is_fronted = selected or bool(service.entered_by)
     is_redundant = isinstance(max_replicas, Known) and not is_single
     severity = WARNING if (is_fronted and is_redundant) or analyses.promises.concern(service) else INFO
@@ -289,7 +291,7 @@ def rollout_without_health_check(service: Service, analyses: Analyses) -> Iterat
             f"'{service.label}' rolls out with no HTTP health check", f"no HTTP health check on '{service.label}'"
         ),
         mistake=True,
-        remedy="Add a `health_check` that sends an HTTP request to the application" + statement + ".",
+        remedy="Use a `health_check` that sends an HTTP request to the application" + statement + ".",
         also_assumes=assume_outage_matters(service, analyses),
         cause="rollout without a health check",
     )
@@ -375,8 +377,8 @@ def deploy_resets_autoscaling(service: Service, analyses: Analyses) -> Iterator[
         field="deploy.replicas",
         severity=INFO if is_slight else WARNING,
         message=(
-            f"Each deploy resets '{service.label}' to {show(reset_replicas, 'replicas')}, but {need_text}, so the "
-            "autoscaler has to scale it up again"
+            f"Each deploy resets '{service.label}' to {show(reset_replicas, 'replicas')}, but {need_text}. The "
+            "autoscaler then has to scale it back up"
         ),
         summary=f"deploys reset '{service.label}' to {show(reset_replicas, 'replicas')}",
         mistake=not is_slight,
@@ -468,14 +470,15 @@ def priority_inverted(component: Service | Datastore | Cache | Broker | Job, ana
         return
     victim = max(victims, key=lambda other: _TIERS[_tier(other, analyses)])
     priority, victim_priority = (stated(holder.spec, "scheduling.priority") for holder in (component, victim))
+    tier_text = tier if tier == PLAIN_JOB else f"{tier} tier"
     more_text = f" and {show(len(victims) - 1)} more" if len(victims) > 1 else ""
     yield Finding(
         at=component,
         field="scheduling.priority",
         message=(
-            f"'{component.label}' is {tier}, but has a higher priority (`{priority}`) than '{victim.label}' "
-            f"({_tier(victim, analyses)}){more_text}. When the cluster is full, Kubernetes evicts '{victim.label}' to "
-            "make room for it"
+            f"'{component.label}' ({tier_text}) has a higher scheduling priority, `{priority}`, than '{victim.label}' "
+            f"({_tier(victim, analyses)} tier){more_text}. When the cluster is full, Kubernetes evicts "
+            f"'{victim.label}' to make room for '{component.label}'"
         ),
         summary=fitting(
             f"'{component.label}' may evict '{victim.label}'", f"'{component.label}' has too high a priority"

@@ -304,7 +304,7 @@ def disk_alert(store: Datastore | Broker, analyses: Analyses, options: Notice) -
         at=store,
         field="disk.alert_at",
         severity=WARNING if analyses.promises.concern(store) else INFO,
-        message=f"{problem} (at {show(use.growth, 'B')} per month). Writes fail once the disk is full",
+        message=f"{problem}. Data grows by {show(use.growth, 'B')} per month, and writes fail once the disk is full",
         summary=summary,
         evidence=(Evidence("free at the alert", free, "B"), Evidence("growth a month", use.growth, "B")),
         formula="time left = free space at the alert / growth",

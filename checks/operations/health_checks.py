@@ -121,7 +121,9 @@ def health_check_can_remove_everything(service: Service, analyses: Analyses) -> 
     if worst is None:
         raise Unknown("health_check.when_all_fail")
     restarts = is_replaced or kind_of(worst) == "liveness"
-    shallow = "Remove dependency checks from the probe (" + _on_probes("deep: false", probes, service) + ")"
+    shallow = (
+        "Check only the instance itself, not its dependencies (" + _on_probes("deep: false", probes, service) + ")"
+    )
     keep = (
         "Keep routing traffic when all instances are unhealthy ("
         + _on_probes("when_all_fail: keep", [worst], service)
@@ -132,7 +134,7 @@ def health_check_can_remove_everything(service: Service, analyses: Analyses) -> 
         field="health_check",
         message=(
             f"The {name_probe(kind_of(worst))} for '{service.label}' depends on '{dependency.label}'. If "
-            f"'{dependency.label}' is slow or down, every instance fails the probe and "
+            f"'{dependency.label}' is slow or down, every instance is marked unhealthy and "
             f"{'restarts' if restarts else 'stops receiving traffic'}"
         ),
         summary=fitting(

@@ -70,7 +70,8 @@ def hung_instance_stays_in_rotation(service: Service, analyses: Analyses) -> Ite
         summary=f"'{service.label}' has no health check",
         message=(
             f"'{service.label}' has no health check, and '{balancer.label}' doesn't declare one. If 1 of the {count} "
-            f"replicas hangs, up to {show(share, 'fraction')} of requests fail until someone intervenes"
+            f"'{service.label}' replicas hangs, up to {show(share, 'fraction')} of its requests fail until someone "
+            "intervenes"
         ),
         evidence=(Evidence("replicas", count), Evidence("requests that fail", share, "fraction")),
         formula="failed requests = (1 / replicas) ^ attempts",

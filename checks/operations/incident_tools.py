@@ -37,9 +37,9 @@ TOOLS = {
     "deploy": "deploys",
     "status_page": "the status page",
 }
+"""The tools that `operations.independence` lists, in the order in which an incident needs them."""
 _TOOL_NAMES = {**TOOLS, "admin_access": "admin access", "failover_controller": "the failover controller"}
 """How sentences name the tools. The values of `TOOLS` go into evidence, so they can't change."""
-"""The tools that `operations.independence` lists, in the order in which an incident needs them."""
 _EXAMPLES = {
     "admin_access": ", for example with a break-glass account that has its own login and network path",
     "paging": ", for example by using a hosted service",

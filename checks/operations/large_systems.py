@@ -368,8 +368,8 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
         field="per_request_max",
         message=(
             f"A single request to '{edge.owner.label}' sends up to {show(fan_out)} {noun} to '{target.label}'. "
-            f"Processing them takes {show(time, 's')} with {show(free.value, '/s')} of spare capacity, but the limit "
-            f"is {show(allowed.value, 's')}"
+            f"Processing them takes {show(time, 's')} with {show(free.value, '/s')} of spare capacity, but the time "
+            f"limit is {show(allowed.value, 's')}"
         ),
         summary=f"fan-out keeps '{target.label}' busy for {show(time, 's')}",
         exposure=time / allowed.value if allowed.value else None,
@@ -382,8 +382,8 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
         formula="time = per_request_max / (capacity - load)",
         clears=(Clear("per_request_max", largest_fan_out.value, largest_fan_out.text, WARNING),),
         remedy=(
-            "Use fan-out on read for the largest audiences, so readers fetch updates themselves. "
-            "Cap fan-out on write ("
+            "For the largest audiences, have readers fetch updates instead of pushing to them (fan-out on read). "
+            "Limit how many updates one request can push ("
             + quoted_edit(f"per_request_max: {round_down(NEAR * largest_fan_out.value).text}")
             + ")."
         ),

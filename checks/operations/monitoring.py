@@ -225,9 +225,9 @@ def _shared_component_finding(place: Element, paths: list[tuple[Component, ...]]
     direct = [path[0].label for path in paths if len(path) == 1]
     hosts, lost = listed_names(direct or [paths[0][0].label]), direct[0] if direct else paths[0][-1].label
     if not direct and isinstance(paths[0][-1], External):
-        relation = f"depends on '{lost}', as does the system it monitors"
+        relation = f"depends on '{lost}'. The monitored system depends on '{lost}' too"
     elif not direct:
-        relation = f"depends on '{lost}', one of the components it monitors"
+        relation = f"depends on '{lost}', one of the monitored components"
     elif any(isinstance(path[0], External) for path in paths):
         relation = "the monitored system also depends on"
     else:
@@ -254,7 +254,7 @@ def _shared_zone_finding(place: Element, zone: str, component: Component) -> Fin
             "nobody is alerted"
         ),
         summary=f"monitoring goes down with {zone}",
-        remedy=f"Run monitoring outside {zone}, and update `runs_on`.",
+        remedy=f"Run monitoring outside {zone}, and set `runs_on` to the new location.",
     )
 
 

@@ -55,8 +55,8 @@ _LIMIT_DELIVERIES = "Set " + quoted_edit("max_deliveries: 5") + ", so poison mes
 
 _REFUSALS = {
     "policy": (
-        "has no policy that allows the topic to send to it",
-        "Add a queue policy that grants `sqs:SendMessage` to the topic.",
+        "has no policy that allows the topic to send messages",
+        "Add a queue policy that allows the topic to call `sqs:SendMessage`.",
     ),
     "key": (
         "is encrypted with a key that the topic isn't allowed to use",
@@ -214,7 +214,7 @@ def _single_delivery_finding(subject: Consume | Topic, topic: Topic, field: str)
             "throttled or restarts, a valid message goes to the dead-letter queue without a retry"
         ),
         summary=fitting(f"'{name}' never retries a message", "a queue never retries a message"),
-        remedy="Set `max_deliveries` to " + edit(field, 5) + ", if it is safe to process a message twice.",
+        remedy="If it is safe to process a message twice, set `max_deliveries` to " + edit(field, 5) + ".",
         rule="one-delivery",
         cause="one delivery",
     )
@@ -512,7 +512,9 @@ def _shorter_block_remedy(consume: Consume, deliveries: int, lease: float, allow
     for fewer in range(min(deliveries, dead_letter_advice.DELIVERIES), 2, -1):
         if not exceeds(time_of_deliveries(consume, fewer, lease), allowed):
             return (
-                "Set `max_deliveries` to " + edit("max_deliveries", fewer) + " to stop retrying poison messages sooner."
+                "Set `max_deliveries` to "
+                + edit("max_deliveries", fewer)
+                + ", so poison messages are set aside sooner."
             )
     tries = min(deliveries, 3)
     # Half of the time is for the leases, and half for the delays between them.
@@ -581,8 +583,8 @@ def delivery_refused(queue: Broker, analyses: Analyses) -> Iterator[Finding]:
                 at=source,
                 field="refused_by",
                 message=(
-                    f"'{queue.label}' subscribes to '{source.name}' but {lack}, so every message for this queue is "
-                    "dropped"
+                    f"Queue '{queue.label}' subscribes to topic '{source.name}' but {lack}. Every message from the "
+                    "topic to this queue is dropped"
                 ),
                 summary=fitting(
                     f"'{source.name}' can't deliver to '{queue.label}'", "a topic can't deliver to its queue"

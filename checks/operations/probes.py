@@ -27,6 +27,7 @@ from archlint.checks.operations.probe_fields import field_of_probe, name_probe
 from archlint.checks.setting_advice import in_manifest
 from archlint.checks.summaries import fitting
 from archlint.fix import quoted_item
+from archlint.phrases import counted
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -297,8 +298,8 @@ def _little_start_time_finding(service: Service, start: Start) -> Finding:
         severity=WARNING,
         message=(
             f"The {name_probe(start.probe.kind)} restarts '{service.label}' if it isn't up within about "
-            f"{show(start.last_probe, 's')}. Its framework can take longer to boot on a busy node, causing a crash "
-            "loop"
+            f"{show(start.last_probe, 's')}. On a busy node, the application framework can take longer to boot, "
+            "causing a crash loop"
         ),
         summary=f"probe gives '{service.label}' only {show(start.last_probe, 's')} to start",
         rule="slow-start",
@@ -337,8 +338,8 @@ def _quote_startup_probe(service: Service, start: Start, seconds: float) -> Reme
 def _restart_during_start_finding(service: Service, startup: float, start: Start) -> Finding:
     """Return the finding for a probe that restarts the service before its `startup` seconds are over."""
     severity = WARNING if start.assumed else ERROR
-    grace = f"{show(start.grace, 's')} + " if start.grace else ""
-    allowed = f"{show(start.allowed, 's')} ({grace}{start.failures} x {show(start.interval, 's')})"
+    grace = f"{show(start.grace, 's')} startup grace + " if start.grace else ""
+    allowed = f"{show(start.allowed, 's')} ({grace}{counted(start.failures, 'failure')} x {show(start.interval, 's')})"
     allowance = round_up(2 * startup, "s")
     enough_grace = at_least(startup - start.interval * start.failures, "s")
     has_one_probe = not isinstance(service.spec.health_check, list)
@@ -378,10 +379,10 @@ def _slow_request_restart_finding(service: Service, slow: Slow, instances: int) 
     enough_timeout = at_least(2 * slow.latency, "s")
     probe = field_of_probe(service, slow.probe)
     advice: Remedy = (
-        "Change the probe to check only that the process responds (" + quoted_edit("deep: false", under=probe) + ")"
+        "Change the check to test only that the process responds (" + quoted_edit("deep: false", under=probe) + ")"
     )
     if stated(service.spec, "capacity.concurrency") == 1:
-        advice = "Add a second worker per instance, and change the probe to check only that the process responds"
+        advice = "Add a second worker per instance, and change the check to test only that the process responds"
     verb = "restarts" if slow.probe.kind == "liveness" else "removes"
     has_several = isinstance(service.spec.health_check, list)
     return Finding(
@@ -411,7 +412,7 @@ def _slow_request_restart_finding(service: Service, slow: Slow, instances: int) 
 
 
 def _frequency_text(per_month: float) -> str:
-    """Return a phrase such as "about 3 times a month", or "a day" for a high frequency."""
+    """Return a phrase such as "about 3 times per month", or "per day" for a high frequency."""
     if per_month >= 60:
-        return f"about {show(round(per_month / (MONTH / DAY)))} times a day"
-    return f"about {show(round(per_month))} times a month" if round(per_month) > 1 else "about once a month"
+        return f"about {show(round(per_month / (MONTH / DAY)))} times per day"
+    return f"about {show(round(per_month))} times per month" if round(per_month) > 1 else "about once a month"

@@ -199,13 +199,13 @@ def _no_failover_finding(store: Component, repair: Repair) -> Finding:
         field="failover",
         severity=WARNING,
         message=(
-            f"'{store.label}' has no failover, so if the leader's {repair.lost} fails, it is down until that "
-            f"{repair.lost} recovers. This {duration}, but the RTO is {promised}"
+            f"'{store.label}' has no failover, so it is down whenever its leader's {repair.lost} is down. "
+            f"Recovery {duration}, but the RTO is {promised}"
         ),
         summary=f"'{store.label}' has no failover (RTO {promised})",
         exposure=repair.seconds / repair.promised if repair.promised else None,
         assumes="" if repair.is_stated else assumes,
-        remedy=(f"Enable automatic failover for '{store.label}' (" + quoted_edit("failover: {automatic: true}") + ")."),
+        remedy=f"Enable automatic failover for '{store.label}' (" + quoted_edit("failover: {automatic: true}") + ").",
         key="failover",
     )
 
@@ -222,7 +222,7 @@ def _is_reported_elsewhere(recovery: Recovery) -> bool:
 def _advise_shorter_step(step: str, field: str, time_left: float, *, is_manual: bool) -> Remedy:
     """Return the advice to shorten the longest step of a recovery to the seconds that the other steps leave."""
     if time_left <= 0:
-        return f"Speed up every recovery step, starting with {STEP_NAMES[step]} (`{field}`)"
+        return f"Speed up every recovery step, starting with the {STEP_NAMES[step]} step (`{field}`)"
     change = f"Speed up the {STEP_NAMES[step]}"
     if is_manual and field.startswith("failover"):
         change = "Make the failover `automatic`"

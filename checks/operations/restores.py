@@ -13,6 +13,7 @@ from archlint.analysis.operations.derived_data import has_a_source
 from archlint.analysis.replication.recovery import restore_time
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import does, runs_itself
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -210,7 +211,7 @@ def backup_in_the_same_failure_domain(store: Datastore | Cache | Broker, analyse
         setting += ", without `backup.domains`" + implied_edit("backup.domains", "")
     common = where if place.name else f"the same {kind}"
     message = f"'{store.label}' and its backup share {common}, so losing that {kind} destroys the data permanently"
-    summary = f"'{store.label}' shares its {kind} with its backup"
+    summary = fitting(f"'{store.label}' and its backup share one {kind}", f"'{store.label}' backup is in same {kind}")
     if location == "same-zone" and place.kind == "region":  # copies in other zones may survive the backup's zone
         message = (
             f"'{store.label}' shares a zone with its backup, so losing {where} destroys both the data and the backup"
@@ -344,7 +345,7 @@ def _advise_faster_restore(store: Datastore | Cache | Broker, promised: float) -
     if tested is None or tested != restore_time(store):
         return advice_with_edit
     duration = implied_edit("verification.restore_test.duration", target, from_top=True)
-    return advice_with_edit + ", and update `duration` in `restore_test` to match" + duration
+    return advice_with_edit + ". Update `duration` in `restore_test` to match" + duration
 
 
 def _too_large_to_restore_finding(store: Datastore | Cache | Broker, promised: float | None) -> Finding:
@@ -361,7 +362,10 @@ def _too_large_to_restore_finding(store: Datastore | Cache | Broker, promised: f
             f"Restoring {show(given(store.spec.size), 'B')} to '{store.label}' takes {show(copy_seconds, 's')} even "
             f"at 10 Gbit/s per node, but its RTO is {show(promised, 's')}"
         ),
-        summary=f"'{store.label}' is too large to restore in {show(promised, 's')}",
+        summary=fitting(
+            f"'{store.label}' is too large to restore in {show(promised, 's')}",
+            f"restoring '{store.label}' exceeds its RTO",
+        ),
         exposure=copy_seconds / promised if promised else None,
         evidence=(Evidence("restore", copy_seconds, "s"), Evidence("RTO", promised, "s"), *_size_evidence(store)),
         formula="data per node / rate <= RTO",

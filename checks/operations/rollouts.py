@@ -270,7 +270,7 @@ def _unstaged_change_finding(
     harm = f"crashes {listed_names(crashing, most=MAX_NAMED)} and takes down" if crashing else "can take down"
     duration_text = "" if restore is None else f" for {show(restore, 's')}"
     budget_text = (
-        f". The error budget is {show(allowed, 's')} per window" if is_over_budget and allowed is not None else ""
+        f". The error budget is {show(allowed, 's')} per SLO window" if is_over_budget and allowed is not None else ""
     )
     return Finding(
         at=Element(system, name, ("changes", name), spec),
@@ -288,7 +288,7 @@ def _unstaged_change_finding(
             *([Evidence("time to restore", restore, "s")] if restore is not None else []),
             *([Evidence("error budget per window", allowed, "s")] if allowed is not None else []),
         ),
-        formula="exposure = time to restore / error budget per window" if restore is not None and allowed else "",
+        formula="exposure = time to restore / error budget per SLO window" if restore is not None and allowed else "",
         remedy=release_in_steps(system) + (_VALIDATE if crashing and not spec.validated else ""),
         related=tuple(Related(flow, "can go down") for flow in flows[:MAX_NAMED]),
     )

@@ -159,8 +159,9 @@ def _herd_overload_finding(call: Call, herd: Herd, worst: Reached, deadline: flo
         severity=ERROR if exceeds_maximum and not is_passing else WARNING,
         message=(
             f"{show(herd.members)} instances of '{call.caller.label}' start within {show(herd.spread, 's')}, so "
-            f"'{target.label}' receives {show(worst.rate, '/s')} but can only serve {show(served, '/s')}. The last "
-            f"callers would wait {show(_longest_wait(herd, worst), 's')}, but time out after {show(deadline, 's')}"
+            f"the request rate to '{target.label}' reaches {show(worst.rate, '/s')}. It can only serve "
+            f"{show(served, '/s')}, so the last callers would wait {show(_longest_wait(herd, worst), 's')}, longer "
+            f"than their {show(deadline, 's')} timeout"
         ),
         summary=f"thundering herd of {show(worst.rate, '/s')} on '{target.label}'",
         exposure=worst.rate / worst.now,

@@ -10,7 +10,7 @@ from archlint.analysis.memo import once
 from archlint.analysis.operations.derived_data import has_a_source
 from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
-from archlint.phrases import listed
+from archlint.phrases import listed, upper_first
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -89,11 +89,11 @@ def control_failed_its_last_test(system: System, analyses: Analyses) -> Iterator
             at=element,
             field="failed",
             severity=ERROR if analyses.promises.concern(element) else WARNING,
-            message=f"{_join_names([name])} failed on {failed} and hasn't passed a test since",
-            summary=fitting(f"{name} failed its last test", f"{name} failed a test"),
+            message=f"{upper_first(name)} failed its last test on {failed}, and hasn't been shown to work since",
+            summary=fitting(f"{name} failed its last test", "a safeguard failed its last test"),
             evidence=(Evidence("failed", str(failed)),),
             remedy=manual_step(
-                f"Find out why {name} failed, and fix the cause. When a new test passes, "
+                f"Find out why {name} failed the test, and fix the cause. When a new test passes, "
                 "replace `failed` with `proven: YYYY-MM-DD`."
             ),
         )
@@ -153,7 +153,9 @@ def restore_not_tested_for_a_quarter(store: Datastore, analyses: Analyses, optio
         message=(
             f"The last restore test of '{store.label}' was {days} days ago, but one is due every {options.days} days"
         ),
-        summary=f"no restore test of '{store.label}' in {days} days",
+        summary=fitting(
+            f"no restore test of '{store.label}' in {days} days", f"'{store.label}' restore test is overdue"
+        ),
         exposure=days / options.days,
         evidence=(Evidence("last restore", str(last)), Evidence("age", days, "days")),
         remedy=(
@@ -216,9 +218,11 @@ def evidence_stale(system: System, analyses: Analyses, options: Age) -> Iterator
         message=(
             f"{_join_names(names)} {'was' if len(names) == 1 else 'were'} last verified over {options.days} days ago"
         ),
-        summary=f"{len(names)} safeguards not tested in over {options.days} days"
+        summary=f"{len(names)} test results are over {options.days} days old"
         if len(names) > 1
-        else fitting(f"{names[0]} was last verified {days} days ago", f"{names[0]} needs retesting"),
+        else fitting(
+            f"{names[0]} was last verified {days} days ago", f"{names[0]} needs retesting", f"retest {names[0]}"
+        ),
         exposure=days / options.days,
         evidence=(Evidence("oldest proof", str(stale[oldest])), Evidence("controls", len(names))),
         remedy=(
@@ -295,5 +299,4 @@ def _control_name(system: System, path: Path) -> str:
 
 def _join_names(names: list[str]) -> str:
     """Return the names as "A, b and c", or as "A, b and N more" if there are more than three."""
-    text = listed(names, most=MAX_NAMED)
-    return text[0].upper() + text[1:]
+    return upper_first(listed(names, most=MAX_NAMED))

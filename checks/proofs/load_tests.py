@@ -11,6 +11,7 @@ from archlint.analysis.load.mitigations import sheds_load
 from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.requests.slo_scope import flows_of_load_test, own_flow
 from archlint.analysis.technology import runs
+from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
 from archlint.phrases import listed_names
 from archlint.plugin import (
@@ -82,7 +83,7 @@ def no_load_test(system: System, analyses: Analyses) -> Iterator[Finding]:
     yield Finding(
         at=Element(system, "verification", ("verification",), system.manifest.verification),
         field="load_test",
-        message=f"'{flow.name}' must handle {show(rate, '/s')}, but has never been load tested",
+        message=f"'{flow.name}' must handle a request rate of {show(rate, '/s')}, but has never been load tested",
         summary=f"no load test for '{flow.name}' at {show(rate, '/s')}",
         evidence=(Evidence("promised rate", rate, "/s"),),
         remedy=manual_step(
@@ -166,14 +167,15 @@ def load_test_below_surge(subject: Flow | Service, analyses: Analyses) -> Iterat
         return
     with_others = sum(analyses.surges.rate_of(member) for member in flows_of_load_test(flow, test.flow))
     surge = needed / peak
-    detail = f" ({show(peak, '/s')} x {surge:g})" if surge != 1 else ""
+    detail = f" ({show(peak, '/s')} peak x {surge:g} surge)" if surge != 1 else ""
     if len(flows) > 1:
-        detail = f" combined with {listed_names(member.name for member in flows if member is not flow)}"
+        detail = " in total"
+    names = listed_names([flow.name, *(member.name for member in flows if member is not flow)])
     yield Finding(
         at=Element(flow.system, "load test", ("verification", "load_test"), test),
         field="peak",
         message=(
-            f"The load test only reached {show(tested, '/s')}, but '{flow.name}' must handle "
+            f"The load test only sustained a request rate of {show(tested, '/s')}, but {names} must handle "
             f"{show(needed, '/s')}{detail}"
         ),
         summary=f"'{flow.name}' tested at {show(tested, '/s')}, needs {show(needed, '/s')}",
@@ -236,7 +238,7 @@ def uniform_load(system: System, analyses: Analyses) -> Iterator[Finding]:
         at=Element(system, "load test", ("verification", "load_test"), test),
         field="profile",
         message=f"The load test used a {test.profile} traffic profile, so it can't reveal hot keys in '{split.name}'",
-        summary=f"load test misses hot keys in '{split.name}'",
+        summary=fitting(f"load test can't reveal hot keys in '{split.name}'", f"hot keys untested in '{split.name}'"),
         remedy=(
             "Rerun the test with recorded traffic, which includes the real hot keys ("
             + quoted_edit("profile: recorded-traffic")

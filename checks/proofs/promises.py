@@ -129,13 +129,17 @@ def _unwatched_objective_finding(
     budget = None if of_time else Budget.of(objective)
     allowed = budget.in_window if budget is not None else None
     promise = "an SLO" if budget is None else f"an SLO of {show(budget.availability, 'fraction')}"
-    window = "" if allowed is None else f" ({show(allowed, 's')} of error budget per window)"
+    window = "" if allowed is None else f" ({show(allowed, 's')} of error budget per SLO window)"
+    summaries = {
+        "signals": f"'{flow.name}' SLO isn't fully monitored",
+        "slo_burn": f"no burn rate alert for '{flow.name}'",
+    }
     return Finding(
         at=element,
         field=field,
         severity=severity,
         message=f"'{flow.name}' has {promise}{window}, but {text}",
-        summary=f"no alert when '{flow.name}' misses its SLO",
+        summary=summaries.get(field, f"no alert when '{flow.name}' misses its SLO"),
         evidence=() if allowed is None else (Evidence("error budget per window", allowed, "s"),),
         remedy=remedy,
         related=(Related(flow, "has this SLO", "slo"),),
@@ -185,10 +189,10 @@ def invariant_missing_for_the_domain(system: System, analyses: Analyses) -> Iter
             at=Element(system, "verification", ("verification",), system.manifest.verification),
             field="invariants",
             message=(
-                f"Nothing reconciles the totals in this {domain} system, so a bug goes unnoticed until a customer "
-                "complains"
+                f"Nothing checks that the totals in this {domain} system are correct, so a bug goes unnoticed until a "
+                "customer complains"
             ),
-            summary="totals are never reconciled",
+            summary="no invariant checks that totals are correct",
             remedy="Define invariants, such as debits = credits, and check them every few minutes.",
         )
     if not invariants:
@@ -219,7 +223,7 @@ def invariant_missing_for_the_domain(system: System, analyses: Analyses) -> Iter
             summary=f"unmonitored invariant on '{store.label}'",
             evidence=(Evidence("writes an hour", hourly_writes),) if hourly_writes else (),
             remedy=(
-                "Check for records that violate the invariant every few minutes, and alert if there are any ("
+                "Run a check every few minutes for records that violate the invariant, and alert if there are any ("
                 + quoted_edit("monitored: true")
                 + ")."
             ),
@@ -291,7 +295,7 @@ def linearizability_unproven(store: Datastore, analyses: Analyses) -> Iterator[F
             f"'{store.label}' claims linearizability (every read sees the latest write){rate}, but this hasn't been "
             f"tested with a network partition between its {members_of(store)} nodes"
         ),
-        summary=f"linearizability of '{store.label}' is untested",
+        summary=f"'{store.label}' linearizability is untested",
         remedy=either(
             "Test it under network partitions with Jepsen or Porcupine", "Use a database that has been tested this way"
         ),

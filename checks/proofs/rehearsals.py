@@ -121,7 +121,7 @@ def control_never_proven(system: System, analyses: Analyses) -> Iterator[Finding
                 "Inject latency into each dependency, and record the test date in each safeguard's `proven` field. "
                 "`archlint obligations --write DIR` generates draft experiments."
             ),
-            related=tuple(Related(call, "has never been tested") for call, _ in controls[:MAX_NAMED]),
+            related=tuple(Related(call, "has an untested safeguard") for call, _ in controls[:MAX_NAMED]),
             key=owner,
         )
 

@@ -80,7 +80,8 @@ class SystemCost:
         for cost in self.components:
             for text in (text for charge in cost.charges for text in charge.assumes):
                 names.setdefault(text, {})[cost.component.label] = None
-        return (*self.assumed_loads, *(f"for {listed_names(labels, most=4)}, {text}" for text, labels in names.items()))
+        prices = (f"the cost of {listed_names(labels, most=4)} is based on {text}" for text, labels in names.items())
+        return (*self.assumed_loads, *prices)
 
     @property
     def missing(self) -> tuple[str, ...]:

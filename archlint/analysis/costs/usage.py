@@ -71,7 +71,7 @@ def _assumptions(component: Component, price: Price, words: Collection[str]) -> 
         counts = {_parts(stated(call.spec, field), price) if stated(call.spec, field) else None for call in calls}
         if len(counts) != 1 or None in counts:
             size = _parts(least_size(component, price.pays.removesuffix("s")), price) * price.unit_bytes
-            yield f"{price.pays} of at most {size / 1024:g}KiB (`{field}` of each call)"
+            yield f"{price.pays} of at most {size / 1024:g}KiB (`{field}` on each call)"
     if price.pays == "busy_vcpu" and stated(component.spec, _SLOTS) is None:
         yield f"one request at a time on each instance (`{_SLOTS}`)"
 

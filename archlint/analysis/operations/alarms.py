@@ -35,6 +35,7 @@ class Flaw:
     remedy: Remedy
     wrong_name: str = ""
     """The dimension whose name has to change, and not its value."""
+    fires_late: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,17 +75,17 @@ def missing_data(alarm: AlarmSpec) -> Flaw | None:
     if alarm.metric and alarm.metric != metric.name:
         return Flaw(
             "metric",
-            f"it watches {alarm.metric}, but the metric is named {metric.name}",
+            f"it watches `{alarm.metric}`, but the metric is named `{metric.name}`",
             "Correct the capitalisation of the metric name.",
         )
     unit = alarm.metric_unit or metric.unit
     if alarm.unit and unit and alarm.unit != unit:
-        published = "without a unit" if unit == "None" else f"in {unit}"
-        reason = f"it filters on the unit {alarm.unit}, but {short_name} is published {published}, so it gets no data"
+        published = "without a unit" if unit == "None" else f"in `{unit}`"
+        reason = f"it filters on unit `{alarm.unit}`, but `{short_name}` is published {published}, so it gets no data"
         return Flaw("unit", reason, "Remove the unit from the alarm.")
     if alarm.only_redriven and metric.name == "AWS/SQS/NumberOfMessagesSent":
-        reason = f"{short_name} doesn't count messages that a redrive policy moves to a dead-letter queue"
-        return Flaw("metric", reason, "Use the ApproximateNumberOfMessagesVisible metric instead.")
+        reason = f"`{short_name}` doesn't count messages that a redrive policy moves to a dead-letter queue"
+        return Flaw("metric", reason, "Use the `ApproximateNumberOfMessagesVisible` metric instead.")
     return _wrong_dimension(alarm.dimensions, metric) if alarm.dimensions is not None else None
 
 
@@ -92,20 +93,21 @@ def _wrong_dimension(dimensions: Mapping[str, str], metric: _Metric) -> Flaw | N
     """Return the flaw of an unknown or missing dimension, or of a value in the wrong form, or None."""
     short_name, valid = metric.name.rpartition("/")[2], [name.removesuffix("?") for name in metric.dimensions]
     invalid = [name for name in dimensions if name not in valid and valid != ["*"]]
-    absent = " and ".join(name for name in metric.dimensions if name.isalpha() and name not in dimensions)
+    absent = " and ".join(f"`{name}`" for name in metric.dimensions if name.isalpha() and name not in dimensions)
     if invalid:
-        remedy = f"Replace {invalid[0]} with a valid dimension for this metric: {', '.join(valid)}."
-        reason = f"{short_name} has no {invalid[0]} dimension, so the alarm gets no data"
+        choices = ", ".join(f"`{name}`" for name in valid)
+        remedy = f"Replace `{invalid[0]}` with a valid dimension for this metric: {choices}."
+        reason = f"`{short_name}` has no `{invalid[0]}` dimension, so the alarm gets no data"
         return Flaw(f"dimensions.{invalid[0]}", reason, remedy, wrong_name=invalid[0])
     if absent:
-        reason = f"{short_name} is only published per {absent}, which the alarm doesn't specify, so it gets no data"
+        reason = f"`{short_name}` is only published per {absent}, which the alarm doesn't specify, so it gets no data"
         return Flaw("dimensions", reason, f"Add {absent} to the alarm's dimensions.")
     for name, form in dimensions.items() if metric.name.lower() in _known_metrics() else ():
         if form in _FORMS and (form != "name" or name in _ARN_SUFFIX_DIMENSIONS):
             right_form = "ARN suffix (`arn_suffix`, or the full name)" if name in _ARN_SUFFIX_DIMENSIONS else "name"
             right_form = "`identifier`" if form == "id" else right_form
-            reason = f"its {name} dimension is set to {_FORMS[form]}, so CloudWatch finds no matching data"
-            return Flaw(f"dimensions.{name}", reason, f"Set {name} to the resource's {right_form}.")
+            reason = f"its `{name}` dimension is set to {_FORMS[form]}, so CloudWatch finds no matching data"
+            return Flaw(f"dimensions.{name}", reason, f"Set `{name}` to the resource's {right_form}.")
     return None
 
 
@@ -118,11 +120,12 @@ def unreachable_threshold(alarm: AlarmSpec) -> Flaw | None:
     if alarm.fires.endswith("below"):
         if metric.unit == "Bytes" and 0 < threshold < FEWEST_BYTES:
             reason = (
-                f"{short_name} is in bytes, so the threshold isn't reached until only {threshold:,g} bytes are left"
+                f"`{short_name}` is in bytes, so the threshold isn't reached until only {threshold:,g} bytes are left"
             )
-            return Flaw("threshold", reason, manual_step("Set the threshold in bytes (10 GB is 10000000000)."))
+            remedy = manual_step("Set the threshold in bytes (10 GB is 10000000000).")
+            return Flaw("threshold", reason, remedy, fires_late=True)
         if alarm.fires == "below" and threshold == 0 and metric.name.lower() in _known_metrics():
-            return Flaw("threshold", f"{short_name} is never below 0", "Raise the threshold.")
+            return Flaw("threshold", f"`{short_name}` is never below 0", "Raise the threshold.")
         return None
     largest = metric.largest or alarm.metric_max
     if largest is None or alarm.statistic is None or alarm.statistic in _SUMS:
@@ -132,9 +135,9 @@ def unreachable_threshold(alarm: AlarmSpec) -> Flaw | None:
     if threshold < reached or (threshold == reached and not is_above):
         return None
     awaited = f"{'more than ' * is_above}{threshold:,.12g}{f' {metric.unit.lower()}' * is_time}"
-    reason = f"it needs a value of {awaited}, but the {alarm.statistic} of {short_name} is at most {largest:,.12g}"
+    reason = f"it needs a value of {awaited}, but the `{alarm.statistic}` of `{short_name}` is at most {largest:,.12g}"
     if largest == 1 and (metric.unit == "Count" or not (is_time or metric.largest)):  # one sample for each event
-        return Flaw("statistic", reason, "Use the Sum statistic.")
+        return Flaw("statistic", reason, "Use the `Sum` statistic.")
     return Flaw("threshold", reason, manual_step(f"Set the threshold below {largest:,.12g}."))
 
 

@@ -24,5 +24,5 @@ def allowance_of(flow: Flow) -> Allowance | None:
         return None
     # An objective like `slo: 99.9%` states no window. Then 30 days are meant.
     if budget.in_window is None:
-        return Allowance(flow, (1 - budget.availability) * THIRTY_DAYS, "in 30 days")
-    return Allowance(flow, budget.in_window, "per window")
+        return Allowance(flow, (1 - budget.availability) * THIRTY_DAYS, "per 30 days")
+    return Allowance(flow, budget.in_window, "per SLO window")

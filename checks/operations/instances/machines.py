@@ -90,9 +90,9 @@ def all_capacity_on_spot(component: Service | Datastore | Cache | Broker, analys
         at=component,
         field="spot",
         severity=WARNING if is_important else INFO,
-        message=f"'{name}' {placement}, so the provider can reclaim all its instances at once",
+        message=f"'{name}' {placement}, so the provider can reclaim every instance at once",
         summary=fitting(f"'{name}' may run entirely on spot instances", f"'{name}' relies on spot instances"),
-        remedy=("Run enough on-demand instances to handle normal load (" + quoted_edit("spot: some") + ")."),
+        remedy="Run enough non-spot instances to handle normal load (" + quoted_edit("spot: some") + ").",
         cause="all on spot",
     )
 
@@ -164,7 +164,7 @@ def runs_on_cpu_credits(component: Service | Datastore | Cache | Broker, analyse
             "CPU credits, it is throttled or costs more"
         ),
         summary=(
-            f"burstable '{name}' backs {len(users)} services" if is_crowded else f"'{name}' uses a burstable instance"
+            f"{len(users)} services share burstable '{name}'" if is_crowded else f"'{name}' uses a burstable instance"
         ),
         remedy=f"Set `{size.key}` to a non-burstable type, such as a general-purpose one with the same memory.",
         cause="small and shared" if is_crowded else "burstable size",

@@ -109,7 +109,7 @@ def memory_setting_above_limit(
     consequence = (
         f"That leaves only {_binary_size_text(limit - total)} for overhead before it is OOM-killed"
         if exceeds(limit, total)
-        else "It also needs memory for overhead, so it would be OOM-killed before that setting takes effect"
+        else "That leaves no room for overhead, so it would be OOM-killed before reaching the configured size"
     )
     if shares:
         remedy: Remedy = f"Lower `{setting.key}` to about " + edit(setting.field, round(100 * ROOM / processes)) + "."

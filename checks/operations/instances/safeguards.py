@@ -24,8 +24,11 @@ _EFFECT_AND_REMEDY = {
     ),
     "repeated": ("the key appears twice with different values, so the first is ignored", "Merge the duplicate keys."),
     "not-in-chart": ("no template in the chart uses that value", "Use the value in a template, or remove it."),
-    "not-read": ("neither the program nor its start command reads that variable", "Pass it in the start command."),
-    "removed": ("the installed version no longer has that command", "Remove it."),
+    "not-read": (
+        "neither the program nor its start command reads that variable",
+        "Pass the value in the start command.",
+    ),
+    "removed": ("the installed version no longer has that command", "Remove the command."),
     "no-base-backup": (
         "no base backup is scheduled. Without one, nothing can be restored, even from archived logs",
         "Schedule full backups (a `ScheduledBackup` in CloudNativePG), and test a restore.",
@@ -155,7 +158,7 @@ def safeguard_without_effect(component: Component, analyses: Analyses) -> Iterat
                 f"{short_name} {verdict} '{component.label}'", f"ineffective setting on '{component.label}'"
             ),
             mistake=True,
-            remedy=f"Use {entry.instead} instead." if entry.instead else remedy,
+            remedy=f"Replace it with {entry.instead}." if entry.instead else remedy,
             caused_by=Related(component, f"is not set by `{name}`", entry.meant_for) if entry.meant_for else None,
             covers=True,
             rule=entry.because,

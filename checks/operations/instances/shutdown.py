@@ -296,7 +296,7 @@ def proxy_stops_first(service: Service, analyses: Analyses) -> Iterator[Finding]
             severity=INFO if service.spec.tier == "best-effort" else WARNING,
             message=(
                 f"The proxy for '{service.label}' closes its port as soon as shutdown begins, while load balancers "
-                "are still sending traffic, so requests can fail on every deploy"
+                "are still sending traffic. Requests can be refused on every deploy"
             ),
             also_assumes=assume_outage_matters(service, analyses),
             summary=f"proxy for '{service.label}' stops too early",

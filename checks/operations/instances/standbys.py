@@ -83,8 +83,8 @@ def standby_missing_on_the_database(store: Datastore, analyses: Analyses) -> Ite
                 field="nodes",
                 message=(
                     f"The cache '{cache.label}' can fail over to another zone, but the database '{store.label}' has "
-                    "only one instance. A zone outage or patching still takes down everything that depends on the "
-                    "database"
+                    "only one instance. Patching the database or losing its zone still takes down everything that "
+                    "depends on it"
                 ),
                 summary=fitting(f"'{store.label}' has no standby, unlike its cache", f"'{store.label}' has no standby"),
                 mistake=True,

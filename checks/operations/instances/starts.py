@@ -104,7 +104,7 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
             field="replicas",
             message=(
                 f"'{name}' is a scheduler that must run as a single instance, but it has up to "
-                f"{show(max_replicas, 'replicas')}, so each replica starts every periodic task{lock_note}"
+                f"{show(max_replicas, 'replicas')}. Each replica starts every periodic task{lock_note}"
             ),
             summary=fitting(
                 f"'{name}' starts each task up to {max_replicas} times", f"'{name}' starts duplicate tasks"
@@ -351,7 +351,10 @@ def _concurrent_migration_finding(service: Service, tag: str | None) -> Finding:
     """Return the finding for instances that each migrate the database at their start. `tag` is a moving image tag."""
     name, start_count = service.label, started_together(service)
     if tag:
-        effect = f"and pulls the `{tag}` tag, so even a rescheduled instance can change the schema that the others use"
+        effect = (
+            f"and uses the mutable image tag `{tag}`. A rescheduled instance can pull a newer image and change the "
+            "schema that the others still use"
+        )
     elif start_count > 1:
         count = show(start_count, instances_field(service))
         effect = f"without a lock. A deploy starts {count} at once, so they race to apply the same migration"
