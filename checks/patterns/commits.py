@@ -112,7 +112,7 @@ def two_phase_commit(transaction: Transaction, analyses: Analyses) -> Iterator[F
                 f"'{transaction.name}' needs {show(len(participants), 'participants')} to agree on each commit, and "
                 "they all hold locks until then"
             ),
-            summary=fitted(f"'{transaction.name}' commits across {len(participants)} participants"),
+            summary=fitted(f"'{transaction.name}' has {len(participants)} commit participants"),
             exposure=len(participants) / MANY_PARTICIPANTS,
             evidence=(Evidence("participants", len(participants)),),
             formula="participants < 100",
@@ -195,8 +195,8 @@ def _cross_region_findings_without_rtt(
             severity=WARNING,
             message=(
                 f"'{transaction.name}' holds locks in '{participant.label}' and '{other.label}' for two round trips "
-                f"between '{min(homes[participant])}' and '{min(homes[other])}'. If that link fails, the locks aren't "
-                "released"
+                f"between '{min(homes[participant])}' and '{min(homes[other])}'. If the link between them fails, "
+                "the locks aren't released"
             ),
             summary=fitted(f"'{transaction.name}' holds locks across regions"),
             remedy=_ONE_REGION_OR_SAGA,

@@ -111,7 +111,7 @@ def leader_without_fencing(store: Datastore | Cache, analyses: Analyses) -> Iter
             + quoted_edit("fencing: true", under="failover")
             + ")."
         ),
-        related=tuple(Related(call, "writes here") for call in writers[:1]),
+        related=tuple(Related(call, "sends writes") for call in writers[:1]),
     )
 
 
@@ -300,7 +300,7 @@ def read_repair_without_versions(store: Datastore, analyses: Analyses) -> Iterat
         ),
         summary=fitted(f"'{store.label}' may overwrite newer writes"),
         remedy="Store a version with each record (" + quoted_edit("conflict_resolution: version-vectors") + ").",
-        related=(Related(writers[first], "writes here"), Related(writers[second], "also writes here")),
+        related=(Related(writers[first], "sends writes"), Related(writers[second], "also sends writes")),
     )
 
 

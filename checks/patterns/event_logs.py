@@ -186,7 +186,7 @@ def no_snapshots(system: System, analyses: Analyses) -> Iterator[Finding]:
                 summary=fitted(
                     fitting(
                         f"'{component.label}' has no snapshots, so replay takes {show(time, 's')}",
-                        f"'{component.label}' replays for {show(time, 's')} on restart",
+                        f"'{component.label}' has no snapshots",
                     )
                 ),
                 exposure=time / rto if rto else None,
@@ -196,7 +196,7 @@ def no_snapshots(system: System, analyses: Analyses) -> Iterator[Finding]:
                     Evidence("rto", rto, "s"),
                 ),
                 formula="events / replay rate <= rto",
-                remedy="Take snapshots often enough that the remaining events replay within the RTO (`every`).",
+                remedy="Take snapshots often enough that the remaining events replay within the RTO (set `every`).",
                 related=(Related(component, "sets the RTO", "rto"),),
             )
     if missing:

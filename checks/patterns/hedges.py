@@ -88,8 +88,8 @@ def hedged_write(call: Call, analyses: Analyses) -> Iterator[Finding]:
         at=call,
         field="hedge",
         message=(
-            f"'{call.caller.label}' hedges writes to {name_targets(call)} with no idempotency key, so any write that "
-            f"{slow_text} is applied twice"
+            f"'{call.caller.label}' hedges writes to {name_targets(call)} and nothing deduplicates them, so any "
+            f"write that {slow_text} is applied twice"
         ),
         summary=fitted(f"hedging duplicates writes to {name_targets(call)}"),
         remedy=either(
@@ -146,7 +146,7 @@ def hedge_over_budget(call: Call, analyses: Analyses) -> Iterator[Finding]:
         yield Finding(
             at=call,
             field="hedge.after",
-            message=f"'{call.caller.label}' hedges after {show(hedge_after, 's')}{reason}",
+            message=f"'{call.caller.label}' hedges calls after {show(hedge_after, 's')}{reason}",
             summary=fitted(f"hedging repeats most calls to '{target.label}'"),
             remedy=(
                 "Hedge after the 95th percentile latency, and cap the share of hedged requests ("

@@ -98,10 +98,15 @@ def outbox_incomplete(publish: Publish, analyses: Analyses) -> Iterator[Finding]
         field=field,
         severity=WARNING if is_disposable(topic) else None,
         message=(
-            f"The {_relay_name(publish)} for '{publish.publisher.label}' {problem} (`{field}: {value}`), so messages "
-            f"to '{publish.name}' can be lost"
+            f"The {_relay_name(publish)} for '{publish.publisher.label}' {problem} (`{field}: {value}`). A message "
+            f"that '{publish.name}' fails to store is lost, because the relay won't send it again"
         ),
-        summary=fitted(f"'{publish.publisher.label}' {_relay_name(publish)} can lose messages"),
+        summary=fitted(
+            fitting(
+                f"'{publish.publisher.label}' {_relay_name(publish)} can lose messages",
+                f"'{publish.publisher.label}' relay can lose messages",
+            )
+        ),
         remedy=remedy,
         evidence=(Evidence(field, str(value)),),
         related=(Related(publish, "stores the message before publishing", "via"),),
@@ -131,7 +136,7 @@ def _at_most_once_finding(publish: Publish, topic: Topic) -> Finding:
             f"'{publish.publisher.label}' publishes through its {_relay_name(publish)}, but '{topic.label}' delivers "
             f"at most once, so a message is still lost if {reader} fails while processing it"
         ),
-        summary=fitted(f"'{topic.label}' can lose relayed messages"),
+        summary=fitted(f"'{topic.label}' can lose messages"),
         remedy="Acknowledge each message only after processing it (" + quoted_edit("delivery: at-least-once") + ").",
         related=(Related(publish, "stores the message before publishing", "via"),),
     )
@@ -280,14 +285,14 @@ def pattern_declared_not_shown(component: Component, analyses: Analyses) -> Iter
             yield Finding(
                 at=component,
                 field=f"patterns[{index}]",
-                message=f"'{component.label}' declares the `{name}` pattern, but `{field}` contradicts it",
+                message=f"'{component.label}' declares the `{name}` pattern, but its `{field}` setting disagrees",
                 summary=fitted(
                     fitting(
                         f"'{component.label}' declares `{name}` but doesn't use it",
-                        f"'{component.label}' doesn't follow `{name}`",
+                        f"'{component.label}' contradicts its `patterns`",
                     )
                 ),
-                remedy=either(f"Change `{field}` to match the pattern", f"Remove `{name}` from `patterns`"),
+                remedy=either(f"Implement the pattern, then update `{field}`", f"Remove `{name}` from `patterns`"),
                 related=(Related(component, "contradicts the pattern", field),),
                 key=name,
             )

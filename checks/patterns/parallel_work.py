@@ -13,7 +13,8 @@ from archlint.analysis.load.waiting import limit_at_pool, requests_waiting
 from archlint.analysis.settings.configuration import time
 from archlint.analysis.technology import runs
 from archlint.analysis.timing.retry_policy import retries_errors
-from archlint.checks.summaries import fitted
+from archlint.checks.counts import show_all
+from archlint.checks.summaries import fitted, fitting
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -110,11 +111,16 @@ def scatter_gather_all_or_nothing(call: Call, analyses: Analyses) -> Iterator[Fi
         at=call,
         field="partial_results",
         message=(
-            f"Each '{flow.name}' request needs all {show(count, 'calls')} to '{target.label}' to succeed. At "
+            f"Each '{flow.name}' request needs all of its {show(count, 'calls')} to '{target.label}' to succeed. At "
             f"{show(availability, 'fraction')} availability per call, {show(1 - combined, 'fraction')} of requests "
             f"fail, but the SLO allows only {show(1 - objective, 'fraction')}"
         ),
-        summary=fitted(f"fan-out fails {show(1 - combined, 'fraction')} of '{flow.name}' requests"),
+        summary=fitted(
+            fitting(
+                f"{show(1 - combined, 'fraction')} of '{flow.name}' requests fail due to fan-out",
+                f"fan-out breaks the '{flow.name}' SLO",
+            )
+        ),
         exposure=(1 - combined) / (1 - objective) if objective < 1 else None,
         evidence=(
             Evidence("answers needed", count),
@@ -226,7 +232,7 @@ def _no_bulkhead_finding(call: Call, other: Call, slots: float) -> Finding:
         field="bulkhead",
         message=(
             f"'{call.caller.label}' has no bulkhead for {name_targets(call)}. If {name_targets(call)} is slow, it may "
-            f"tie up all {show(slots, 'workers')} in an instance, leaving none for calls to {name_targets(other)}"
+            f"tie up {show_all(slots, 'workers')} in an instance, leaving none for calls to {name_targets(other)}"
         ),
         summary=fitted(f"no bulkhead for {name_targets(call)}"),
         remedy="Set `bulkhead.max_concurrent` to twice the normal concurrency (rate x latency).",

@@ -141,7 +141,7 @@ def _lag_finding(
         field="lag_p99",
         severity=ERROR if is_own_limit else WARNING,
         message=f"'{projection.name}' lags by up to {show(lag, 's')}, but {phrase} at most {show(limit, 's')}",
-        summary=fitted(f"'{projection.name}' lags {show(lag, 's')}, over a {show(limit, 's')} limit"),
+        summary=fitted(f"'{projection.name}' lags by {show(lag, 's')} (limit {show(limit, 's')})"),
         exposure=lag / limit if limit else None,
         evidence=(Evidence("lag", lag, "s"), Evidence("allowed", limit, "s")),
         formula="lag <= allowed lag",
@@ -223,7 +223,7 @@ def no_fallback_to_the_write_side(system: System, analyses: Analyses) -> Iterato
                 message=(
                     f"Rebuilding '{target.label}' takes {show(rebuild_time, 's')}, and reads fail in the meantime "
                     f"(`fallback: none`). The SLO for '{flow.name}' allows only {show(budget, 's')} of "
-                    f"downtime per {show(window, 's')}"
+                    f"downtime per {show(window, 's')} window"
                 ),
                 summary=fitted(
                     fitting(

@@ -85,18 +85,16 @@ def escrow_lock_outlives_reservation(system: System, analyses: Analyses) -> Iter
         if not isinstance(ttl, int | float) or not isinstance(lock_time, int | float) or lock_time <= ttl:
             continue
         is_finite = lock_time < math.inf
-        duration_text = (
-            f"for {show(lock_time, 's')}. In the {show(lock_time - ttl, 's')} gap"
-            if is_finite
-            else "forever. After expiry"
-        )
+        held = f"for {show(lock_time, 's')}" if is_finite else "forever"
+        when = f"In the {show(lock_time - ttl, 's')} gap" if is_finite else "Once the reservation expires"
         element, field = (reservation, "lock_ttl") if lock is None else (lock, "ttl")
         yield Finding(
             at=element,
             field=field,
             message=(
                 f"Each '{reservation.name}' reservation expires after {show(ttl, 's')}, but its lock can be held "
-                f"{duration_text}, two buyers can purchase the same item"
+                f"{held}. {when}, a second buyer can reserve the item while the first is still completing the "
+                "purchase, so it can be sold twice"
             ),
             summary=fitted(f"lock outlives the '{reservation.name}' reservation"),
             exposure=lock_time / ttl if is_finite and ttl else None,
@@ -109,7 +107,7 @@ def escrow_lock_outlives_reservation(system: System, analyses: Analyses) -> Iter
             remedy=(
                 "Expire the lock after "
                 + edit(field, round_down(ttl / 2, "s").text)
-                + f", well before the reservation ends (`{field}`)."
+                + f" (`{field}`), well before the reservation ends."
             ),
             related=(Related(reservation, "expires earlier", "ttl"),),
         )

@@ -128,13 +128,13 @@ def saga_step_without_compensation(transaction: Transaction, analyses: Analyses)
             field=f"steps[{index}].undo",
             severity=ERROR if can_be_undone(later_step) else WARNING,
             message=(
-                f"The '{transaction.name}' saga has no compensation for `{step.do}` (`undo: none`). If it later fails "
+                f"The '{transaction.name}' saga has no compensation for `{step.do}` (`undo: none`). If a run fails "
                 f"at `{later_step.do}` (step {later_index + 1}), `{step.do}` is never undone"
             ),
             summary=fitted(fitting(f"'{transaction.name}' can't undo `{step.do}`", f"a saga can't undo `{step.do}`")),
             remedy=either(
                 f"Add a compensating action for `{step.do}`, and name it in `undo`",
-                f"Move `{step.do}` after the last step that can fail, if it can't be undone",
+                f"If `{step.do}` can't be undone, move it after the last step that can fail",
             ),
             related=(Related(transaction, "this later step can fail", f"steps[{later_index}]"),),
             key=str(step.do),

@@ -98,7 +98,7 @@ def shadow_with_side_effects(system: System, analyses: Analyses) -> Iterator[Fin
                 + "), or point the shadow service at separate datastores."
             ),
             evidence=(Evidence("share", share, "fraction"),) if share else (),
-            related=(Related(effect, "writes here"),),
+            related=(Related(effect, "makes the real write"),),
         )
     if missing:
         raise Unknown(*missing)

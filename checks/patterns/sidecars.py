@@ -148,9 +148,9 @@ def _overhead_findings(
         message=(
             f"'{flow.name}' has a {limit.name} SLO of {show(limit.seconds, 's')}, but its calls take "
             f"{show(call_time, 's')} and '{all_sidecars[0].label}' adds another {show(sidecar_time, 's')} "
-            f"({show(passes, 'proxy hops')} in sequence, at {basis} latency)"
+            f"({show(passes, 'proxy hops')} in sequence, each at its {basis} latency)"
         ),
-        summary=fitted(f"'{all_sidecars[0].label}' adds {show(sidecar_time, 's')} to '{flow.name}'"),
+        summary=fitted(f"sidecars slow '{flow.name}' by {show(sidecar_time, 's')}"),
         exposure=(call_time + sidecar_time) / limit.seconds,
         evidence=(
             Evidence("calls", call_time, "s"),

@@ -115,10 +115,10 @@ def beyond_its_scale_limit(service: Service, analyses: Analyses) -> Iterator[Fin
         at=service,
         field="cells.count",
         message=(
-            f"'{service.label}' receives {show(load.value, '/s')} at peak, but its tested capacity is only "
+            f"'{service.label}' has a peak load of {show(load.value, '/s')}, but its tested capacity is only "
             f"{show(total_tested, '/s')} ({show(count, 'cells')} x {show(tested, '/s')})"
         ),
-        summary=fitted(f"'{service.label}' cells exceed their tested load"),
+        summary=fitted(f"'{service.label}' exceeds its tested capacity"),
         exposure=load.value / total_tested if total_tested else None,
         evidence=(
             Evidence("peak load", load.value, "/s"),
@@ -170,10 +170,10 @@ def cell_larger_than_tested(service: Service, analyses: Analyses) -> Iterator[Fi
         at=service,
         field="cells.largest_share",
         message=(
-            f"The largest '{service.label}' cell receives {show(largest, '/s')} at peak ({show(share, 'fraction')} of "
+            f"Peak load on the largest '{service.label}' cell is {show(largest, '/s')} ({show(share, 'fraction')} of "
             f"{show(load.value, '/s')}), but cells were only tested up to {show(tested, '/s')}"
         ),
-        summary=fitted(f"one '{service.label}' cell exceeds its tested load"),
+        summary=fitted(f"one '{service.label}' cell exceeds tested load"),
         exposure=largest / tested if tested else None,
         evidence=(
             Evidence("peak load", load.value, "/s"),
@@ -241,7 +241,7 @@ def shared_state_between_cells(service: Service, analyses: Analyses) -> Iterator
                 severity=INFO if are_shards else WARNING if field in ("nodes", "replication.factor") else ERROR,
                 message=(
                     f"All {show(count, 'cells')} of '{service.label}' depend on a shared '{store.label}' "
-                    f"(`{statement}`){via_text}, so losing it takes down every cell"
+                    f"(`{statement}`){via_text}, so losing '{store.label}' takes down every cell"
                 ),
                 summary=fitted(
                     fitting(f"all '{service.label}' cells share '{store.label}'", f"all cells share '{store.label}'")
@@ -363,7 +363,7 @@ def without_what_it_needs(system: System, analyses: Analyses) -> Iterator[Findin
                     "steps",
                     f"'{change.name}' changes reach all cells at once ({statement}), so a bad one takes down every "
                     "cell",
-                    f"'{change.name}' changes reach all cells at once",
+                    f"'{change.name}' changes hit all cells at once",
                     "Roll out to one cell at a time ("
                     + quoted_edit("scope: cell")
                     + "), and check its health before moving on.",
@@ -472,9 +472,12 @@ def _distant_client_findings(system: System, analyses: Analyses) -> Iterator[Fin
                 yield _missing_part_finding(
                     target,
                     "zones",
-                    f"Nothing serves '{client.name}' in '{home}', so requests make a {show(trip, 's')} round trip to "
-                    f"'{target.label}'. That exceeds the {show(seconds, 's')} SLO for '{flow.name}'",
-                    f"nothing serves '{client.name}' in '{home}'",
+                    f"Requests from '{client.name}' in '{home}' aren't served locally. The round trip to "
+                    f"'{target.label}' takes {show(trip, 's')}, which exceeds the {show(seconds, 's')} SLO for the "
+                    f"'{flow.name}' flow",
+                    fitting(
+                        f"'{client.name}' isn't served locally in '{home}'", f"'{client.name}' isn't served locally"
+                    ),
                     either(
                         f"Run '{target.label}' in '{home}' too (`zones`)",
                         "Add an edge network that serves its requests there",
