@@ -35,15 +35,15 @@ def limit_waiting(call: Call, most: int, analyses: Analyses) -> Remedy:
     in_each = int(size // processes)
     if processes > 1 and in_each * processes >= needed:
         return (
-            f"Add a bulkhead that limits each process to {show(in_each, 'calls')} at a time to {name_targets(call)} "
+            f"Add a bulkhead that allows {show(in_each, 'concurrent calls')} to {name_targets(call)} per process "
             "and rejects the rest. Declare the total per instance ("
             + quoted_edit(f"bulkhead: {{max_concurrent: {in_each * processes:.0f}}}", call)
             + ")"
         )
     counter = ", counted across all its processes," if processes > 1 else ""
     return (
-        f"Add a bulkhead that limits calls to {name_targets(call)} to {size} of each instance's {slots} workers"
-        f"{counter} and rejects the rest (" + quoted_edit(f"bulkhead: {{max_concurrent: {size}}}", call) + ")"
+        f"Add a bulkhead that caps calls to {name_targets(call)} at {size} of each instance's {slots} workers"
+        f"{counter} and rejects further calls (" + quoted_edit(f"bulkhead: {{max_concurrent: {size}}}", call) + ")"
     )
 
 

@@ -72,7 +72,7 @@ def add_consumers(consume: Consume, needed: int) -> Remedy:
         return (
             f"Raise `partitions` on '{topic.short_label}' to "
             + edit("partitions", today.value, topic)
-            + ", so each consumer gets one"
+            + ", so each consumer gets a partition"
         )
     advice = run_consumers(consume, needed)
     if lacks_partitions:
@@ -82,7 +82,7 @@ def add_consumers(consume: Consume, needed: int) -> Remedy:
     service = consume.consumer
     runs = most_runs(service)
     if is_function(service) and runs is not None and runs < needed:
-        advice += ", and raise " + named_edit(field_of_runs(service), needed, service, of=service.label)
+        advice += ". Also raise " + named_edit(field_of_runs(service), needed, service, of=service.label)
     return advice
 
 

@@ -145,7 +145,7 @@ class TimeoutAdvice:
         for measure in (EXECUTION, UPSTREAM):
             for bound in self._analyses.measures.limits_on(component, measure):
                 if bound.limit.kind == "hard" and exceeds(seconds, bound.amount):
-                    return f"move the work behind a queue: you can't raise the timeout of '{component.label}' that far"
+                    return f"move the work to a queue, because the '{component.label}' timeout can't go that high"
         return ""
 
     def fit(self, call: Call, limit: float) -> NewTimeouts | None:
@@ -179,9 +179,11 @@ class TimeoutAdvice:
         fitting = (seconds for seconds in durations if not exceeds(_total_time({call: seconds}, _MOST_TRIES), room))
         seconds = next(fitting, self.shortest(call) or _USUAL_TIMEOUT)
         advice = "Set `timeout` to " + edit("timeout", at_least(seconds, "s").text, call)
+        if not latency:
+            advice += f". Raise it if healthy calls to {name_targets(call)} take longer"
         if of_callers := self.lengthen_callers(call, seconds):
             advice += ". " + of_callers + ", so callers wait long enough"
-        return advice if latency else advice + f". Raise it if healthy calls to {name_targets(call)} take longer"
+        return advice
 
     def lengthen(self, outer_calls: Sequence[Call], calls: tuple[Call, ...]) -> NewTimeouts | None:
         """Return the changes with which the outer calls wait for the calls, which get only the time that they need."""

@@ -92,6 +92,20 @@ class Moved:
         return sorted(map(_merge_transfers, causes.values()), key=_cost_sort_key)
 
 
+def replicated_by(transfer: Transfer) -> Component | None:
+    """Return the datastore or topic that the transfer replicates, or None for traffic between two components."""
+    element: Element | None = transfer.at
+    if isinstance(element, Call) and element.target is not None:
+        element = served_at(element.target)
+    elif isinstance(element, Publish):
+        element = element.topic
+    return element if isinstance(element, Component) and transfer.what == _replication_label(element) else None
+
+
+def _replication_label(component: Component) -> str:
+    return f"replication of {component.label}"
+
+
 def _merge_transfers(parts: Sequence[Transfer]) -> Transfer:
     """Return one transfer with the total rate and the mean price of the parts."""
     rate = sum(part.rate for part in parts)
@@ -158,7 +172,7 @@ class Transfers:
         calls = store.incoming_calls
         if not store.spec.growth or any(call.writes and call.spec.payload is not None for call in calls):
             return
-        label, sizes = f"replication of {store.label}", {"growth": store.spec.growth}
+        label, sizes = _replication_label(store), {"growth": store.spec.growth}
         yield from self._priced_transfers(
             store, "growth", label, self._crossings_to_copies(store, "region"), Known(1.0), sizes, ()
         )
@@ -199,7 +213,7 @@ class Transfers:
             return
         crossings = self._crossings_to_copies(store, scope)
         if crossings:
-            label, sizes = f"replication of {store.label}", {"payload": call.spec.payload}
+            label, sizes = _replication_label(store), {"payload": call.spec.payload}
             ends = _billed_for_replication(store) if scope == "zone" else ()
             yield from self._priced_transfers(call, "payload", label, crossings, self.mean_of_call(call), sizes, ends)
 
@@ -251,7 +265,7 @@ class Transfers:
             for origin, end in pairs
             if self._is_in_scope(origin, end, scope)
         ]
-        label, sizes = f"replication of {topic.label}", {"size": _message_size(publish)}
+        label, sizes = _replication_label(topic), {"size": _message_size(publish)}
         yield from self._priced_transfers(
             publish, "size", label, crossings, self.mean_of_publish(publish), sizes, (topic.broker,)
         )

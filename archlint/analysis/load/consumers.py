@@ -32,6 +32,7 @@ from archlint.analysis.technology import behaves, is_home_made, is_log, mode_of
 from archlint.analysis.timing.usual_times import time_in_calls, usual_time
 from archlint.analysis.values import Derived, Known, Unknown, combine
 from archlint.manifest.units import format_quantity
+from archlint.phrases import counted
 from archlint.records import NamedTuple, dataclass, replace
 from archlint.system.elements import Component, Consume, Element, Topic, stated
 
@@ -154,14 +155,14 @@ def parallelism(consume: Consume) -> Parallelism | None:
         partitions = topic.broker.spec.shards
     if partitions is not None:
         at_once = partitions * _consumers_per_partition(consume, topic, partitions)
-        limits.append(Parallelism(at_once, "partitions", f"{partitions} partitions"))
+        limits.append(Parallelism(at_once, "partitions", counted(partitions, "partition")))
     elif any(switch_for("single-consumer", owner) for owner in (topic, consume.consumer)):
         limits.append(Parallelism(1, "settings", "a single active consumer"))
     elif topic.spec.ordering == "total" and (_is_fifo(topic, consume.consumer) or is_home_made(topic.broker)):
         limits.append(Parallelism(1, "ordering", "total ordering"))
     keys = _key_count(topic)
     if keys >= 1 and (partitions is not None or keeps_order(topic, consume.consumer)):
-        limits.append(Parallelism(int(keys), "partition_key.cardinality", f"{keys:,.0f} distinct keys"))
+        limits.append(Parallelism(int(keys), "partition_key.cardinality", counted(round(keys), "distinct key")))
     return min(limits, key=lambda limit: limit.consumers, default=None)
 
 
@@ -394,7 +395,7 @@ def _stated_pace(consume: Consume) -> Pace | None:
     pace = _pace_from_capacity(consume) or _pace_from_service_time(consume)
     if pace is None:
         return None
-    assumes = f"a message costs '{service.label}' as much to process as its other work"
+    assumes = f"messages cost '{service.label}' as much capacity as its other requests"
     if pace.parallel is None:
         return Pace(pace.rate, is_exact=False, assumes=assumes)
     parallel = replace(pace.parallel, assumes=assumes)

@@ -19,7 +19,7 @@ def default_slots(service: Service) -> Known[int] | None:
     slots = _blocking_workers(service) or defaults_of(service).get("capacity.concurrency")
     if slots is None:
         return None
-    return Known(int(slots), "default", (f"the {technology.name} default concurrency",))
+    return Known(int(slots), "default", (f"the default {technology.name} concurrency",))
 
 
 def _blocking_workers(server: Service) -> int | None:

@@ -132,11 +132,12 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
     yield Finding(
         at=service,
         field="replicas.min",
-        summary=f"'{service.label}' scales {show(delay, 's')} too late for a surge",
+        summary=f"'{service.label}' scales too slowly for a surge",
         message=(
-            f"A surge of {show(factor, 'x')} sends {show(load * factor, '/s')} to '{service.label}', which serves "
-            f"{show(count * rate, '/s')} with {show(count, 'replicas')} and needs {show(delay, 's')} to scale up. By "
-            f"then {show(waiting, 'requests')} are waiting, but {queue_text if total_places else 'there is no queue'}"
+            f"A surge of {show(factor, 'x')} raises the load on '{service.label}' to {show(load * factor, '/s')}. "
+            f"It can serve {show(count * rate, '/s')} with {show(count, 'replicas')} and needs {show(delay, 's')} to "
+            f"scale up. By then {show(waiting, 'requests')} are waiting, but "
+            f"{queue_text if total_places else 'there is no queue'}"
         ),
         exposure=load * factor / (count * rate + total_places / delay),
         evidence=(

@@ -234,7 +234,7 @@ def _long_outage_finding(consume: Consume, stopped: Component, time: RecoveryTim
         evidence=(Evidence("outage", repair, "s"), Evidence("lag allowed", lag, "s")),
         formula="longest message delay = outage duration",
         remedy=either(f"{advice} automatically within {show(lag, 's')}", "Raise `max_lag`"),
-        related=(Related(stopped, "takes this long to recover", time.field),),
+        related=(Related(stopped, f"takes {show(repair, 's')} to recover", time.field),),
         key="lag",
     )
 
@@ -333,7 +333,10 @@ def _slow_catch_up_finding(outage: _Outage, group: Group, flow: Flow | None) -> 
     return Finding(
         at=consume,
         field="instances" if more_instances_help else "per_instance",
-        summary=f"'{consume.consumer.label}' lags for {show(catch_up.time, 's')} after an outage",
+        summary=fitting(
+            f"'{consume.consumer.label}' takes {show(catch_up.time, 's')} to catch up after an outage",
+            f"'{consume.consumer.label}' is slow to clear a backlog",
+        ),
         message=(
             f"{outage.sentence}. That is {show(catch_up.time / catch_up.outage)} times as long as the outage, because "
             "the consumers normally run above 80% utilisation"
@@ -355,7 +358,7 @@ def _slow_catch_up_finding(outage: _Outage, group: Group, flow: Flow | None) -> 
         ),
         remedy=either(
             add_consumers(consume, int(needed_consumers.value)),
-            "Speed up each consumer to "
+            "Raise each consumer's throughput to "
             + edit("per_instance", round_up(rate_per_consumer.value, "/s").text)
             + " (`per_instance`)",
         ),

@@ -82,20 +82,23 @@ def busy_connections(network: Network, analyses: Analyses) -> Iterator[Finding]:
         capacity = stated(network.spec, field)
         if not capacity or not exceeds(used := usage_of(network, analyses.load), BUSY * capacity):
             continue
+        usage = (
+            f"receives {resource} at {show(used, unit)} or more" if unit else f"has at least {show(used)} {resource}"
+        )
         yield Finding(
             at=network,
             field=field,
             severity=ERROR if used >= capacity else WARNING,
             summary=f"'{network.label}' peaks at {show(used / capacity, 'fraction')} of capacity",
             message=(
-                f"'{network.label}' has at least {show(used, unit)} {resource} at peak, against a limit of "
+                f"At peak, '{network.label}' {usage}, against a limit of "
                 f"{show(capacity, unit)}{'' if used >= capacity else '. Above 70% utilisation, bursts cause queueing'}"
             ),
             exposure=used / capacity,
             evidence=(Evidence(resource, used, unit), Evidence(field, capacity, unit)),
             formula=f"utilisation = {resource} / capacity",
             remedy=either(
-                f"Add nodes, and raise `{field}` to " + edit(field, round_up(used / BUSY, unit).text), f"{alternative}"
+                f"Add nodes, then raise `{field}` to " + edit(field, round_up(used / BUSY, unit).text), f"{alternative}"
             ),
         )
 
@@ -111,7 +114,7 @@ def _busy_finding(component: Component, field: str, utilisation: float, missing:
         severity=ERROR if utilisation >= 1 else WARNING,
         summary=f"'{component.label}' peaks at {show(utilisation, 'fraction')} of capacity",
         message=(
-            f"'{component.label}' receives {'at least ' if missing else ''}{show(load, unit)} at peak, against a "
+            f"Peak traffic to '{component.label}' is {'at least ' if missing else ''}{show(load, unit)}, against a "
             f"capacity of {show(capacity, unit)}{risk}"
         ),
         exposure=utilisation,
@@ -123,7 +126,7 @@ def _busy_finding(component: Component, field: str, utilisation: float, missing:
         formula=f"utilisation = sum over {parts} / capacity",
         clears=() if missing else (Clear(field, enough.value, enough.text, WARNING),),
         remedy=either(
-            f"Add nodes, and raise `{field}` to " + edit(field, round_up(enough.value, unit).text),
+            f"Add nodes, then raise `{field}` to " + edit(field, round_up(enough.value, unit).text),
             f"{_LESS_LOAD[field]}",
         ),
     )
@@ -134,8 +137,8 @@ def serves_nothing(component: Component, field: str, load: Evidence) -> Finding:
     return Finding(
         at=component,
         field=field,
-        summary=f"'{component.label}' gets {load.text} but has no capacity",
-        message=f"'{component.label}' receives {load.text} at peak, but its `{field}` is 0",
+        summary=f"'{component.label}' has load but zero capacity",
+        message=f"'{component.label}' has a peak load of {load.text}, but its `{field}` is 0",
         evidence=(load, Evidence(field, 0.0, load.unit)),
         formula="utilisation = sum of load / capacity",
         remedy=either(f"Set `{field}` above 0", "Send this load elsewhere"),

@@ -22,7 +22,7 @@ from archlint.analysis.settings.configuration import size as size_in
 from archlint.analysis.technology import mode_of, runs, with_capacity
 from archlint.checks.split_keys import copies_of_entry
 from archlint.checks.summaries import fitting
-from archlint.fix import capitalised
+from archlint.phrases import upper_first
 from archlint.plugin import (
     INFO,
     NONE,
@@ -138,7 +138,7 @@ def _hit_ratio_by_memory(
             f"memory caps the hit ratio at {show(reached, 'fraction')}, not {show(claimed, 'fraction')}",
         ),
         message=(
-            f"'{cache.label}' has room for {show(entries)} of its {show(keys, 'keys')}, so its hit ratio can only "
+            f"'{cache.label}' has room for {show(entries)} of the {show(keys, 'keys')}, so its hit ratio can only "
             f"reach {show(reached, 'fraction')}, not the declared {show(claimed, 'fraction')}"
         ),
         exposure=(1 - reached) / (1 - claimed) if claimed < 1 else None,
@@ -323,7 +323,7 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
         raise Unknown("hottest_key")  # the distribution is that of the readers, before the pattern spreads it
     needed_capacity = at_least(hottest * surge * nodes, "/s")
     shortfall = NEAR_CACHE_LEAVES_TOO_MUCH.shortfall() if is_spread else believed.shortfall
-    reason = "" if shortfall is None else f". {capitalised(shortfall.reason)}"
+    reason = "" if shortfall is None else f". {upper_first(shortfall.reason)}"
     hottest, surge_note = (hottest, "") if exceeds(hottest, limit) else (hottest * surge, f" in a {rise}")
     place = f"it lives on 1 of {show(nodes, 'nodes')}, and that node" if nodes > 1 else "the whole cache"
     yield Finding(

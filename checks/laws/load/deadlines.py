@@ -152,7 +152,9 @@ def queue_outlives_deadline(service: Service, analyses: Analyses) -> Iterator[Fi
     yield Finding(
         at=service,
         field="queue.timeout" if longest == limit else "queue.depth",
-        summary=f"'{service.label}' queue wait outlasts a {show(deadline, 's')} timeout",
+        summary=fitting(
+            f"requests can time out in the '{service.label}' queue", f"'{service.label}' queues requests for too long"
+        ),
         message=(
             f"A request to '{service.label}' can wait up to {show(longest, 's')} in the queue{service_note}, but "
             f"'{waiter}' times out after {show(deadline, 's')}"
@@ -350,11 +352,11 @@ def _inversion_findings(call: Call, outer_timeout: float, overrun: TooLong, anal
         field=slowest.timeout_field,
         severity=severity,
         summary=fitting(
-            f"'{worker}' can take {show(longest, 's')} but '{waiter}' waits {show(outer_timeout, 's')}",
-            f"'{worker}' can take {show(longest, 's')}, caller waits {show(outer_timeout, 's')}",
-            f"'{worker}' outlasts its caller's timeout",
+            f"'{worker}' can take {show(longest, 's')}, over its caller's {show(outer_timeout, 's')} timeout",
+            f"'{worker}' can exceed its caller's {show(outer_timeout, 's')} timeout",
+            f"callers can time out on '{worker}'",
         ),
-        message=f"{wait}, but '{waiter}' times out after {show(outer_timeout, 's')}{effect}",
+        message=f"{wait}, but its caller '{waiter}' times out after {show(outer_timeout, 's')}{effect}",
         exposure=longest / outer_timeout if outer_timeout else None,
         evidence=(
             Evidence("longest inner wait", longest, "s"),

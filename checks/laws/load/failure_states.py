@@ -149,7 +149,7 @@ def _overload_finding(component: Component, takeover: TakenOver, summary: str) -
     alternative = _advise_default_answer(component, takeover.lost)
     if _is_harmless(component, takeover):
         severity, alternative = INFO, "Accept the degraded responses"
-        effect += ", and its callers respond without it"
+        effect += ". Its callers then return degraded responses"
     return Finding(
         at=component,
         field=_capacity_field(component),
@@ -167,9 +167,7 @@ def _overload_finding(component: Component, takeover: TakenOver, summary: str) -
         ),
         formula="load after the failure = peak load + load moved from the failed component",
         remedy=either(_advise_more_capacity(component, use.load, use.capacity), alternative),
-        related=tuple(
-            Related(call, "sends its load here after the failure", "fallback") for call in takeover.calls[:3]
-        ),
+        related=tuple(Related(call, "is rerouted after the failure", "fallback") for call in takeover.calls[:3]),
     )
 
 
@@ -202,7 +200,7 @@ def _advise_default_answer(component: Component, lost: Component) -> Remedy:
     if not calls:
         return ""
     degrade = quoted_on_each("fallback: {use: degrade}", calls, replaces=True)
-    advice = "Fall back to a default response instead (" + degrade + f" on the call to '{lost.label}')"
+    advice = "Fall back to a default response (" + degrade + f" on the call to '{lost.label}')"
     # A load of its own shows that it has users which the manifest does not name.
     if stated(component.spec, "load") is not None or not is_only_fallback_of(component, set(calls)):
         return advice
@@ -292,7 +290,7 @@ def _short_drain_findings(service: Service) -> Iterator[Finding]:
             f"A deploy stops old '{service.label}' instances after {show(allowed, 's')} of draining, but requests take "
             f"up to {show(longest, 's')}, so in-flight requests fail"
         ),
-        summary=f"'{service.label}' deploys drop in-flight requests",
+        summary=f"'{service.label}' drops requests during deploys",
         exposure=longest / allowed if allowed else None,
         evidence=(Evidence("drain", allowed, "s"), Evidence("slow request", longest, "s")),
         formula="drain >= latency of the slowest operation, up to its p99",
@@ -334,7 +332,7 @@ def _deploy_capacity_findings(service: Service, analyses: Analyses) -> Iterator[
         severity=ERROR if exceeds_mean and not is_estimated(service) else WARNING,
         message=(
             f"During a deploy, '{service.label}' is down to {replicas_left} of {show(count, 'replicas')} and can serve "
-            f"{show(replicas_left * rate, '/s')}, but it receives "
+            f"{show(replicas_left * rate, '/s')}, but its load is "
             f"{'' if isinstance(peak, Known) else 'at least '}{show(load, '/s')} at peak"
             + (f" and {show(mean.value, '/s')} on average" if exceeds_mean and isinstance(mean, Known) else "")
         ),

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
 from archlint.analysis.geography.round_trips import Request, promises_a_latency, requests_of, trips_of
-from archlint.analysis.geography.transfer import Moved, Transfer
+from archlint.analysis.geography.transfer import Moved, Transfer, replicated_by
 from archlint.analysis.requests.objectives import LATENCY_GOALS
 from archlint.checks.default_round_trips import with_default_round_trips
 from archlint.plugin import (
@@ -165,9 +165,9 @@ def _transfer_cost_findings(
     costliest, *others = traffic.by_cause
     share = traffic.cost / budget if budget else 1.0
     cause_text = (
-        f"The largest item is {costliest.what}, at {show(costliest.cost, 'USD/month')}"
+        f"The largest item is {_describe_transfer(costliest)}, at {show(costliest.cost, 'USD/month')}"
         if others
-        else f"All of it comes from {costliest.what}"
+        else f"All of it is {_describe_transfer(costliest)}"
     )
     yield Finding(
         at=costliest.at,
@@ -192,11 +192,16 @@ def _transfer_cost_findings(
         ),
         formula=FORMULA,
         clears=tuple(_smaller_size_clears(traffic, costliest, max_share * budget, severity)),
-        remedy=either(f"Serve requests from a replica or cache in the same {kind}", "Send a smaller `payload`"),
+        remedy=either(f"Serve requests from a replica or cache in the same {kind}", "Reduce the `payload` size"),
         related=tuple(
             Related(other.at, f"{other.what}: {show(other.cost, 'USD/month')}", other.field) for other in others[:NAMED]
         ),
     )
+
+
+def _describe_transfer(transfer: Transfer) -> str:
+    replicated = replicated_by(transfer)
+    return f"{transfer.what} traffic" if replicated is None else f"replication traffic for '{replicated.label}'"
 
 
 def _smaller_size_clears(
@@ -301,7 +306,8 @@ def _slow_chain_finding(service: Service, analyses: Analyses) -> Finding | None:
         field="per_request" if first.call.spec.per_request > 1 else "locality",
         summary=_summarise_network_time(service, request),
         message=(
-            f"{_describe_network_time(service, request)}. The call chain {path} accounts for {show(first.time, 's')}"
+            f"{_describe_network_time(service, request)}. The call chain {path} accounts for {show(first.time, 's')} "
+            "of that"
         ),
         exposure=request.exposure or None,
         evidence=(
@@ -317,7 +323,7 @@ def _slow_chain_finding(service: Service, analyses: Analyses) -> Finding | None:
 
 
 def _summarise_network_time(service: Service, request: Request) -> str:
-    return f"cross-region calls add {show(request.seconds, 's')} to '{service.label}'"
+    return f"'{service.label}' spends {show(request.seconds, 's')} crossing regions"
 
 
 def _describe_network_time(service: Service, request: Request) -> str:

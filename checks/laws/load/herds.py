@@ -189,8 +189,8 @@ def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) ->
         summary=f"a thundering herd overloads '{target.label}'",
         message=(
             f"After an outage, {show(members)} {callers} come back within {show(largest_herd.spread, 's')} and send "
-            f"{show(rate, '/s')} (a thundering herd). Including its average load, '{target.label}' then receives "
-            f"{show(worst.rate, '/s')} but can serve only {served}"
+            f"requests at {show(rate, '/s')} (a thundering herd). Together with average traffic, that brings the load "
+            f"on '{target.label}' to {show(worst.rate, '/s')}, but it can serve only {served}"
         ),
         exposure=worst.rate / worst.now if worst.now else None,
         evidence=(

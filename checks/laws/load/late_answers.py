@@ -126,10 +126,10 @@ def timeout_cuts_into_slo(waiter: Call | Flow, analyses: Analyses) -> Iterator[F
     yield Finding(
         at=call,
         field=call.timeout_field,
-        summary=f"'{call.caller.label}' timeout fails {show(failed_share, 'fraction')} of requests",
+        summary=f"{show(failed_share, 'fraction')} of '{call.caller.label}' requests time out",
         message=(
             f"The {show(limit, 's')} timeout on {name_element(call)} cuts off at least "
-            f"{show(latency.exceeding(limit), 'fraction')} of responses. As a result {show(failed_share, 'fraction')} "
+            f"{show(latency.exceeding(limit), 'fraction')} of responses. As a result, {show(failed_share, 'fraction')} "
             f"of requests fail, but the SLO for {promise.by} allows only {show(promise.budget, 'fraction')}"
         ),
         exposure=failed_share / promise.budget if promise.budget else None,
@@ -179,7 +179,7 @@ def _short_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
     late_share = latency.exceeding(limit.value)
     field = call.timeout_field
     waiter = first_to_give_up(call)
-    loss_note = f", so {show(late_share, 'fraction')} or more of calls time out" if late_share else ""
+    loss_note = f", so at least {show(late_share, 'fraction')} of calls time out" if late_share else ""
     yield Finding(
         at=call if waiter is call.caller else waiter,
         field=field if waiter is call.caller else "timeout",

@@ -139,6 +139,11 @@ def slo_tighter_than_dependency(call: Call, analyses: Analyses) -> Iterator[Find
         raise Unknown(*missing)
 
 
+def _summarise(name: str, latency: str, limit: LatencyLimit) -> str:
+    slo = show(limit.seconds, "s")
+    return fitting(f"'{name}' {latency}, over its {slo} SLO", f"'{name}' {latency} (SLO {slo})")
+
+
 def _describe_slo(name: str, limit: LatencyLimit) -> str:
     return f"'{name}' has a {limit.name} SLO of {show(limit.seconds, 's')}"
 
@@ -183,7 +188,7 @@ def _cache_miss_finding(call: Call, limit: LatencyLimit, analyses: Analyses) -> 
         limit,
         share_quantile(limit.q, limit.share),
         slowest,
-        f" when a cache miss goes to '{cache.backed_by.label}'",
+        f", counting cache misses that go to '{cache.backed_by.label}'",
     )
 
 
@@ -206,8 +211,8 @@ def _slow_call_finding(
         at=limit.at,
         field=limit.field,
         summary=fitting(
-            f"{name_targets(call)} takes {show(slowest, 's')} but '{limit.at.name}' SLO is {show(limit.seconds, 's')}",
-            f"{name_targets(call)} takes {show(slowest, 's')}, over a {show(limit.seconds, 's')} SLO",
+            f"{name_targets(call)} is too slow for the '{limit.at.name}' latency SLO",
+            f"{name_targets(call)} is too slow for the {show(limit.seconds, 's')} SLO",
         ),
         message=(
             f"{_describe_slo(limit.at.name, limit)}, but {name_element(call)} alone takes at least "
@@ -419,7 +424,7 @@ def _over_budget_finding(
     return Finding(
         at=promiser,
         field=limit.field,
-        summary=f"'{promiser.name}' can take {show(low, 's')}, over its {show(limit.seconds, 's')} SLO",
+        summary=_summarise(promiser.name, f"can take {show(low, 's')}", limit),
         message=f"{_describe_slo(promiser.name, limit)}, but {part} alone takes at least {show(low, 's')}",
         exposure=low / limit.seconds if limit.seconds else None,
         evidence=(
@@ -445,7 +450,7 @@ def _mean_over_budget_finding(promiser: Flow | Component, limit: LatencyLimit, p
         at=promiser,
         field=limit.field,
         severity=ERROR if certain else WARNING,
-        summary=f"'{promiser.name}' averages {show(mean, 's')}, over its {show(limit.seconds, 's')} SLO",
+        summary=_summarise(promiser.name, f"averages {show(mean, 's')}", limit),
         message=(
             f"{_describe_slo(promiser.name, limit)}, but it spends an average of {show(mean, 's')} on "
             f"{show(path.leaves, 'calls')}"
@@ -471,11 +476,11 @@ def _possibly_over_budget_finding(
         at=promiser,
         field=limit.field,
         severity=WARNING,
-        summary=f"'{promiser.name}' can take {show(high, 's')}, over its {show(limit.seconds, 's')} SLO",
+        summary=_summarise(promiser.name, f"can take {show(high, 's')}", limit),
         message=(
             f"{_describe_slo(promiser.name, limit)}, but with {show(call_count, 'calls')} it can take "
-            f"{show(high, 's')} if every step hits its {limit.name}. The lower bound, from the slowest step alone, is "
-            f"{show(low, 's')}"
+            f"{show(high, 's')} if every step hits its {limit.name}. The known lower bound is "
+            f"{show(low, 's')} (the slowest step alone)"
         ),
         exposure=high / limit.seconds if limit.seconds else None,
         evidence=(

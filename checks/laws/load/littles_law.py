@@ -125,11 +125,11 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
         severity=ERROR if is_certain else WARNING,
         summary=fitting(
             f"'{service.label}' needs {show(offered / available, 'fraction')} of its workers at peak",
-            f"'{service.label}' peaks at {show(offered / available, 'fraction')} concurrency",
+            f"'{service.label}' needs more workers at peak",
         ),
         message=(
             f"'{service.label}' has {at_least_text}{show(offered, 'requests')} in flight at peak ({show(rate, '/s')} x "
-            f"{show(time, 's')}), against a concurrency limit of {show(available)} on "
+            f"{show(time, 's')}), against a total concurrency limit of {show(available)} on "
             f"{show(count, 'replicas')}{risk}{_wait_note(service, rate, count, analyses)}"
         ),
         exposure=offered / available,
@@ -166,16 +166,16 @@ def _trigger_limit_finding(function: Service, rate: float, time: float) -> Findi
         field="instances" if function.consumes else "settings",
         key="triggers",
         severity=WARNING,
-        summary=f"'{function.label}' trigger concurrency is too low",
+        summary=f"'{function.label}' is throttled by its triggers",
         message=(
-            f"'{function.label}' needs to handle {show(in_flight, 'requests')} at once at peak ({show(rate, '/s')} x "
+            f"'{function.label}' must handle {show(in_flight, 'concurrent requests')} at peak ({show(rate, '/s')} x "
             f"{show(time, 's')}), but its triggers allow only {show(slots)}"
         ),
         exposure=in_flight / slots,
         evidence=(Evidence("requests in flight", in_flight), Evidence("slots", slots)),
         formula="in flight = peak load x service time; limit = trigger concurrency x batch size",
         remedy=either(f"Raise the trigger concurrency to {at_least(in_flight).text}", f"Speed up '{function.label}'"),
-        assumes="these requests arrive through the function's triggers",
+        assumes="the requests arrive through the function's triggers",
     )
 
 

@@ -139,7 +139,7 @@ def memory_below_in_flight_work(service: Service, analyses: Analyses) -> Iterato
         severity=ERROR if certain else WARNING,
         harm=OUTAGE if certain else None,  # each new instance is killed again
         when=4 if certain else None,
-        summary=f"'{service.label}' needs {show(total, 'B')}, over its {show(limit, 'B')} limit",
+        summary=f"'{service.label}' can run out of memory",
         message=(
             f"{start} instance of '{service.label}' needs {show(total, 'B')} with "
             f"{show(math.ceil(in_flight), 'requests')} in flight{' at peak' if certain else ''}, but its memory limit "

@@ -149,12 +149,12 @@ def mesh_over_ceiling(service: Service, analyses: Analyses) -> Iterator[Finding]
     clears: tuple[Clear, ...] = ()
     if max_members is not None and members == max_instances and max_members >= 1:
         clears = (Clear(field, max_members, str(max_members), WARNING),)
-    fewer: Remedy = f"Use larger instances, and lower `{field}`"
+    fewer: Remedy = f"Switch to larger instances, then lower `{field}`"
     if clears:
         most = round_down(float(clears[0].value))
-        fewer = "Use larger instances, and lower " + named_edit(field, most.text)
+        fewer = "Switch to larger instances, then lower " + named_edit(field, most.text)
         if (stated(service.spec, "replicas.min") or 0) > most.value:
-            fewer += ", and " + named_edit("replicas.min", most.text)
+            fewer += " and " + named_edit("replicas.min", most.text)
     yield Finding(
         at=service,
         field=field,

@@ -134,7 +134,7 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
         field="pool.size",
         severity=ERROR if is_certain and not may_be_late(call.caller, analyses) else WARNING,
         summary=fitting(
-            f"'{call.caller.label}' needs {show(offered / available, 'fraction')} of its {name_targets(call)} pool",
+            f"'{call.caller.label}' connection pool for {name_targets(call)} is too small",
             f"'{call.caller.label}' connection pool is too small",
         ),
         message=(

@@ -32,6 +32,7 @@ from archlint.plugin import (
     WARNING,
     Cache,
     Clear,
+    Client,
     Component,
     Datastore,
     Evidence,
@@ -163,7 +164,7 @@ def _measured_peak_findings(server: Component, limit: ConnectionLimit) -> Iterat
     effect = (
         "At the limit, new connections are rejected"
         if peak >= accepted
-        else "Above 80%, a deploy or slow queries can use up the rest"
+        else "Above 80% of the limit, a deploy or slow queries can use up the rest"
     )
     yield Finding(
         at=server,
@@ -217,8 +218,8 @@ def _full_scale_finding(
         message=(
             f"{'At full scale' if total == usual else 'During a deploy'}, "
             f"{'callers' if unpooled else 'connection pools'} can open "
-            f"{'' if is_complete else 'at least '}{show(total, 'connections')} to '{server.label}' ({terms}), but it "
-            f"accepts only {show(accepted)}{parts}{reserve}"
+            f"{'' if is_complete else 'at least '}{show(total, 'connections')} to '{server.label}', but it "
+            f"accepts only {show(accepted)}{parts}{reserve}. The total comes from {terms}"
         ),
         exposure=total / max(1, accepted),
         evidence=(
@@ -249,16 +250,20 @@ def _where_limit_applies(server: Component, limit: ConnectionLimit) -> str:
 
 
 def _format_pool_sum(pools: list[Pool], *, is_deploying: bool) -> str:
-    """Return the largest pools as a sum of replicas x processes x size, such as `12 x 4 x 5 from 'web'`."""
+    """Return the largest pools as a sum of terms such as `12 'web' instances x 4 processes x 5 connections`."""
     largest_first = sorted((pool for pool in pools if pool.deploying), key=lambda pool: -pool.deploying)
     terms = []
     for pool in largest_first[:MAX_NAMED]:
         processes = pool.processes + pool.surge if is_deploying else pool.processes
         per_replica = 1 if pool.is_unpooled else of_processes(pool.holder)
-        factors = (processes // per_replica, per_replica, pool.size) if per_replica > 1 else (processes, pool.size)
-        terms.append(f"{' x '.join(map(show, factors))} from '{pool.holder.label}'")
+        instances = f"'{pool.holder.label}' {'clients' if isinstance(pool.holder, Client) else 'instances'}"
+        if per_replica > 1:
+            holders = f"{show(processes // per_replica, instances)} x {show(per_replica, 'processes')}"
+        else:
+            holders = show(processes, instances)
+        terms.append(f"{holders} x {show(pool.size, 'connections')}")
     if len(largest_first) > MAX_NAMED:
-        terms.append(f"{len(largest_first) - MAX_NAMED} more")
+        terms.append(show(len(largest_first) - MAX_NAMED, "more pools"))
     return " + ".join(terms)
 
 
@@ -345,9 +350,10 @@ def _peak_crowding_finding(store: Component, crowding: Crowded, load: Load) -> F
 
 
 def _describe_pool(pool: Pool) -> str:
-    surge_note = f", plus {pool.surge} more during a deploy" if pool.surge else ""
+    surge_note = f", plus {show(pool.surge, 'more processes')} during a deploy" if pool.surge else ""
     return (
-        f"'{pool.holder.label}' opens up to {pool.size} connections x {show(pool.processes, 'processes')}{surge_note}"
+        f"'{pool.holder.label}' opens up to {show(pool.size, 'connections')} per process and runs "
+        f"{show(pool.processes, 'processes')}{surge_note}"
     )
 
 

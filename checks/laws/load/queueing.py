@@ -216,7 +216,7 @@ def _overload_finding(service: Service, station: Station, count: int, is_load_kn
         severity=ERROR,
         summary=f"'{service.label}' peaks at {show(busy, 'fraction')} of capacity",
         message=(
-            f"'{service.label}' receives {'' if is_load_known else 'at least '}{show(station.load, '/s')} at peak, "
+            f"'{service.label}' has a peak load of {'' if is_load_known else 'at least '}{show(station.load, '/s')}, "
             f"{_describe_capacity(station.load, count * station.rate_of_one, count)}"
         ),
         exposure=busy,

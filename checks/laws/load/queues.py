@@ -39,7 +39,9 @@ from archlint.analysis.technology import runs
 from archlint.checks.replica_counts import add_consumers, count_that_leaves, run_consumers, scale_to
 from archlint.checks.setting_advice import quote_settings
 from archlint.checks.split_keys import with_shortfalls
-from archlint.fix import capitalised, manual_step
+from archlint.checks.summaries import fitting
+from archlint.fix import manual_step
+from archlint.phrases import upper_first
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -204,7 +206,7 @@ def _unbounded_topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Find
         at=topic,
         field=field,
         severity=INFO if unlimited and not topic.publishers and topic in analyses.dead_letters.topics else None,
-        summary=f"'{topic.label}' can grow without limit" if unlimited else f"'{topic.label}' declares no queue limit",
+        summary=f"'{topic.label}' is unbounded" if unlimited else f"'{topic.label}' may be unbounded",
         message=(
             f"'{topic.label}' keeps every message and can grow indefinitely, because its `{field}` is unlimited"
             if unlimited
@@ -219,7 +221,7 @@ def _unbounded_topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Find
 def _advise_topic_limit(topic: Topic, field: str) -> Fix:
     """Return the advice to limit a topic by this field, and what happens to messages at that limit."""
     limit = (
-        "Set a limit that covers the longest consumer outage and still fits on disk, such as "
+        "Set a limit that covers the longest consumer outage and fits on disk, such as "
         + quoted_edit(f"{field}: {USUAL_BOUNDS[field]}")
         + ". "
     )
@@ -479,8 +481,8 @@ def _uneven_consumers_finding(consume: Consume, active: int, pace: Pace, analyse
         severity=WARNING,
         summary=f"one '{name}' consumer can't keep up",
         message=(
-            f"One '{name}' consumer receives {show(busiest, '/s')} from '{given(consume.topic).label}' but can process "
-            f"only {show(pace.rate, '/s')}. {capitalised(share.shortfall.reason)}"
+            f"One '{name}' consumer receives messages from '{given(consume.topic).label}' at {show(busiest, '/s')}, "
+            f"but can process only {show(pace.rate, '/s')}. {upper_first(share.shortfall.reason)}"
         ),
         exposure=busiest / pace.rate,
         evidence=(Evidence("rate into the busiest", busiest, "/s"), Evidence("rate of one", pace.rate, "/s")),
@@ -509,8 +511,8 @@ def _slow_service_finding(consume: Consume, analyses: Analyses) -> Finding | Non
         at=consume,
         field="instances",
         severity=WARNING,
-        summary=f"'{service.label}' gets {show(needed, '/s')} but handles {show(served, '/s')}",
-        message=f"'{service.label}' must handle {show(needed, '/s')} at peak, but {shortfall.reason}",
+        summary=f"'{service.label}' can't keep up with messages",
+        message=f"'{service.label}' must handle a peak load of {show(needed, '/s')}, but {shortfall.reason}",
         exposure=needed / served,
         evidence=(Evidence("peak rate in", needed, "/s"), Evidence("rate out", served, "/s")),
         formula="processing rate = replicas x rate per replica",
@@ -559,10 +561,14 @@ def _growing_backlog_finding(
         at=consume,
         field="instances" if more_instances_help or instances is None else "per_instance",
         severity=severity,
-        summary=f"'{consume.consumer.label}' gets {show(rate, '/s')} but handles {show(active * per_consumer, '/s')}",
+        summary=fitting(
+            f"'{consume.consumer.label}' can't keep up with '{topic.label}'",
+            f"'{consume.consumer.label}' can't keep up with messages",
+        ),
         message=(
-            f"'{consume.consumer.label}' receives {show(rate, '/s')} from '{topic.label}' {when}, but can process only "
-            f"{show(active * per_consumer, '/s')} ({active} x {show(per_consumer, '/s')}). {effect}"
+            f"{upper_first(when)}, '{consume.consumer.label}' receives messages from '{topic.label}' at "
+            f"{show(rate, '/s')}, but can process only {show(active * per_consumer, '/s')} "
+            f"({show(active, 'consumers')} x {show(per_consumer, '/s')}). {effect}"
         ),
         exposure=rate / (active * per_consumer),
         evidence=(
@@ -591,7 +597,7 @@ def _idle_consumers_note(consume: Consume, needed: float) -> str:
     running = today.value if isinstance(today, Known) else 0
     words = None if limit.field == "partitions" else limit.words
     shortfall = believe(MoreConsumers(needed, running, limit.consumers, words)).shortfall
-    return "" if shortfall is None else f". {capitalised(shortfall.reason)}"
+    return "" if shortfall is None else f". {upper_first(shortfall.reason)}"
 
 
 def _slow_consumers_remedy(consume: Consume, active: int, per_consumer: float, analyses: Analyses) -> Remedy:
@@ -601,7 +607,7 @@ def _slow_consumers_remedy(consume: Consume, active: int, per_consumer: float, a
     mean = analyses.load.mean_of_topic_at_least(topic)
     allowed = allowed_lag(consume, analyses.objectives)
     if not isinstance(analyses.load.mean_of_topic(topic), Known) and not exceeds(mean, active * per_consumer):
-        may_wait = "Set the `mean` rate and a `max_lag`, if peaks are short and messages can wait"
+        may_wait = "If peaks are short and messages can wait, set the `mean` message rate and a `max_lag`"
         return either(_advise_consumers(consume, peak / per_consumer), may_wait if allowed is None else "")
     covered = (
         min(peak, USUAL_PEAK * mean) if allowed is None else rate_within_lag(topic, analyses.load, allowed.seconds)
@@ -618,13 +624,13 @@ def _advise_faster_consumer(consume: Consume, rate: Threshold) -> Remedy:
     """Return the instruction to let one consumer handle this rate, or "" if no single field gives that."""
     work = work_at_once(consume)
     if work is None or not exceeds(rate.value, work.slots / work.time):
-        return "Speed up each consumer to " + edit("per_instance", rate.text) + " (`per_instance`)"
+        return "Raise each consumer's throughput to " + edit("per_instance", rate.text) + " (`per_instance`)"
     if consume.spec.per_instance is not None or may_batch(consume) or not stated(consume.spec, "processing.mean"):
         return ""
     if work.in_calls:
         return ""
     time = round_down(work.slots / rate.value, "s")
-    return "Speed up each consumer, and lower `processing.mean` to " + edit("processing.mean", time.text)
+    return "Speed up each consumer, then lower `processing.mean` to " + edit("processing.mean", time.text)
 
 
 def _throttled_remedy(consume: Consume, peak: float) -> Remedy:
@@ -632,9 +638,9 @@ def _throttled_remedy(consume: Consume, peak: float) -> Remedy:
     field = "rate_limit" if stated(service.spec, "rate_limit.rate") is None else "rate_limit.rate"
     rate = round_up(peak / (limiters(service) or 1) / NEAR, "/s")
     return (
-        f"Raise `{field}` on '{service.label}' to "
+        f"If the dependencies of '{service.label}' can handle the load, raise its `{field}` to "
         + edit(field, rate.text, service)
-        + ", if its dependencies can handle that rate."
+        + "."
     )
 
 

@@ -21,6 +21,7 @@ from archlint.analysis.load.scaling import (
 from archlint.analysis.values import first_known
 from archlint.checks.counts import edit_count
 from archlint.checks.harms import OUTAGE, overload_harm
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -273,11 +274,14 @@ def diminishing_returns(service: Service, analyses: Analyses, options: Gain) -> 
     yield Finding(
         at=service,
         field=_min_replicas_field(service),
-        summary=f"{show(instances)} '{service.label}' replicas do the work of {show(law.capacity(instances))}",
+        summary=fitting(
+            f"{show(instances)} '{service.label}' replicas do the work of {show(law.capacity(instances))}",
+            f"extra '{service.label}' replicas barely help",
+        ),
         message=(
             f"'{service.label}' runs {show(instances, 'replicas')}, but the last one adds only "
-            f"{show(added, 'fraction')} of a replica's throughput. Peak load needs just {show(needed)}, even with one "
-            f"{'zone' if len(zones(service)) > 1 else 'replica'} down"
+            f"{show(added, 'fraction')} of a replica's throughput. Peak load needs just {show(needed, 'replicas')}, "
+            f"even with one {'zone' if len(zones(service)) > 1 else 'replica'} down"
         ),
         exposure=options.least / added if added > 0 else None,
         evidence=(
@@ -384,7 +388,7 @@ def usl_capacity_below_peak(service: Service, analyses: Analyses) -> Iterator[Fi
         field=_max_replicas_field(service),
         summary=f"contention limits '{service.label}' to {show(capacity, '/s')}",
         message=(
-            f"'{service.label}' receives {at_least_text}{show(offered, '/s')} {when}, but can serve only "
+            f"'{service.label}' has a load of {at_least_text}{show(offered, '/s')} {when}, but can serve only "
             f"{show(capacity, '/s')} with {show(count, 'replicas')}. Contention and coordination cut each replica to "
             f"{show(capacity / rate / count if rate else 0.0, 'fraction')} of its standalone throughput"
         ),

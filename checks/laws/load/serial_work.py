@@ -135,7 +135,8 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
         severity=ERROR if is_over else WARNING,
         summary=f"{show(serial, 'fraction')} serial work limits '{service.label}' to {show(ceiling, '/s')}",
         message=(
-            f"'{service.label}' receives {'' if isinstance(load, Known) else 'at least '}{show(offered, '/s')} {when}, "
+            f"'{service.label}' has a load of {'' if isinstance(load, Known) else 'at least '}{show(offered, '/s')} "
+            f"{when}, "
             + (
                 f"but can serve only {show(capacity, '/s')} with {show(max_replicas, 'replicas')}. Because "
                 f"{show(serial, 'fraction')} of the work is serial, no number of replicas can serve more than "
@@ -173,7 +174,7 @@ def _over_ceiling_finding(service: Service, offered: float, when: str, ceiling: 
         field="capacity.serial_fraction",
         summary=f"{serial} serial work limits '{service.label}' to {show(ceiling, '/s')}",
         message=(
-            f"'{service.label}' receives {show(offered, '/s')} {when}, but {serial} of the work is serial, so no "
+            f"'{service.label}' has a load of {show(offered, '/s')} {when}. Because {serial} of the work is serial, no "
             f"number of replicas can serve more than {show(ceiling, '/s')}"
         ),
         exposure=offered / ceiling,
@@ -267,7 +268,7 @@ def single_writer_below_demand(store: Datastore, analyses: Analyses) -> Iterator
         if shards
         else "Shard the data by key"
     )
-    use_larger_node = "Use a larger node, and raise `capacity.writes` to " + edit(
+    use_larger_node = "Use a larger node, then raise `capacity.writes` to " + edit(
         "capacity.writes", round_up(writes / BUSY, "/s").text
     )
     options = (use_larger_node, use_shards) if writes <= LARGER_NODE * capacity else (use_shards, "Batch the writes")
@@ -340,7 +341,7 @@ def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Find
     lock_rate = _lock_rate_from_reservations(lock) if stated_rate is None else Known(float(stated_rate))
     assumed = _lock_rate_from_holders(lock, analyses) if isinstance(lock_rate, Unknown) else None
     rate, hold = need(lock, assumed or lock_rate, "hold")
-    subject = "If its holders lock on every write, the" if assumed else "The"
+    subject = "If every write by its holders takes the lock, the" if assumed else "The"
     busy = rate * hold
     if not exceeds(busy, BUSY):
         return
@@ -352,9 +353,8 @@ def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Find
         severity=ERROR if busy >= 1 and not assumed else WARNING,
         summary=f"lock '{lock.name}' is at {show(busy, 'fraction')} utilisation",
         message=(
-            f"{subject} exclusive lock '{lock.name}' reaches {show(busy, 'fraction')} utilisation ({show(rate, '/s')} "
-            "x "
-            f"{show(hold, 's')})"
+            f"{subject} exclusive lock '{lock.name}' reaches {show(busy, 'fraction')} utilisation "
+            f"({show(rate, '/s')} x {show(hold, 's')} hold time)"
             f"{', so its wait queue keeps growing' if busy >= 1 else '. Above 70%, wait times rise sharply'}"
         ),
         exposure=busy,

@@ -66,8 +66,6 @@ _SHORTEST_POOL_WAIT = 0.01
 _LONGEST_POOL_WAIT = 1.0
 """The range of the seconds that a Fix advises to wait for a connection."""
 
-"""What a slot is, for a reader who meets the word for the first time."""
-
 
 def _holds_a_slot(call_or_publish: Call | Publish) -> bool:
     if isinstance(call_or_publish, Call):
@@ -224,15 +222,17 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
     if not hurts_others and isinstance(call.caller, Service) and analyses.load.only_consumes(call.caller):
         raise NotApplicable  # messages wait in their queue, and every one of them needs the target
     calculation = (
-        f"{show(rate, '/s')} x {show(longest_wait, 's')}" if is_alone else f"across {len(same_target_calls)} calls"
+        f"{show(rate, '/s')} x {show(longest_wait, 's')}"
+        if is_alone
+        else f"across {len(same_target_calls)} `calls` entries"
     )
     clears = tuple(_clears_of_slots(call, rate, count, usage, analyses)) if is_alone else ()
     shard_note = "" if hurts_others else _slow_shard_note(call, waiting, available - usage.other)
     severity = ERROR if hurts_others and not is_assumed else WARNING if hurts_others or shard_note else INFO
-    effect = ". That blocks unrelated requests too" if hurts_others else shard_note
+    effect = ". With no workers free, other requests are blocked too" if hurts_others else shard_note
     can_wait = may_be_late(call.caller, analyses)
     if can_wait:
-        severity, effect = INFO, ". Meanwhile, its other work waits in the queue"
+        severity, effect = INFO, ". Meanwhile, other work waits in the queue"
     yield Finding(
         at=call,
         field="bulkhead.max_concurrent",
@@ -242,7 +242,7 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
         message=(
             f"If {name_targets(call)} is slow, {_describe_waiting(call, usage, waiting, calculation)}"
             f"{_autoscaling_note(call.caller, count)}"
-            f"{', unless the pool has a short `acquire_timeout`' if is_assumed else ''}{effect}"
+            f"{', unless the connection pool has a short `acquire_timeout`' if is_assumed else ''}{effect}"
         ),
         exposure=(waiting + usage.other if exceeds(waiting + usage.other, available) else usage.needed) / available,
         evidence=(
@@ -300,7 +300,7 @@ def _describe_waiting(call: Call, usage: Occupancy, waiting: float, calculation:
         return f"{text} ({calculation}) and tie up {workers}"
     if exceeds(waiting + usage.other, available):
         return (
-            f"{text} ({calculation}). Together with other work, which needs {show(usage.other, 'workers')}, they "
+            f"{text} ({calculation}). Other work needs {show(usage.other, 'workers')}, so together they "
             f"tie up {workers}"
         )
     pool = usage.pools[0]

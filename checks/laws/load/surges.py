@@ -342,7 +342,7 @@ def surge_not_survivable(component: Component, analyses: Analyses) -> Iterator[F
         at=component,
         field=field,
         severity=WARNING if refuses or is_estimated(component) else ERROR,
-        summary=f"a {show(factor, 'x')} surge overloads '{component.label}' ({show(busy * factor, 'fraction')})",
+        summary=f"a surge of {show(factor, 'x')} overloads '{component.label}'",
         message=(
             f"A surge of {show(factor, 'x')} takes '{component.label}' to {show(busy * factor, 'fraction')} of its "
             f"maximum capacity{rejection_note}. Normal peak load uses {show(busy, 'fraction')}"
@@ -376,7 +376,7 @@ def _burst_findings(component: Component, analyses: Analyses) -> Iterator[Findin
         return
     outcome = f"each second of the burst delays all requests by {show(work - 1, 's')}"
     if is_refused:
-        outcome = f"it rejects {show(1 - 1 / work, 'fraction')} of these requests"
+        outcome = f"it rejects {show(1 - 1 / work, 'fraction')} of the burst's requests"
     remedy: Remedy = f"Buffer bursts in a queue in front of '{component.label}', or rate-limit them upstream."
     if isinstance(component, Service):
         field, remedy = "load_shedding", either(SHED_LOAD)
@@ -385,7 +385,8 @@ def _burst_findings(component: Component, analyses: Analyses) -> Iterator[Findin
         field=field,
         severity=WARNING if is_refused or exceeds(work, LONG_BURST) else INFO,
         summary=fitting(
-            f"bursts reach {show(work, 'x')} the capacity of '{component.label}'", "bursts exceed capacity"
+            f"bursts reach {show(work, 'x')} the capacity of '{component.label}'",
+            f"bursts overload '{component.label}'",
         ),
         message=(
             f"Load in the busiest second (`burst`) is {show(work, 'x')} the capacity of '{component.label}', so "
@@ -429,7 +430,7 @@ def _surge_remedy(
     changes = [
         f"`{name}` to " + edit(name, round_up(today * needed_multiple, unit).text) for name, today in rates.items()
     ]
-    return f"Scale up '{component.label}' before the surge, and raise " + listed_changes(changes) + "."
+    return f"Scale up '{component.label}' before the surge, raising " + listed_changes(changes) + "."
 
 
 def _surged_pool_findings(service: Component, factor: float, analyses: Analyses) -> Iterator[Finding]:
@@ -448,7 +449,7 @@ def _surged_pool_findings(service: Component, factor: float, analyses: Analyses)
                 at=call,
                 field=pool.field,
                 severity=WARNING,
-                summary=f"a {show(rise, 'x')} surge exhausts the '{service.label}' pools",
+                summary=f"a surge exhausts '{service.label}' connections",
                 message=(
                     f"In a surge of {show(rise, 'x')}, '{service.label}' needs {show(surged.demand, 'connections')} to "
                     f"{name_targets(call)}, but its pools have only {show(size)}"

@@ -164,7 +164,7 @@ def _summarise(call: Call, part: LatencyTerm, seconds: float, allowed: float) ->
 
 def _describe_budget(allowed: float, *, is_whole_slo: bool) -> str:
     time = show(allowed, "s")
-    return f"the SLO is {time}" if is_whole_slo else f"other calls leave only {time} of the latency budget"
+    return f"the latency SLO is {time}" if is_whole_slo else f"other calls leave only {time} of the latency budget"
 
 
 def _sequential_calls_finding(
@@ -230,7 +230,7 @@ def _slowest_answer_finding(
         clears=looser_objective_clears(limit, slowest + limit.seconds - allowed, ERROR if exceeds_alone else WARNING),
         remedy=either(
             "Hedge slow calls with a second request (`hedge`)",
-            "Return partial results (" + quoted_edit("partial_results: true") + ")",
+            "Return the results that arrive in time (" + quoted_edit("partial_results: true") + ")",
         ),
         related=(Related(limit.at, "sets the SLO", limit.field),),
         concerns=(call, limit.at),
