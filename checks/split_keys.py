@@ -77,13 +77,13 @@ def replace_key(component: Component, figure: str, *, name: str = "NEW_KEY", key
         sparse = "" if key.share_of_writes is None else f", share: {show(key.share_of_writes, 'fraction')}"
         entry = f"{{name: {written}, {figure}{sparse}}}"
         change = Fix((Alternative(f"`{entry}`", (FieldEdit(key.field, entry, component, replaces=True),)),))
-        return "Replace its entry in `indexes.keys` with " + change
+        return "Replace the index's entry in `indexes.keys` with " + change
     statement = quoted_edit(f"partition_key: {{name: {written}, {figure}}}", component, replaces=True)
     advice = "Replace the old key with " + statement
     senders = (component, *component.publishers) if isinstance(component, Topic) else ()
     with_key = [sender for sender in senders if stated(sender.spec, "key") not in (None, NONE)]
     if with_key:
-        advice += ", and update each `key` to match"
+        advice += ", and update every `key` field to match"
     for sender in with_key:
         advice += implied_edit("key", written, sender)
     return advice
@@ -92,7 +92,7 @@ def replace_key(component: Component, figure: str, *, name: str = "NEW_KEY", key
 def advise_more_values(component: Component, values: float) -> Remedy:
     """Return the advice to use a key with at least this many values, without its period."""
     enough = round_up(values)
-    advice = f"Use {finer_key_than(key_of(component))}, such as an ID, with at least {show(enough.value, 'values')}. "
+    advice = f"Use {finer_key_than(key_of(component))} (such as an ID) with at least {show(enough.value, 'values')}. "
     return advice + replace_key(component, f"cardinality: {enough.text}")
 
 
@@ -100,7 +100,7 @@ def copies_of_entry(cache: Component, excess: float) -> Remedy:
     """Return the Fix for an entry of a cache that is read `excess` times as often as it may be."""
     parts, statement = split_of_entry(cache, excess)
     return either(
-        "Cache the hottest keys in the callers for a second, and set `hottest_key` to the remaining reads",
+        "Cache the hottest keys in the callers for a second, and set `hottest_key` to the remaining read rate",
         f"Copy each hot entry to {parts} keys and read one at random (" + statement + ")",
     )
 

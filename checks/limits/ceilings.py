@@ -95,7 +95,7 @@ def own_ceiling_exceeded(component: Component, analyses: Analyses) -> Iterator[F
 
 
 _UNITS = {"bytes": "B", "rate": "/s", "duration": "s", "throughput": "B/s", "fraction": "fraction"}
-_EFFECTS_AT_CEILING = {"crash": "crashes", "isolate": "is cut off from its peers", "reject": "rejects requests"}
+_EFFECTS_AT_CEILING = {"crash": "crashes", "isolate": "is cut off from its peers", "reject": "rejects new work"}
 
 
 def _unit_of(ceiling: Any) -> str:
@@ -161,16 +161,16 @@ def _ceiling_finding(component: Component, index: int, ceiling: Any, use: Use, a
     maximum, name, unit = float(ceiling.max), component.label, _unit_of(ceiling)
     figures = f"{show(use.at_most, unit)} of {show(maximum, unit)}"
     is_scaled_up = use.factor != 1
-    message = f"The '{ceiling.name}' limit on '{name}' is {show(maximum, unit)}, and usage "
-    message += (
-        f"reaches {show(use.at_most, unit)} at maximum scale" if is_scaled_up else f"is {show(use.at_most, unit)}"
-    )
+    usage = f"reaches {show(use.at_most, unit)} at maximum scale" if is_scaled_up else f"is {show(use.at_most, unit)}"
+    message = f"The '{ceiling.name}' limit on '{name}' is {show(maximum, unit)}, and usage {usage}"
     if not exceeds(use.at_most, maximum):
         message += f" (over {NEAR:.0%} of the limit)"
     if ceiling.on_reach in _EFFECTS_AT_CEILING:
         message += f". Above {show(maximum, unit)}, '{name}' {_EFFECTS_AT_CEILING[ceiling.on_reach]}"
     resource = f"({ceiling.name})" if unit else ceiling.name
     summary = f"'{name}' {'can reach' if is_scaled_up else 'uses'} {figures}"
+    over = "can exceed" if is_scaled_up else "exceeds"
+    problem = f"'{name}' {over if exceeds(use.at_most, maximum) else 'is near'}"
     scale = f"`{instances_field(component)}`" if (ceiling.grows_with or "").lower() in INSTANCES else "the load"
     use_less = f"cap {scale}" if is_scaled_up else "reduce usage (`use`)"
     in_a_year = use.at_most * _growth_in_a_year(component, ceiling, analyses)
@@ -179,7 +179,7 @@ def _ceiling_finding(component: Component, index: int, ceiling: Any, use: Use, a
         field=f"ceilings[{index}].max",
         severity=ERROR if exceeds(use.at_most, maximum) else WARNING,
         message=message,
-        summary=fitting(f"{summary} {resource}", f"{summary} allowed"),
+        summary=fitting(f"{summary} {resource}", f"{problem} its {ceiling.name} limit", f"{problem} a declared limit"),
         exposure=use.at_most / maximum if maximum else None,
         evidence=(
             Evidence("in use", use.today, unit),

@@ -8,6 +8,7 @@ from archlint.analysis.formulas.thresholds import Threshold, at_least, exceeds, 
 from archlint.analysis.limits.quotas import Quota, let_through, mean_requests, quota_of
 from archlint.analysis.timing.retry_policy import gets_rare, retried_on
 from archlint.analysis.values import Known
+from archlint.checks.limits.sentences import rate_with_noun
 from archlint.checks.purposes import WITHIN_LIMIT
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
@@ -121,23 +122,26 @@ def external_rate_limit_below_demand(external: External, analyses: Analyses) -> 
             quota.counts_mean or not _is_sent_later(edge, analyses, drains=drains) for edge in required_edges
         )
         finding = _rate_limit_finding(external, rate, quota, is_partial=bool(missing), fails_requests=fails_requests)
-        yield replace(finding, remedy=finding.remedy + f" Otherwise, {_send_less(external, quota, analyses)}.")
+        yield replace(finding, remedy=finding.remedy + f" {_send_less(external, quota, analyses)}.")
     elif missing:
         raise Unknown(*missing)
 
 
 def _send_less(external: External, quota: Quota, analyses: Analyses) -> str:
-    """Return the way to stay within the quota, in lower case and without a period."""
+    """Return the advice for a quota that the provider does not raise, without its period."""
     callers = [call.caller for call in external.incoming_calls]
     can_wait = bool(callers) and all(_is_behind_a_queue(caller, analyses) for caller in callers)
     # A queue only evens out a peak. With more than the limit on average, it grows forever.
     can_wait = can_wait and not exceeds(analyses.load.mean_at_least(external), NEAR * quota.rate)
     if not can_wait or quota.counts_mean or quota.rate < 1 or external.system.drafted:
-        return "cache or batch the calls, and set `share` to the fraction of requests that still make the call"
+        return (
+            "If the provider declines, cache or batch the calls, "
+            "and set `share` to the fraction of requests that still make the call"
+        )
     limiter = f"limiter: {{kind: proxy, nodes: 2, rate_limit: {round_down(quota.rate * NEAR, '/s').text}}}"
     return (
-        "if the peak is short, throttle the calls so messages wait in the queue. To do that, "
-        f"add `{limiter}` under `networks`, and `through: [limiter]` on the call"
+        "If the provider declines and the peak is short, throttle the calls so messages wait in the queue. "
+        f"To do that, add `{limiter}` under `networks`, and `through: [limiter]` on the call"
     )
 
 
@@ -173,7 +177,7 @@ def _rate_limit_finding(
     needed_quota = _quota_for_rate(rate / NEAR, quota)
     when, limit = "on average" if quota.counts_mean else "at peak", _format_rate(quota.rate, quota)
     load = f"{'at least ' if is_partial else ''}{_format_rate(rate, quota)}"
-    message = f"Requests to '{external.label}' reach {load} {when}"
+    message = f"'{external.label}' receives {rate_with_noun(load, 'requests')} {when}"
     if is_exceeded:
         message += f", but its rate limit is {limit}, so the excess is rejected"
     else:

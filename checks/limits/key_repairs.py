@@ -18,6 +18,7 @@ from archlint.analysis.load.rising_keys import may_be_hashed, unproven_part
 from archlint.analysis.technology import behaves, keeps_objects, known_technology
 from archlint.checks.setting_advice import quote_settings
 from archlint.checks.split_keys import finer_key_than, quoted_name, replace_key
+from archlint.fix import in_lower_case
 from archlint.plugin import Cache, Component, Remedy, Topic, edit, either, given, implied_edit, quoted_edit, stated
 from archlint.records import dataclass
 
@@ -29,16 +30,16 @@ _HEX_DIGITS = 16
 
 
 def raise_count(component: Component, count: int) -> Remedy:
-    """Return the clause that raises the partitions or shards to this number."""
+    """Return the sentence, with the period before it, that raises the partitions or shards to this number."""
     field = "partitions" if isinstance(component, Topic) else "shards"
-    return f", and raise `{field}` to " + edit(field, count, component)
+    return f". Also raise `{field}` to " + edit(field, count, component)
 
 
 @dataclass(frozen=True, slots=True)
 class HotSpot:
     """The `busiest` unit of a component, which may get the share `room` of its writes, or of its reads.
 
-    `more_units` gives the clause that adds units, if that takes more than their number.
+    `more_units` gives the sentence that adds units, if that takes more than their number.
     """
 
     component: Component
@@ -58,7 +59,7 @@ class HotSpot:
 
     @property
     def with_more_units(self) -> Remedy:
-        """Return the clause that adds the units which the other keys need, or "" if there are enough."""
+        """Return the sentence that adds the units which the other keys need, or "" if there are enough."""
         count = self.relief.count
         if count is None or count == self.busiest.count:
             return ""
@@ -83,7 +84,7 @@ def repair_hot_key(spot: HotSpot) -> Remedy:
         return _repair_key_of_topic(spot, component)
     if spot.of_reads:
         in_readers = "Cache the value in each client for a second" if isinstance(component, Cache) else ""
-        return either(_split(spot) + ". Write the value to every sub-key, and read from any one", in_readers)
+        return either(_split(spot, ". Write the value to every sub-key, and read from any one"), in_readers)
     if spot.busiest.unit == "row":
         return _repair_hot_record(spot)
     if spot.key.is_in_order and given(spot.busiest.key).stated_by == "grows":
@@ -92,7 +93,7 @@ def repair_hot_key(spot: HotSpot) -> Remedy:
         return _repair_key_of_index(spot)
     if behaves(component, "asks-all-shards"):
         return either(spread_routing(component, spot.relief), "Route by document ID" + _without_key(spot))
-    split = _split(spot) + ". Reads must then merge the sub-keys"
+    split = _split(spot, ", and merge them on read")
     is_wrong_key = spot.busiest.of_key > _SHARE_OF_A_BAD_KEY and not spot.key.rises
     return either(finer_key(spot), split) if is_wrong_key else either(split, finer_key(spot))
 
@@ -113,8 +114,9 @@ def _statement_of_guess(spot: HotSpot) -> Remedy:
         return ""
     share = round_down(min(spot.relief.share * hot.parts, _share_that_a_partition_holds(spot)), "fraction").text
     statement = quoted_edit(f"hottest: {share}", spot.component, under=key.field)
-    advice = f"Declare the share of writes that go to the busiest '{part.name}' value, if it is at most {share} ("
-    return advice + statement + f" in `{key.field}`)" + spot.with_more_units + ". Otherwise, use a more granular key"
+    advice = f"If the busiest '{part.name}' value gets at most {share} of the writes, declare its share ("
+    otherwise = ". If that value gets more, use a more granular key"
+    return advice + statement + f" in `{key.field}`)" + spot.with_more_units + otherwise
 
 
 def finer_key(spot: HotSpot) -> Remedy:
@@ -172,21 +174,22 @@ def _split_statement(spot: HotSpot) -> tuple[int, Remedy]:
     return parts, quoted_edit(f"partition_key.split: {parts}", spot.component)
 
 
-def _split(spot: HotSpot) -> Remedy:
+def _split(spot: HotSpot, how_to_read: str = "") -> Remedy:
     parts, statement = _split_statement(spot)
-    return f"Split the hottest key into {parts} sub-keys by adding a suffix (" + statement + ")" + spot.with_more_units
+    split = f"Split the hottest key into {parts} sub-keys by adding a suffix (" + statement + ")"
+    return split + how_to_read + spot.with_more_units
 
 
 def _repair_key_of_topic(spot: HotSpot, topic: Topic) -> Remedy:
     if topic.spec.ordering in ("per-key", "total"):  # a split gives up the order of the key's messages
         return finer_key(spot) + ". Messages are then only ordered within each new key value."
-    return either(finer_key(spot), _split(spot) + ", if message order doesn't matter")
+    return either(finer_key(spot), "If message order doesn't matter, " + in_lower_case(_split(spot)))
 
 
 def _repair_hot_record(spot: HotSpot) -> Remedy:
     parts, statement = _split_statement(spot)
     if not keeps_objects(spot.component):
-        slots = f"Shard the record into {parts} rows, write to one at random and sum them on read (" + statement + ")"
+        slots = f"Split the hot row into {parts} rows, write to one at random and sum them on read (" + statement + ")"
         return either(slots, "Batch the updates into a single write")
     several = f"Use {parts} objects instead of one, and spread requests across them (" + statement + ")"
     name = f"{spot.key.name or 'key'} prefix"
@@ -216,7 +219,7 @@ def _repair_rising_key(spot: HotSpot) -> Remedy:
 
 def _repair_key_of_index(spot: HotSpot) -> Remedy:
     key = spot.key
-    split = _split(spot) + ". Reads must then merge the sub-keys"
+    split = _split(spot, ", and merge them on read")
     if key.rises:
         return either(split, finer_key(spot))
     reached = key.share_of_writes or 1.0

@@ -24,6 +24,7 @@ from archlint.checks.setting_advice import quote_settings, set_settings, setting
 from archlint.checks.split_keys import unless_split
 from archlint.checks.summaries import fitting
 from archlint.fix import capitalised, manual_step, named_edit
+from archlint.phrases import upper_first
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -190,10 +191,9 @@ def _compare_with_limit(breach: Breach, month: str | None) -> str:
     if breach.level != "beyond":
         return f"but {allowed(breach)}"
     if limit.direction == "min":
-        return f"less than the {figure} recommended for {technology_name(breach)}"
-    is_tested = limit.kind == "tested"
-    name = technology_name(breach)
-    return f"more than the {figure} " + (f"that {name} was tested with" if is_tested else f"recommended for {name}")
+        return f"below the recommended minimum of {figure} for {technology_name(breach)}"
+    kind = "tested" if limit.kind == "tested" else "recommended"
+    return f"above the {kind} maximum of {figure} for {technology_name(breach)}"
 
 
 def allowed(breach: Breach) -> str:
@@ -205,7 +205,7 @@ def allowed(breach: Breach) -> str:
     if limit.shard_counts and bound.amount < limit.amount:
         figure += f" with `shards: {breach.subject.stated_shards}`"
     if bound.said:
-        return f"`{bound.said}` allows {figure}"
+        return f"`{bound.said}` sets a limit of {figure}"
     if limit.kind == "quota":
         return f"{name} has a quota of {figure}"
     return f"{name} allows at most {figure}" if limit.kind == "hard" else f"{name} allows {figure} by default"
@@ -219,10 +219,16 @@ def technology_name(breach: Breach) -> str:
         return f"{name}'s SDK"
     if condition.tier not in technology.plans.names:
         return name
-    word = technology.plans.key.removesuffix("_name").replace("_", " ")
+    word = _plan_noun(breach)
     owners = (breach.subject.component, breach.subject.plan_holder)
     is_stated = any(known_tier_in(owner, technology) for owner in owners)
     return f"{name} ({word}: {condition.tier})" if is_stated else f"{name} (any {word})"
+
+
+def _plan_noun(breach: Breach) -> str:
+    """Return what the technology calls its plans, such as "tier" or "instance class"."""
+    noun = breach.subject.technology.plans.key.removesuffix("_name").replace("_", " ")
+    return "SKU" if noun == "sku" else noun
 
 
 def advise_larger_plan(breach: Breach) -> Remedy:
@@ -233,7 +239,7 @@ def advise_larger_plan(breach: Breach) -> Remedy:
         amount = larger.amount_with(breach.subject.stated_shards)
         return f"Change `{field}` to " + plan + f", which allows {figure_of(breach, amount)}"
     if (name := breach.plan_without_the_limit) is not None and "*" not in name:
-        return f"Change `{field}` to " + edit(field, name, holder) + ", which has no published limit for this"
+        return f"Change `{field}` to " + edit(field, name, holder) + ", where no such limit is documented"
     return ""
 
 
@@ -244,7 +250,7 @@ def describe_consequence(breach: Breach) -> str:
         return ""
     if breach.level == "near":
         return f". If the limit is exceeded, {breaks}"
-    return f". {breaks[:1].upper()}{breaks[1:]}"
+    return f". {upper_first(breaks)}"
 
 
 def _month_reached(breach: Breach, today: datetime.date) -> str | None:
@@ -264,7 +270,12 @@ def _summary(breach: Breach) -> str:
     what = limited_quantity(breach)
     if breach.level == "near":
         share = f"'{name}' is at {breach.exposure:.0%} of"
-        return fitting(f"{share} its {what} limit ({amount})", f"{share} its {what} limit", f"{share} a limit")
+        return fitting(
+            f"{share} its {what} limit ({amount})",
+            f"{share} its {what} limit",
+            f"{share} a limit",
+            f"'{name}' is near a limit",
+        )
     if limit.direction == "min":
         problem = f"'{name}' is below its safe {what} minimum"
         return fitting(f"{problem} ({used} < {amount})", problem, f"'{name}' is below a safe minimum")
@@ -404,13 +415,15 @@ def note_on_plan(breach: Breach) -> Remedy:
     # Where the section decides, such as `jobs`, nobody chooses a plan.
     if limit.condition.tier in (None, subject.component.path[0]):
         return ""
-    word = subject.technology.plans.key.removesuffix("_name").replace("_", " ")
-    note = f" This limit applies to the {limit.condition.tier} {word}"
+    current = f"the {limit.condition.tier} {_plan_noun(breach)}"
     for entry in subject.technology.limits_named(limit.id):
         amount = entry.amount_with(subject.stated_shards)
         if entry.condition.mode == limit.condition.mode and amount >= _needed_limit(breach):
-            return manual_step(f"{note}, while {entry.condition.tier} allows up to {figure_of(breach, amount)}.")
-    return f"{note}."
+            most = figure_of(breach, amount)
+            return manual_step(
+                f" Alternatively, move from {current} to {entry.condition.tier}, which allows up to {most}."
+            )
+    return f" The limit shown is for {current}."
 
 
 def _advise_more_shards(breach: Breach) -> Remedy:
@@ -474,7 +487,7 @@ def advise_less_use(breach: Breach) -> Remedy:
     is_lowered = _is_lower_better(breach)
     value = _round_figure(breach, float(change.value), given(breach.measured.relation).unit, down=is_lowered)
     if _is_message_size(breach):
-        return f"{_how_to_shrink(breach)}, reducing " + named_edit(field, value, breach.measured.at) + " or less"
+        return f"{_how_to_shrink(breach)}, to reduce " + named_edit(field, value, breach.measured.at) + " or less"
     if method := _HOW_TO_LOWER.get(field) or _HOW_TO_LOWER.get(field.partition(".")[0]):
         return f"{method} to reduce " + named_edit(field, value, breach.measured.at) + " or less"
     verb = "Lower" if is_lowered else "Raise"
@@ -490,7 +503,7 @@ def _advise_first_shards(breach: Breach) -> Remedy:
     store = breach.measured.at
     shards = math.ceil(breach.exposure / breach.aim)
     if isinstance(store, External):  # it has no `shards`
-        return manual_step(f"Split the data and load across {shards} `shards`, and move the entry to `datastores`")
+        return manual_step(f"Split the data and load across {shards} `shards`, and declare it under `datastores`")
     return "Split the data and load across " + edit("shards", shards, store) + " `shards`"
 
 
@@ -519,9 +532,11 @@ def _words_before_target(breach: Breach) -> str:
     field = breach.measured.field
     if (field or "").partition(".")[0] == "load":  # traffic is no setting
         return f"{_HOW_TO_LOWER['load']} to bring it down to"
+    verb = "Increase" if breach.bound.limit.direction == "min" else "Reduce"
     if field:
-        return f"Change `{field}` to get to"
-    return "Increase this to" if breach.bound.limit.direction == "min" else "Reduce usage to"
+        what = limited_quantity(breach) if _unit_symbol(breach) else "total"
+        return f"Change `{field}` to {verb.lower()} the {what} to"
+    return "Shorten the name to" if breach.measured.means == "topic_name_length" else f"{verb} usage to"
 
 
 def _is_message_size(breach: Breach) -> bool:
@@ -596,9 +611,9 @@ def how_to_raise(breach: Breach) -> Remedy:
     bound, limit = breach.bound, breach.bound.limit
     if limit.lifted_by is not None and not bound.said:
         setting = set_settings(owner_of_setting(breach), {given(limit.key): limit.lifted_by})
-        return (
-            "start streaming the response immediately, and " + setting if limit.measure == "request_time" else setting
-        )
+        if limit.measure == "request_time":
+            return "start streaming the response immediately, and " + setting
+        return setting
     owner = _owner_of_quota(breach)
     # The limit of a gateway is reported at the service behind it, and that of a topic at its publisher.
     of_owner = f" on '{owner.label}'" if isinstance(owner, Network | Topic) and owner is not breach.measured.at else ""
@@ -610,11 +625,8 @@ def how_to_raise(breach: Breach) -> Remedy:
     key = key_of_setting(breach)
     if not owner.system.drafted:
         value = figure if limit.per_key is None else advised_setting(breach)
-        return (
-            f"raise `{key}` on '{owner_of_setting(breach).short_label}' to {value} ("
-            + _manifest_statement(breach)
-            + ")"
-        )
+        change = f"raise `{key}` on '{owner_of_setting(breach).short_label}' to {value}"
+        return f"{change} (" + _manifest_statement(breach) + " in the manifest)"
     new_limit = edit(setting_field(key), advised_setting(breach), owner_of_setting(breach))
     advice = f"raise `{key}`{of_owner} to " + new_limit + " or more"
     # The default may be replaced in a file that was not read.

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
+from archlint.checks.limits.sentences import rate_with_noun
 from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,
@@ -84,17 +85,17 @@ def load_beyond_its_machines(component: Component, analyses: Analyses) -> Iterat
     estimate = estimated_use(component, analyses)
     if estimate is None or not exceeds(estimate.busy, 1.0):
         return
-    unit, kind_text = UNITS[estimate.kind], "" if estimate.kind == "bytes" else f" of {estimate.kind}"
+    unit, noun = UNITS[estimate.kind], "" if estimate.kind == "bytes" else estimate.kind
     usual, best = (show(float(f"{rate:.2g}"), unit) for rate in (estimate.usual, estimate.best))
     needed_vcpu = float(f"{math.ceil(estimate.nodes * estimate.vcpu * estimate.busy):.3g}")
-    size = f"{estimate.nodes} x {estimate.vcpu:g} vCPU"
+    size = f"{show(estimate.nodes, 'nodes')} x {estimate.vcpu:g} vCPU"
     yield Finding(
         at=component,
         field="nodes",
         severity=WARNING if exceeds(estimate.busy_at_best, 1.0) else INFO,
-        summary=f"'{component.label}' may be undersized for its load",
+        summary=f"'{component.label}' may be undersized",
         message=(
-            f"'{component.label}' receives {show(estimate.load, unit)}{kind_text} at peak, but "
+            f"'{component.label}' receives {rate_with_noun(show(estimate.load, unit), noun)} at peak, but "
             f"{size} can typically handle about {usual} "
             f"({best} at best)" + (", and other requests use part of that" if estimate.load < estimate.usual else "")
         ),

@@ -95,7 +95,7 @@ def more_threads_than_connections(call: Call, analyses: Analyses) -> Iterator[Fi
         field="pool.size",
         summary=fitting(
             f"'{name}' has {threads} threads but only {show(size, 'connections')}",
-            f"'{name}' has {threads} threads but a pool of {size}",
+            f"'{name}' has too few connections",
         ),
         message=(
             f"Each '{name}' process has {threads} threads but a pool of only {show(size, 'connections')} to "
@@ -176,10 +176,10 @@ def unbounded_connections(call: Call, analyses: Analyses) -> Iterator[Finding]:
     yield Finding(
         at=call,
         field="pool.bounded",
-        summary=f"'{caller.label}' can open unlimited connections",
+        summary=fitting(f"'{caller.label}' can open unlimited connections", f"'{caller.label}' has an unbounded pool"),
         message=(
-            f"'{caller.label}' can open unlimited connections to {name_targets(call)}. During a slowdown, "
-            f"each request opens another one until {name_targets(call)} rejects all clients"
+            f"'{caller.label}' can open unlimited connections to {name_targets(call)}. When {name_targets(call)} is "
+            "slow, each request opens another connection, until all clients are refused"
         ),
         remedy=(
             "Cap the connections per instance by replacing the current pool settings with "
@@ -237,7 +237,9 @@ def processes_follow_the_node(service: Service, analyses: Analyses) -> Iterator[
     yield Finding(
         at=service,
         field="processes_per_core",
-        summary=f"'{service.name}' process count depends on node size",
+        summary=fitting(
+            f"'{service.name}' starts more processes on larger nodes", f"'{service.name}' starts processes per node CPU"
+        ),
         message=(
             f"'{service.name}' starts {count} per CPU on the node, even though it is limited to {limit}. "
             "On a larger node, more processes have to share that limit"

@@ -337,10 +337,13 @@ def limit_older_than_two_years(component: Component, analyses: Analyses, options
         at=component,
         field="" if next(iter(old.values())).subject.protocol else _field_of_technology(component),
         message=(
-            f"'{component.label}' is near or over limits whose sources may be out of date: "
+            f"'{component.label}' is near or over limits that may be out of date: "
             f"{', '.join(map(_describe_old_limit, breaches))}"
         ),
-        summary=f"limits for '{component.label}' date from {oldest}",
+        summary=fitting(
+            f"limits for '{component.label}' come from {oldest} documentation",
+            f"limits for '{component.label}' may be outdated",
+        ),
         exposure=(analyses.today.year - oldest) / options.years,
         evidence=tuple(
             Evidence(name, f"{breach.bound.limit.source.title}, {breach.bound.limit.source.year}")
@@ -354,7 +357,7 @@ def _describe_old_limit(breach: Breach) -> str:
     from archlint.checks.limits.limit_findings import figure_of
 
     limit = breach.bound.limit
-    return f"{figure_of(breach, breach.bound.amount)} ({limit.id.replace('_', ' ')}, {limit.source.year})"
+    return f"{limit.id.replace('_', ' ')} ({figure_of(breach, breach.bound.amount)}, documented in {limit.source.year})"
 
 
 def _old_limit_remedy(breaches: Sequence[Breach]) -> str:

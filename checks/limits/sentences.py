@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from typing import TYPE_CHECKING
 
-from archlint.analysis.limits.figures import Figure
+from archlint.phrases import upper_first
 from archlint.plugin import Call, show
 from archlint.system.naming import name_element
+
+if TYPE_CHECKING:
+    from archlint.analysis.limits.figures import Figure
 
 SENTENCES: Mapping[str, str] = {
     # Of any component
@@ -23,7 +27,7 @@ SENTENCES: Mapping[str, str] = {
     "async_request_size": "{0} sends {figure} per asynchronous request",
     "call_attempts": "{0} makes up to {figure}",
     "call_timeout": "{0} waits up to {figure} for a response",
-    "calls_per_request": "{0} makes up to {figure} per incoming request",
+    "calls_per_request": "{0} sends up to {figure} for each request it handles",
     "connection_hold": "{0} holds its connection for {figure}",
     "connection_idle_time": "{0} keeps idle connections open for {figure}",
     "pool_size": "{0} has a pool of {figure}",
@@ -91,7 +95,7 @@ SENTENCES: Mapping[str, str] = {
     "request_units": "{0} uses {figure:request units} at peak",
     "index_write_units": "An index on {0} uses {figure:write units} at peak",
     "delivery_rate": "{0} must deliver {figure:messages}",
-    "added_to_hottest": "The hottest key's partition in {1} grows to {figure} in {0}",
+    "added_to_hottest": "Over {0}, the hottest key's partition in {1} grows to {figure}",
     "held_by_hottest": "The hottest key's partition in {0} holds {figure}",
     "held_by_index": "The largest '{0}' partition of {1} holds {figure}",
     "held_by_largest": "The largest partition of {0} holds {figure}",
@@ -114,7 +118,7 @@ SENTENCES: Mapping[str, str] = {
     "replication_factor": "{0} keeps {figure} of its data",
     "replication_lag": "{0} has a replication lag of {figure}",
     "replication_slots": "{0} uses {figure}",
-    "voters": "{0} has {figure} with voting rights",
+    "voters": "{0} has {figure} that can vote",
     "write_size": "{0} sends {figure} in one write",
     "write_throughput": "{0} receives {figure} of writes",
     "writes": "{0} receives {figure:writes} at peak",
@@ -147,7 +151,7 @@ SENTENCES: Mapping[str, str] = {
     "network_idle_timeout": "{0} closes idle connections after {figure}",
     "network_throughput": "{0} carries {figure}",
     "network_timeout": "{0} times out requests after {figure}",
-    "proxies": "{0} connects {figure}",
+    "proxies": "{0} has {figure}",
     "requests_in_flight": "{0} has {figure} in flight at peak",
     "requests_in_flight_per_node": "Each node of {0} has {figure} in flight at peak",
     "server_connections": "{0} opens up to {figure} from each node",
@@ -188,8 +192,13 @@ class _Amount(str):
     __slots__ = ()
 
     def __format__(self, noun: str) -> str:
-        number, slash, unit = self.partition("/")
-        return f"{number} {noun}{slash}{unit}" if noun and slash else str(self)
+        return rate_with_noun(str(self), noun)
+
+
+def rate_with_noun(rate: str, noun: str) -> str:
+    """Return a rate such as `12k/s` with what it counts: `12k writes/s`. Other amounts stay as they are."""
+    number, slash, unit = rate.partition("/")
+    return f"{number} {noun}{slash}{unit}" if noun and slash else rate
 
 
 def sentence(figure: Figure, amount: str) -> str:
@@ -197,8 +206,7 @@ def sentence(figure: Figure, amount: str) -> str:
     names = [_display_name(part) for part in (*figure.of, figure.at)]
     # Any lower statistic is shown as a lower bound of the p99.
     percentile = "p999" if (figure.field or "").endswith("p999") else "p99"
-    text = SENTENCES[figure.means].format(*names, figure=_Amount(amount), percentile=percentile)
-    return text[:1].upper() + text[1:]
+    return upper_first(SENTENCES[figure.means].format(*names, figure=_Amount(amount), percentile=percentile))
 
 
 def _display_name(part: object) -> str:

@@ -35,7 +35,7 @@ def repair_large_key(store: Component, load: Load, data: KeyData, excess: float)
     takes_bucket = behaves(store, "writes-on-every-node") or key.grows == "each-period" or key.may_rise
     # A shorter period is no repair for a key that is only a time: one value still gets all writes.
     if not takes_bucket or not _owners(key) or key.grows == "each-write":
-        change = f"Use {finer_key_than(key)} (such as a hierarchical or composite key that includes an ID)"
+        change = f"Use {finer_key_than(key)} (such as a hierarchical or composite key with an ID)"
         return either(_smaller_values(store, data, excess, most, change, "NEW_KEY"), split)
     bucket = _bucket_of_time(store, load, key, most) if most else ""
     change = "Add a bucket (such as the day) to the key"
@@ -69,7 +69,7 @@ def _smaller_values(
     key = key_of(store)
     if data.origin == "mean" and key.count:
         values = round_up(key.count * excess)
-        aim, figure = f"the key has at least {show(values.value, 'values')}", f"cardinality: {values.text}"
+        aim, figure = f"there are at least {show(values.value, 'key values')}", f"cardinality: {values.text}"
     elif most is None:
         share = round_down((data.share or 1.0) / excess, "fraction").text
         aim, figure = f"no key value has more than {share} of the records", f"hottest: {share}"

@@ -8,7 +8,7 @@ BELOW_EVEN_SHARE = Gap(
     "below an even share",
     Condition.TRUTH,
     "it is less than 1 / `cardinality`",
-    "the hottest key can't have only {stated} of the load, because with {values} values one gets at least {least}",
+    "the declared {stated} share is impossible, because a cardinality of {values} puts at least {least} on one key",
 )
 BELOW_ZIPF = Gap(
     "below its distribution",
@@ -64,7 +64,7 @@ SPLIT_WITHOUT_FIGURE = Gap(
     "no figure",
     Condition.SHARE,
     "only a pattern such as `key-salting` states it",
-    "a declared pattern splits the key, but doesn't say across how many partitions",
+    "`patterns` says the key is split, but not across how many partitions",
 )
 FEWER_CONSUMERS = Gap(
     "fewer consumers",

@@ -109,8 +109,9 @@ def _finding(partition: GrowingPartition, month: str, months: float, ahead: floa
         at=partition.component,
         field=field if partition.key is None else partition.key.place,
         message=(
-            f"The busiest partition of '{name}' is at {show(partition.gets, partition.unit)}, growing by {monthly} "
-            f"per month. It will reach its {show(partition.takes, partition.unit)} limit in {month}"
+            f"The busiest partition of '{name}' {'holds' if partition.unit == 'B' else 'has a load of'} "
+            f"{show(partition.gets, partition.unit)}, growing by {monthly} per month. "
+            f"It will reach its {show(partition.takes, partition.unit)} limit in {month}"
         ),
         summary=fitting(
             f"'{name}' will hit a partition limit in {month}", f"a partition will hit its limit in {month}"

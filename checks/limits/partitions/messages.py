@@ -32,8 +32,10 @@ from archlint.checks.limits.partitions.overloads import (
 )
 from archlint.checks.limits.partitions.rates import BOUGHT, OF_CALLS, OF_ONE_KEY, OF_ONE_QUEUE, THROUGHPUT
 from archlint.checks.limits.partitions.severities import largest_mild_share
+from archlint.checks.limits.sentences import rate_with_noun
 from archlint.checks.split_keys import asking_for_split, with_shortfalls
 from archlint.checks.summaries import fitting
+from archlint.phrases import upper_first
 from archlint.plugin import WARNING, Citation, Clear, Component, Evidence, Finding, Severity, Topic, given, show, stated
 from archlint.records import replace
 
@@ -121,6 +123,22 @@ def _describe_hot_key(component: Component, key: HotKey) -> str:
     return f"The {'last key range' if is_range else 'hottest key'} in '{component.label}'"
 
 
+def _describe_load(lane: Lane, load: float) -> str:
+    """Return the load with what it counts and when it occurs, such as "2k writes/s during a surge"."""
+    rate = show(load, lane.unit)
+    if lane.unit == "/s":
+        rate = rate_with_noun(rate, lane.access)
+    return f"{rate} during a {lane.surge}" if lane.surge else rate
+
+
+def _hot_key_summary(name: str, share: str) -> str:
+    return fitting(
+        f"hot key in '{name}' gets {share} of the load",
+        f"'{name}' has a hot key ({share} of load)",
+        f"'{name}' has a hot key",
+    )
+
+
 def _key_assumption(key: HotKey) -> tuple[str, ...]:
     return (key.assumes,) if key.assumes else ()
 
@@ -140,10 +158,10 @@ def _hot_partition_finding(overload: HotPartition, severity: Severity, load: Loa
     return Finding(
         at=overload.component,
         field="partition_key.hottest",
-        summary=f"hot key in '{name}' gets {show(share, 'fraction')} of the load",
+        summary=_hot_key_summary(name, show(share, "fraction")),
         message=(
-            f"{_describe_hot_key(overload.component, overload.key)} receives {show(share * lane.load, lane.unit)} "
-            f"({show(share, 'fraction')} of {show(lane.load, lane.unit)} {lane.what})"
+            f"{_describe_hot_key(overload.component, overload.key)} receives {_describe_load(lane, share * lane.load)} "
+            f"({show(share, 'fraction')} of {show(lane.load, lane.unit)})"
             f"{_compare_with_partition_limit(overload)}"
         ),
         exposure=overload.exposure,
@@ -164,12 +182,10 @@ def _hot_row_finding(overload: HotRow, load: Load) -> Finding:
     return Finding(
         at=overload.component,
         field="partition_key.hottest",
-        summary=fitting(
-            f"writes to a hot row in '{name}' reach {show(overload.gets, '/s')}", f"'{name}' has a hot row"
-        ),
+        summary=fitting(f"a hot row in '{name}' gets {_describe_load(lane, overload.gets)}", f"'{name}' has a hot row"),
         message=(
-            f"The hottest row in '{name}' receives {show(overload.gets, '/s')} ({show(share, 'fraction')} of "
-            f"{show(lane.load, '/s')} {lane.what}), but can only handle {show(lane.limit, '/s')}. Each write holds "
+            f"The hottest row in '{name}' receives {_describe_load(lane, overload.gets)} ({show(share, 'fraction')} of "
+            f"{show(lane.load, '/s')}), but can only handle {show(lane.limit, '/s')}. Each write holds "
             "the row lock until it commits, so the others have to wait"
         ),
         exposure=None if overload.may_have_many_rows else overload.exposure,
@@ -230,7 +246,7 @@ def _describe_serving_part(overload: HotPartition, limit: str) -> str:
     if overload.lane.consumer and overload.lane.is_of_key:
         return f"'{overload.lane.consumer}' can only handle {limit} per key"
     if overload.lane.consumer:
-        return f"it all goes to one '{overload.lane.consumer}' consumer, which can only handle {limit}"
+        return f"the one '{overload.lane.consumer}' consumer that reads this key can only handle {limit}"
     if overload.partitions > 1:
         return f"each of the {show(overload.partitions, 'partitions')} can only handle {limit}"
     return f"one {'partition' if isinstance(overload.component, Topic) else 'node'} can only handle {limit}"
@@ -272,7 +288,7 @@ def _skewed_key_finding(overload: SkewedKey, severity: Severity, load: Load) -> 
     return Finding(
         at=overload.component,
         field="partition_key.hottest",
-        summary=f"hot key in '{name}' gets {share} of the load",
+        summary=_hot_key_summary(name, share),
         message=f"{_describe_hot_key(overload.component, overload.key)} receives {share} of the load, {effect}",
         exposure=overload.exposure,
         evidence=(
@@ -301,6 +317,7 @@ def _too_few_values_finding(overload: TooFewValues, load: Load) -> Finding:
         summary=fitting(
             f"'{component.label}' has only {show(overload.takes, 'key values')} for {show(overload.partitions, field)}",
             f"'{component.label}' has a low-cardinality key",
+            f"'{component.label}' has too few keys",
         ),
         message=(
             f"The partition key of '{component.label}' has only {show(overload.takes, 'values')} for "
@@ -374,9 +391,9 @@ def _flooded_shards_finding(overload: TooFewPartitions) -> Finding:
     return Finding(
         at=overload.component,
         field=lane.field,
-        summary=f"a burst overloads the shards of '{name}'",
+        summary=fitting(f"a burst overloads the shards of '{name}'", f"a burst overloads '{name}'"),
         message=(
-            f"'{name}' receives {show(lane.load, lane.unit)} of {lane.what}. Even without a hot key, each of its "
+            f"'{name}' receives {_describe_load(lane, lane.load)}. Even without a hot key, each of its "
             f"{show(overload.partitions, 'shards')} gets {show(overload.gets, lane.unit)} but can only handle "
             f"{show(overload.takes, lane.unit)}"
         ),
@@ -417,17 +434,22 @@ def _adapt_for_exceeded_rate(finding: Finding, overload: PassedLimit) -> Finding
     """Return the finding with the message, remedy and assumptions for an exceeded rate of a key, partition or queue."""
     breach = overload.breach
     name = overload.component.label
-    figures = f"gets {bare_figure(breach, overload.gets)} (limit {bare_figure(breach, breach.bound.amount)})"
+    used, limit = bare_figure(breach, overload.gets), bare_figure(breach, breach.bound.amount)
     part = _describe_full_part(overload)
+    problem = f"{part} exceeds its {limit} rate limit"
     summary = fitting(
-        f"{part} {figures}", f"{part} exceeds its rate limit", f"{part} is overloaded", f"'{name}' exceeds a rate limit"
+        f"{part} exceeds its rate limit ({used} > {limit})",
+        problem,
+        f"{part} exceeds its rate limit",
+        f"{part} is overloaded",
+        f"'{name}' exceeds a rate limit",
     )
     message = finding.message
     remedy = remedies.for_passed_rate(overload, finding.clears)
     if rise := overload.rise:
-        message = f"During a {rise.name} of {show(rise.factor)}x, {message[:1].lower()}{message[1:]}"
+        message = f"During a {rise.name} to {show(rise.factor)}x the load, {message[:1].lower()}{message[1:]}"
         summary = fitting(
-            f"{part} {figures} in a {rise.name}", f"a {rise.name} overloads {part}", f"a {rise.name} overloads '{name}'"
+            f"{problem} in a {rise.name}", f"a {rise.name} overloads {part}", f"a {rise.name} overloads '{name}'"
         )
     assumed = _even_keys_assumption(overload) if breach.measured.field == "partitions" else ()
     if overload.is_tier_unstated:
@@ -461,10 +483,10 @@ def _too_many_records_finding(overload: LargePartitions, severity: Severity, loa
         at=overload.component,
         field="partition_key",
         message=(
-            f"The average partition of '{name}' holds {show(overload.gets, 'records')}, but the limit is {most}, "
-            "and each record has at least one value"
+            f"The average partition of '{name}' holds {show(overload.gets, 'records')}, each with at least one value, "
+            f"but a partition can only hold {most}"
         ),
-        summary=f"'{name}' has too many records per partition",
+        summary=fitting(f"'{name}' has too many records per partition", f"'{name}' has oversized partitions"),
         exposure=overload.exposure,
         evidence=(
             Evidence("records", overload.total),
@@ -487,7 +509,7 @@ def _too_many_documents_finding(overload: LargePartitions, severity: Severity) -
         at=overload.component,
         field="shards",
         message=f"The average shard of '{name}' holds {show(overload.gets, 'documents')}{limit}",
-        summary=f"'{name}' has too many documents per shard",
+        summary=fitting(f"'{name}' has too many documents per shard", f"'{name}' has oversized shards"),
         exposure=overload.exposure,
         evidence=(
             Evidence("documents", overload.total),
@@ -512,7 +534,7 @@ def _large_shards_finding(overload: LargePartitions, severity: Severity) -> Find
         message=(
             f"The average shard of '{name}' holds {size}, above the {most} recommended for fast searches and recovery"
         ),
-        summary=f"'{name}' has {size} shards (limit {most})",
+        summary=fitting(f"'{name}' has {size} shards (limit {most})", f"'{name}' has oversized shards"),
         exposure=overload.exposure,
         evidence=(
             Evidence("data", overload.total, "B"),
@@ -539,7 +561,7 @@ def _largest_shard_finding(overload: LargePartitions) -> Finding:
             f"The largest key in '{name}' holds {show(key.share * overload.total, 'B')}. Including other keys, "
             f"its shard holds {size}, above the {most} recommended for fast searches and recovery"
         ),
-        summary=f"'{name}' has a shard of {size} (limit {most})",
+        summary=fitting(f"'{name}' has a shard of {size} (limit {most})", f"'{name}' has an oversized shard"),
         exposure=overload.exposure,
         evidence=(
             Evidence("data", overload.total, "B"),
@@ -586,7 +608,8 @@ def finding_of_other_key(topic: Component, shortfall: Shortfall) -> Finding:
         at=topic,
         field="partition_key.name",
         severity=WARNING,
-        message=f"The load distribution across partitions of '{topic.label}' can't be verified: {shortfall.reason}",
+        message=f"Can't verify that the partitions of '{topic.label}' are evenly loaded. "
+        + upper_first(shortfall.reason),
         summary="`partition_key` doesn't match the publishers' key",
         also_assumes=shortfall.assumes,
         remedy="Update `partition_key` to describe the key the publishers use. Or change their `key` to match it.",

@@ -57,12 +57,12 @@ def for_hot_partition(overload: HotPartition, load: Load) -> Remedy:
 
 
 def _advise_more_partitions(component: Component, lane: Lane, partitions: int) -> Remedy:
-    """Return the clause that raises the partitions or shards to this number, with their consumers or capacity."""
+    """Return the sentence that raises the partitions or shards to this number, with their consumers or capacity."""
     if lane.consume is not None and lane.consumers is not None:
-        return ", and " + in_lower_case(add_consumers(lane.consume, partitions))
+        return ". Also " + in_lower_case(add_consumers(lane.consume, partitions))
     if isinstance(component, Topic):
         return raise_count(component, partitions)
-    return ", and raise " + _shards_and_capacity(lane, partitions)
+    return ". Also raise " + _shards_and_capacity(lane, partitions)
 
 
 def for_hot_row(overload: HotRow, load: Load) -> Remedy:
@@ -86,7 +86,7 @@ def _shards_and_capacity(lane: Lane, shards: int) -> Remedy:
     return (
         "`shards` to "
         + edit("shards", shards)
-        + f", which raises `{lane.field}` to "
+        + f", and update `{lane.field}` to "
         + edit(lane.field, at_least(lane.limit * shards, lane.unit).text)
     )
 

@@ -130,8 +130,8 @@ def _too_few_copies_finding(store: Datastore, level: Level, factor: int) -> Find
         at=store,
         field="replication.factor",
         message=(
-            f"'{store.label}' has only {_format_copies(factor)}, "
-            f"so every request with a consistency level of {level.name} fails"
+            f"Requests to '{store.label}' use a consistency level of {level.name}, "
+            f"but it has only {_format_copies(factor)}, so those requests all fail"
         ),
         summary=fitting(
             f"'{store.label}' has too few replicas for its consistency level", f"'{store.label}' has too few replicas"
@@ -194,10 +194,10 @@ def _all_copies_needed_findings(
         field="replication.factor" if level.name != "ALL" else level.field,
         severity=WARNING,
         message=(
-            f"A consistency level of {level.name} needs all {_format_copies(factor)} of '{store.label}', "
-            "so if one node fails, its data is unavailable"
+            f"'{store.label}' has {_format_copies(factor)}, and a consistency level of {level.name} needs all of them. "
+            "If one node fails, the data on that node is unavailable"
         ),
-        summary=f"'{store.label}' needs all {_format_copies(factor)} to be up",
+        summary=f"'{store.label}' needs every replica to be up",
         exposure=level.copies / (factor - 1),
         evidence=(Evidence("copies", factor), Evidence("copies asked", level.copies), Evidence("level", level.name)),
         formula="required replicas > replicas - 1",

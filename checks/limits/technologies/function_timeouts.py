@@ -222,7 +222,7 @@ def _documented_limit_findings(component: Component, measure: str, analyses: Ana
             other_way = (
                 how_to_raise(breach)
                 if can_be_raised(breach)
-                else "respond immediately and process in the background from a queue"
+                else "respond immediately and queue the work for a background worker"
             )
             yield replace(
                 finding_of(breach, analyses.today),
@@ -233,7 +233,7 @@ def _documented_limit_findings(component: Component, measure: str, analyses: Ana
 
 
 def _timeout_summary(name: str, time: str, limit: str) -> str:
-    return fitting(f"'{name}' can take {time} but times out after {limit}", f"'{name}' can exceed the {limit} timeout")
+    return fitting(f"'{name}' can take {time}, over the {limit} timeout", f"'{name}' can exceed the {limit} timeout")
 
 
 def _cutoff_findings(
@@ -306,7 +306,7 @@ def _late_timeout_findings(service: Caller, cutoff: _Cutoff, analyses: Analyses)
     longest, call = max(late_calls, key=lambda pair: (not _fails_either_way(pair[1]), pair[0]))
     limit, wait_text = (
         show(cutoff.after, "s"),
-        f"up to {show(longest, 's')}" if longest < math.inf else "indefinitely",
+        f"up to {show(longest, 's')}" if longest < math.inf else "with no timeout",
     )
     optional_note = "" if call.is_hard else ", even though the call is optional"
     finding = _cutoff_finding(
@@ -321,7 +321,7 @@ def _late_timeout_findings(service: Caller, cutoff: _Cutoff, analyses: Analyses)
         severity=INFO if _fails_either_way(call) else WARNING,
         summary=fitting(
             f"'{service.label}' times out before its call to {name_targets(call)} does",
-            f"'{service.label}' times out before its call does",
+            f"'{service.label}' times out before its calls do",
         ),
         exposure=finding.exposure if longest < math.inf else None,
         evidence=finding.evidence if longest < math.inf else finding.evidence[1:],
@@ -335,7 +335,7 @@ def _advise_either_timeout(call: Call, wait: float, cutoff: _Cutoff, analyses: A
     if math.isinf(wait):
         return _advise_shorter_wait(call, cutoff, f"raise the timeout of '{call.caller.label}' too", analyses)
     shorter = _advise_shorter_wait(call, cutoff, "", analyses)
-    longer = f"Raise `timeout` on '{call.caller.label}' above a request's total wait, if its callers can wait that long"
+    longer = f"If callers can wait longer, raise `timeout` on '{call.caller.label}' to cover all of its calls"
     return with_alternative(shorter, manual_step(longer))
 
 
@@ -476,7 +476,7 @@ def _abandoned_work_findings(
                          either(shorter.explained(", and move longer jobs to a queue", longer))),
                 field="settings", key=network.name, cause="runs longer than its gateway waits",
                 summary=fitting(f"'{target.label}' can run past the {limit} gateway timeout",
-                                f"'{target.label}' can exceed the gateway timeout"),
+                                f"gateway times out before '{target.label}' does"),
                 severity=WARNING if is_near else INFO, mistake=True,
                 assumes=f"'{network.label}' uses its default timeout" if cutoff.basis == "default" else "",
                 traits=default_trait_if(cutoff.basis == "default"),

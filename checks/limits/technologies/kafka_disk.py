@@ -190,12 +190,11 @@ def _full_disk_finding(
         severity=severity,
         message=(
             f"Each node of '{broker.label}' needs to store {bound_text}{show(per_node, 'B')}{_assumptions_text(total)}"
-            ", and its disk holds "
-            f"{show(size, 'B')}. '{largest.topic.label}' alone uses {show(largest.bytes, 'B')} "
+            f" and has a disk of {show(size, 'B')}. '{largest.topic.label}' alone uses {show(largest.bytes, 'B')} "
             f"across the cluster{headroom_note}"
         ),
         summary=fitting(
-            f"'{broker.label}' needs {show(per_node, 'B')} per node, disks hold {show(size, 'B')}",
+            f"'{broker.label}' needs {show(per_node, 'B')} of disk per node and has {show(size, 'B')}",
             f"'{broker.label}' needs larger disks",
         ),
         exposure=per_node / size if size else None,
@@ -270,9 +269,8 @@ def _advise_shorter_retention(total: _RetainedData, largest: Kept, allowed_bytes
         return ""
     retention_text = edit("retention", f"{days}d", largest.topic)
     return (
-        f"Shorten `retention` on '{largest.topic.short_label}' to "
+        f"If no consumer needs older messages, shorten `retention` on '{largest.topic.short_label}' to "
         + retention_text
-        + ", if no consumer needs older messages"
     )
 
 

@@ -120,9 +120,9 @@ def _idle_consumers_finding(
     topic: Topic, name: str, members: list[Consume], count: int, partitions: int, replaced: tuple[str, ...]
 ) -> Finding:
     first = members[0]
-    fewer_consumers: Remedy = manual_step(f"Limit the whole group to {show(partitions, 'consumers')}")
+    fewer_consumers: Remedy = manual_step(f"limit the whole group to {show(partitions, 'consumers')}")
     if len(members) == 1:
-        fewer_consumers = "Run at most " + edit_count("instances", partitions, "consumers")
+        fewer_consumers = "run at most " + edit_count("instances", partitions, "consumers")
     unless_broadcast = (
         "" if first.spec.group else ". If each instance reads all messages, set `broadcast: true` instead"
     )
@@ -148,7 +148,7 @@ def _idle_consumers_finding(
         clears=tuple(clears),
         remedy=either(
             f"Raise `partitions` on '{topic.short_label}' to " + edit("partitions", count, topic),
-            fewer_consumers + ", if that is enough for peak load" + unless_broadcast,
+            "If fewer consumers can keep up at peak, " + fewer_consumers + unless_broadcast,
         ),
         related=(Related(topic, f"has {show(partitions, 'partitions')}", "partitions"),),
         concerns=tuple(members),

@@ -18,6 +18,7 @@ from archlint.analysis.limits.partitioned_logs import (
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.technology import states_technology
 from archlint.checks.replica_counts import edit_instances
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -134,7 +135,10 @@ def _too_few_brokers_finding(broker: Broker, nodes: int, too_high: list[SettingV
             f"but '{broker.label}' has only {brokers}, so the topic "
             "can't be created"
         ),
-        summary=f"'{broker.label}' has only {brokers} for {show(highest.value, 'replicas')}",
+        summary=fitting(
+            f"'{broker.label}' has only {brokers} for {show(highest.value, 'replicas')}",
+            f"'{broker.label}' has too few brokers",
+        ),
         exposure=highest.value / nodes if nodes else None,
         evidence=(Evidence("copies", highest.value), Evidence("brokers", nodes)),
         formula="each replica of a partition needs its own broker",
@@ -238,9 +242,9 @@ def _consequence(topic: Topic, min_in_sync: int, copy_count: int, analyses: Anal
         )
         never_succeeds = min_in_sync > copy_count and capped is False
         fails = "every write with `acks: all` fails"
-        return ERROR if is_certain else WARNING, fails if never_succeeds else f"{fails} if one broker goes down"
+        return ERROR if is_certain else WARNING, fails if never_succeeds else f"if one broker goes down, {fails}"
     if capped:
-        hides = "consumers see no new messages if one broker goes down"
+        hides = "if one broker goes down, consumers see no new messages"
         return (WARNING if writers and all(acks_setting for _, acks_setting in writers) else ERROR), hides
     if not writers or any(acks_setting is None for _, acks_setting in writers):
         if capped is None:
@@ -274,7 +278,7 @@ def _no_spare_copy_finding(
             f"{' by default' * min_in_sync.by_default} and has "
             f"only {show(copy_count.value, 'replicas')}, so {effect}"
         ),
-        summary=f"'{topic.label}' can't tolerate a broker failure",
+        summary=fitting(f"'{topic.label}' can't tolerate a broker failure", f"'{topic.label}' has no spare replica"),
         exposure=min_in_sync.value / left if left else None,
         evidence=(
             Evidence("copies", copy_count.value),
@@ -301,5 +305,5 @@ def advise_three_copies(topic: Topic) -> Remedy:
     )
     brokers = greatest(topic.broker)
     if isinstance(brokers, Known) and brokers.value < 3:
-        return advice + f", and raise `nodes` on '{topic.broker.label}' to " + edit("nodes", 3, topic.broker) + "."
+        return advice + f". Also raise `nodes` on '{topic.broker.label}' to " + edit("nodes", 3, topic.broker) + "."
     return advice + "."

@@ -207,7 +207,9 @@ def _pod_limit_findings(platform: Component, analyses: Analyses) -> Iterator[Fin
 
             yield replace(
                 finding_of(breach, analyses.today),
-                summary=f"'{platform.label}' has too many pods (Kubernetes)",
+                summary=fitting(
+                    f"'{platform.label}' has too many pods (Kubernetes)", f"'{platform.label}' has too many pods"
+                ),
                 rule="pod-count",
                 explains=(breach.bound.limit.name,),
             )
@@ -264,10 +266,10 @@ def _disruption_budget_findings(component: Component) -> Iterator[Finding | Unkn
             _advise_replica_and_budget(component),
         )  # fmt: skip
     elif problem is not None:
-        all_instances = f"its {show(count, instances_field(component))} all" if count else "all its instances"
+        all_instances = f"its {show(count, instances_field(component))}" if count else "all its instances"
         yield _missing_control_finding(
             component, problem, WARNING, "disruption budget",
-            f"no disruption budget, so a node drain can evict {all_instances} at once",
+            f"no disruption budget, so a node drain can evict {all_instances} at the same time",
             "Add " + _describe_budget(component) + ", so drains evict only one pod at a time.",
         )  # fmt: skip
 
@@ -329,7 +331,7 @@ def _two_replica_findings(component: Component) -> Iterator[Finding]:
             at=component,
             field=instances_field(component),
             severity=INFO,
-            message=f"'{component.label}' has only 2 replicas, so a node drain or pod replacement leaves just one",
+            message=f"'{component.label}' has only 2 replicas, so a node drain or pod replacement leaves one serving",
             summary=fitting(
                 f"'{component.label}' has only 2 replicas (Kubernetes)", f"'{component.label}' has only 2 replicas"
             ),
@@ -475,7 +477,7 @@ def _recreate_findings(component: Component) -> Iterator[Finding]:
         severity=WARNING,
         message=f"'{component.label}' stops {all_instances} before starting new pods, so every deploy causes downtime",
         summary=f"'{component.label}' is down during every deploy",
-        remedy="Set `deploy.strategy` to `rolling`, if old and new versions can run in parallel."
+        remedy="If old and new versions can run in parallel, set `deploy.strategy` to `rolling`."
         + implied_edit("deploy.strategy", "rolling")
         + lock_for_rolling_deploys(component),
         rule="recreate",
@@ -491,9 +493,11 @@ def _resource_findings(component: Component) -> Iterator[Finding]:
     """Yield a finding for each CPU or memory request or limit that is missing."""
     for absent in unreserved(component):
         resource = _RESOURCE_WORDS.get(absent.field.rpartition(".")[2], "CPU and memory")
+        control = f"{resource} request"
         finding = _missing_control_finding(
-            component, absent, WARNING, f"{resource} request",
-            f"no {resource} request, so its pods can be scheduled on full nodes and are evicted first",
+            component, absent, WARNING, control,
+            f"no {_CONTROL_NAMES.get(control, control)}, "
+            "so its pods can be scheduled on full nodes and are evicted first",
             f"Set `scheduling.requests` to one pod's measured {resource} usage"
             + ("." if component.system.drafted else manual_step(f" (`{_REQUESTS}`).")),
         )  # fmt: skip
@@ -525,7 +529,7 @@ def _tiny_request_findings(component: Component) -> Iterator[Finding]:
         severity=WARNING,
         message=(
             f"'{component.label}' scales out at just {request * target * 1000:.3g}m of CPU "
-            f"({show(target, 'fraction')} of its {request * 1000:.3g}m request). Startup or light traffic scales it "
+            f"({show(target, 'fraction')} of its {request * 1000:.3g}m request). Startup or a few requests scale it "
             "to its maximum, and nodes reserve almost no CPU for a real peak"
         ),
         summary=fitting(f"'{component.label}' scales out when almost idle", f"'{component.label}' scales when idle"),
@@ -589,7 +593,7 @@ _REQUESTS = "requests: {cpu: CORES, memory: SIZE}"
 _UNLIMITED = {
     "memory": (
         WARNING, "a memory leak can kill other pods on the node",
-        "Set `scheduling.limits.memory` to about a quarter above one pod's peak usage.",
+        "Set `scheduling.limits.memory` to about 25% above one pod's peak usage.",
     ),
     "CPU": (
         INFO, "a busy loop can use all the CPU that other pods haven't reserved",
@@ -609,6 +613,7 @@ _FORMER_KEYS = {
     "CPU limit": "limit of processor",
     "memory limit": "limit of memory",
 }
+_CONTROL_NAMES = {"CPU and memory request": "CPU or memory request"}
 _GAPS = {"anti-affinity or spread": "pods can all run on one node"}
 
 
@@ -623,9 +628,11 @@ def _missing_control_finding(
 ) -> Finding:
     """Return the finding that a control, such as a probe or a limit, is absent or not stated.
 
-    `control` is an identifier that enters the fingerprint. To print other words for it, add them to `_GAPS`.
+    `control` is an identifier that enters the fingerprint. To print other words for it, add them to
+    `_CONTROL_NAMES` or `_GAPS`.
     """
     verb = "has" if absent.said else "declares"
+    name = _CONTROL_NAMES.get(control, control)
     traits: tuple[Trait, ...] = (Trait.PRACTICE,)
     if control == "readiness probe":
         traits += (Trait.MILD_FOR_ONE_INSTANCE,)
@@ -634,7 +641,7 @@ def _missing_control_finding(
         field=absent.field,
         severity=severity,
         message=f"'{component.label}' {verb} {gap}",
-        summary=_gap_summary(component.label, _GAPS.get(control, f"{verb} no {control}"), control),
+        summary=_gap_summary(component.label, _GAPS.get(control, f"{verb} no {name}"), name),
         remedy=remedy,
         unstated="" if absent.said else absent.field,
         question=not absent.said,

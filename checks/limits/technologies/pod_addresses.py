@@ -7,6 +7,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.ceilings import NEAR
 from archlint.analysis.load.instances import greatest, surge
 from archlint.analysis.technology import behaves
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -84,11 +85,14 @@ def pod_addresses_run_out(cluster: Service, analyses: Analyses) -> Iterator[Find
         at=cluster,
         field="pods.range",
         severity=ERROR if nodes > nodes_that_fit else WARNING,
-        summary=f"'{cluster.label}' only has pod IPs for {show(nodes_that_fit, 'nodes')}",
+        summary=fitting(
+            f"'{cluster.label}' only has pod IPs for {show(nodes_that_fit, 'nodes')}",
+            f"'{cluster.label}' is short of pod IPs",
+        ),
         message=(
             f"The pod IP range of '{cluster.label}' has room for {show(nodes_that_fit, 'nodes')} "
             f"({show(addresses)} addresses, "
-            f"{show(block)} per node), and the cluster can grow to {show(nodes)}{effect}"
+            f"{show(block)} per node), and the cluster can grow to {show(nodes, 'nodes')}{effect}"
         ),
         exposure=nodes / nodes_that_fit if nodes_that_fit else None,
         evidence=(

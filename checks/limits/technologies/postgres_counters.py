@@ -155,7 +155,7 @@ def _overdue_vacuum_finding(store: Datastore, index: int, counter: Any, forced_a
     remaining_days, allowed = days_left(age, counter.rate), allowed_age(forced_age)
     is_soon = remaining_days < options.days or age >= WARNED
     days_note = (
-        f", which is {show(remaining_days, 'days')} from now at this rate"
+        f", which is {show(remaining_days, 'days')} from now at the current rate"
         if math.isfinite(remaining_days) and age < LAST
         else ""
     )
@@ -164,12 +164,13 @@ def _overdue_vacuum_finding(store: Datastore, index: int, counter: Any, forced_a
         field=f"counters[{index}].now",
         severity=ERROR if is_soon else WARNING,
         message=(
-            f"'{counter.name}' in '{store.label}' has reached an age of {show(age)}, although vacuum is forced at "
-            f"{show(forced_age)}. To prevent wraparound, PostgreSQL rejects all writes at {show(LAST)}{days_note}"
+            f"The oldest '{counter.name}' in '{store.label}' has reached an age of {show(age)}, "
+            f"although vacuum is forced at {show(forced_age)}. "
+            f"To prevent wraparound, PostgreSQL rejects all writes at age {show(LAST)}{days_note}"
         ),
         summary=fitting(
             f"'{counter.name}' wraparound can block writes to '{store.label}'",
-            f"wraparound can block writes to '{store.label}'",
+            f"'{store.label}' is at risk of ID wraparound",
         ),
         exposure=max(age / allowed, options.days / remaining_days if 0 < remaining_days < math.inf else 0.0),
         evidence=(
@@ -198,11 +199,11 @@ def _short_vacuum_window_finding(store: Datastore, counter: Any, forced_age: flo
         message=(
             f"'{counter.name}' in '{store.label}' advances at {show(rate, '/s')}. "
             f"The forced vacuum starts at age {show(forced_age)} and has only "
-            f"{show(window, 's')} to finish before PostgreSQL rejects all writes at {show(LAST)}"
+            f"{show(window, 's')} to finish before PostgreSQL rejects all writes at age {show(LAST)}"
         ),
         summary=fitting(
             f"'{counter.name}' wraparound can block writes to '{store.label}'",
-            f"wraparound can block writes to '{store.label}'",
+            f"'{store.label}' is at risk of ID wraparound",
         ),
         exposure=options.least * DAY / window,
         evidence=(

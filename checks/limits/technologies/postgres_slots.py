@@ -105,17 +105,19 @@ def postgres_slots(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     if store.spec.size is None and (bound is None or bound < 0):
         free = None  # the whole disk decides a limit, and is no figure to show
     certain_readers = [name for name in readers if name not in store.system.manifest.projections]
-    finding = _slot_finding(store, int(slots.value), certain_readers or readers, bound, free)
+    names = certain_readers or readers
+    slot = f"the replication slot used by {listed_names(names)}" if names else "its standbys' replication slots"
     if keep_setting is None and len(readers) >= slots.value and not certain_readers:
         condition = f"If {listed_names(readers, 'or')} reads from a replication slot"
-        finding = replace(finding, severity=INFO, message=f"{condition}, {finding.message}")
-    yield finding
+        finding = _slot_finding(store, int(slots.value), "that slot", bound, free)
+        yield replace(finding, severity=INFO, message=f"{condition}, {finding.message}")
+    else:
+        yield _slot_finding(store, int(slots.value), slot, bound, free)
 
 
-def _slot_finding(store: Datastore, slots: int, readers: list[str], bound: float | None, free: float | None) -> Finding:
+def _slot_finding(store: Datastore, slots: int, slot: str, bound: float | None, free: float | None) -> Finding:
     is_old_release = is_too_old_for_limit(store)
     is_bounded = bound is not None and bound >= 0
-    slot = f"the replication slot used by {listed_names(readers)}" if readers else "its standbys' replication slots"
     rows = [Evidence("slots", slots)]
     if free is not None:
         rows.append(Evidence("free on disk", free, "B"))
@@ -135,7 +137,7 @@ def _slot_finding(store: Datastore, slots: int, readers: list[str], bound: float
         at=store,
         field=field,
         severity=INFO if storage_grows else None,
-        message=f"'{store.label}' retains {kept_text}. If a slot stops being read, "
+        message=f"'{store.label}' retains {kept_text}. If a slot's reader stops, "
         + ("storage and costs keep growing" if storage_grows else "the disk fills up"),
         summary=fitting(
             f"a stalled replication slot can {'bloat' if storage_grows else 'fill up'} '{store.label}'",
@@ -159,5 +161,5 @@ def _slot_remedy(store: Datastore, free: float | None, *, is_old_release: bool) 
     return (
         "Cap the WAL that a slot can retain: "
         + set_wal_limit(store, free)
-        + f" ({basis}). Alert on inactive slots, because a reader that falls further behind needs a full resync."
+        + f" ({basis}). Alert on inactive slots, because a reader that lags past the cap needs a full resync."
     )

@@ -185,7 +185,9 @@ def _only_copy_findings(component: Component, policy: Setting | None, analyses: 
             f"'{component.label}' holds the only copy of {contents}, but evicts keys when memory is full "
             f"(`{POLICY}` is {policy.value})"
         ),
-        summary=f"'{component.label}' loses data when memory is full",
+        summary=fitting(
+            f"'{component.label}' loses data when memory is full", f"'{component.label}' loses data to eviction"
+        ),
         evidence=(Evidence(POLICY, str(policy.value)),),
         clears=(Clear(policy.field, REFUSES, REFUSES, WARNING),),
         remedy=(
@@ -250,7 +252,7 @@ def _full_cache_finding(
         at=cache,
         field=field,
         message=f"'{cache.label}' {effect}{figures}",
-        summary=f"'{cache.label}' {'has no memory limit' if has_no_limit else 'rejects writes when out of memory'}",
+        summary=f"'{cache.label}' {'has no memory limit' if has_no_limit else 'rejects writes when full'}",
         exposure=used / available if used is not None and available else None,
         evidence=tuple(rows),
         formula="in use > memory" if figures else "",

@@ -55,6 +55,7 @@ def finding_of(breaches: Sequence[Breach]) -> Finding:
             f"{size} messages exceed the {limit} limit of '{name}'",
             f"{size} messages are too large for '{name}'",
             f"messages are too large for '{name}'",
+            f"oversized messages to '{name}'",
         ),
         exposure=breach.exposure,
         evidence=(*evidence_of(breach), *_limit_evidence(breaches[1:])),
@@ -70,9 +71,11 @@ def finding_of(breaches: Sequence[Breach]) -> Finding:
 
 def _describe_further_limit(breach: Breach) -> str:
     limit, stated_field = breach.bound.limit, breach.bound.said
-    qualifier = "" if stated_field else " at most" if limit.kind == "hard" else " by default"
-    name = f"`{stated_field or limit.key}`" if stated_field or limit.key else f"the {limit.id.replace('_', ' ')} limit"
-    return f"{name} allows {figure_of(breach, breach.bound.amount)}{qualifier}"
+    qualifier = "" if stated_field or limit.kind == "hard" else " by default"
+    amount = figure_of(breach, breach.bound.amount) + qualifier
+    if setting := stated_field or limit.key:
+        return f"`{setting}` allows at most {amount}"
+    return f"{breach.subject.technology.name} limits {limit.id.replace('_', ' ')} to {amount}"
 
 
 def _limit_evidence(breaches: Sequence[Breach]) -> Iterator[Evidence]:
