@@ -72,7 +72,7 @@ TOO_FEW_VOTERS = Gap(
     "too few voters",
     Condition.INDEPENDENCE,
     "Redis has 2 nodes with Sentinel, or 1 or 2 shards as a cluster, and states no further `replication.voters`",
-    "failover needs a majority of its {voters}, which is impossible without the failed leader",
+    "failover needs a majority vote, and with only {voters} there is no majority once the leader is down",
 )
 TWO_CONTROLLERS = Gap(
     "two controllers",

@@ -170,5 +170,7 @@ def _no_component_message(sources: Sequence[Asked], imported: Imported) -> str:
     reason = f": {remarks[0].message}" if remarks else "; `archlint import --help` lists the supported formats"
     set_aside = [entry for entry in imported.inventory.entries if entry.role != "deploys"] if imported.inventory else []
     if set_aside and not imported.errors:
-        reason = f": {set_aside[0].path} was skipped ({set_aside[0].role}). Pass it explicitly, or set it in `roles`"
+        reason = (
+            f": {set_aside[0].path} was skipped ({set_aside[0].role}). Pass it explicitly, or set its role in `roles`"
+        )
     return f"no components found in {paths}{reason} (use --allow-empty if this is expected)"

@@ -66,7 +66,7 @@ def moved_to_call(finding: ReportedFinding, origin: Origin, way: Sequence[Origin
     names = " and ".join(f"`{name}`" for name in variables)
     place_in_module = f"{origin.file.name}:{origin.place.line}"
     if finding.alternatives:
-        sentence = f"Change {names} in this module call (see {place_in_module})."
+        sentence = f"Change {names} in this module call (used at {place_in_module})."
         finding = finding.with_alternatives(with_sentence(finding.alternatives, 0, sentence))
     return replace(
         finding,

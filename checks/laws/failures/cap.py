@@ -184,7 +184,7 @@ def _partition_remedy(store: Component) -> Remedy:
     severity=ERROR,
     harm=5,
     when=1,
-    purpose="To keep its consistency guarantee across nodes",
+    purpose="To keep its consistency guarantee across replicas",
 )
 def cap_contradiction(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """A store promises strong consistency but serves on both sides of a partition.
@@ -239,7 +239,7 @@ def cap_contradiction(store: Datastore, analyses: Analyses) -> Iterator[Finding]
         ),
         summary=fitting(
             f"'{store.label}' loses consistency in a network partition",
-            f"a partition breaks '{store.label}' consistency",
+            f"'{store.label}' violates the CAP theorem",
         ),
         evidence=(Evidence("consistency", str(consistency)), Evidence("during a partition", str(behaviour))),
         formula="during a partition, a datastore can be linearizable or available on every live node, but not both",

@@ -84,8 +84,8 @@ def _advise_break(cycle: Cycle) -> Remedy:
     if answer_is_needed(cycle.closing):
         caller, called = cycle.closing.caller.label, name_targets(cycle.closing)
         return manual_step(
-            f"Break the cycle by passing the data from {called} to '{caller}' in the request, "
-            "or by keeping a local copy"
+            f"Break the cycle by passing '{caller}' the {called} data it needs in the request, "
+            f"or by keeping a copy in '{caller}'"
         )
     advice = "Break the cycle by making this call asynchronous (" + _without_waiting([cycle.closing]) + ")"
     closings = (other.closing for other in islice(further_cycles(cycle), NAMED))
@@ -111,7 +111,7 @@ def _cycle_finding(cycle: Cycle, analyses: Analyses) -> Finding:
     is_endless = cycle.endless and is_promised and not any(map(_is_drafted, cycle.edges))
     names = [member.label for member in cycle.members]
     path = " -> ".join([*names, names[0]])
-    more_members = f". The cycle also involves {show(len(cycle.others), 'more components')}" if cycle.others else ""
+    more_members = f". Connected cycles involve {show(len(cycle.others), 'more components')}" if cycle.others else ""
     return Finding(
         at=cycle.closing,
         severity=ERROR if is_endless else INFO,

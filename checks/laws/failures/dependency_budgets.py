@@ -128,7 +128,8 @@ def promise_above_dependency(component: Component, analyses: Analyses) -> Iterat
     retry_note = (
         ""
         if over(best_ceiling, worst.budget)
-        else f". If failures are transient errors, not outages, retries raise that to {show(best_ceiling, 'fraction')}"
+        else f". If the failures are transient errors rather than outages, retries bring '{flow}' up to "
+        f"{show(best_ceiling, 'fraction')}"
     )
     is_certain = any(
         limit.basis in FACTUAL_BASES and over(limit.if_retried or limit.ceiling, limit.budget)
@@ -137,8 +138,8 @@ def promise_above_dependency(component: Component, analyses: Analyses) -> Iterat
     yield _limit_finding(
         exceeded_limits,
         severity=ERROR if is_certain else WARNING,
-        message=f"'{flow}' has a {objective} SLO, but its dependency '{name}' ({_describe_basis(worst)}) "
-        f"limits its availability to {ceiling}{retry_note}",
+        message=f"'{flow}' has a {objective} SLO, but can reach at most {ceiling} "
+        f"because it depends on '{name}' ({_describe_basis(worst)}){retry_note}",
         summary=fitting(
             f"'{name}' limits '{flow}' to {ceiling} (SLO {objective})", f"'{name}' limits uptime to {ceiling}"
         ),
@@ -212,8 +213,9 @@ def error_budget_owned_by_one(component: Component, analyses: Analyses) -> Itera
         large_limits,
         severity=INFO,
         message=(
-            f"'{name}' ({_describe_basis(worst)}) {verb} {share} of the '{flow}' error budget "
-            f"and limits that flow's availability to {show(worst.ceiling, 'fraction')}"
+            f"Downtime in '{name}' alone {verb} {share} of the error budget for the '{flow}' flow. "
+            f"This dependency ({_describe_basis(worst)}) "
+            f"limits the flow's availability to {show(worst.ceiling, 'fraction')}"
         ),
         summary=fitting(
             f"'{name}' {verb} {share} of the '{flow}' error budget", f"'{name}' {verb} {share} of error budget"
@@ -299,10 +301,10 @@ def _limit_finding(
 
 
 def _describe_basis(limit: DependencyLimit) -> str:
-    """Return where the dependency's availability comes from, such as "measured 99.9%" or "SLA 99.5%"."""
+    """Return where the dependency's availability comes from, such as "measured availability 99.9%" or "SLA 99.5%"."""
     spec = limit.dependency.spec
     if limit.basis == "measured":
-        return f"measured {show(stated(spec, 'measured.availability'), 'fraction')}"
+        return f"measured availability {show(stated(spec, 'measured.availability'), 'fraction')}"
     contract = stated(spec, "sla.availability")
     if contract is not None:
         return f"SLA {show(contract, 'fraction')}"

@@ -216,7 +216,7 @@ def _below_slo_finding(
         message=(
             f"'{flow.name}' has a {objective} SLO, but its expected availability is {at_most}{expected}. "
             f"That is {show(unavailability * YEAR, 's')} of downtime per year, "
-            f"and the SLO allows {show(budget.in_year, 's')}{worst_cause_note}{partial_note}"
+            f"against an error budget of {show(budget.in_year, 's')}{worst_cause_note}{partial_note}"
         ),
         summary=fitting(
             f"'{flow.name}' is expected to reach {expected} (SLO {objective})",
@@ -270,7 +270,7 @@ def _lower_for_published_slas(finding: Finding, availability: FlowAvailability, 
             f"'{name}' has a {objective} SLO, but reaches only {covered} if its managed services do no better than "
             f"their published SLAs. The largest source of downtime is {worst}"
         ),
-        summary=fitting(f"SLAs give '{name}' only {covered} (SLO {objective})", f"SLAs don't cover the '{name}' SLO"),
+        summary=fitting(f"the '{name}' SLO exceeds its provider SLAs", f"'{name}' SLO exceeds provider SLAs"),
         clears=tuple(replace(clear, severity=INFO) for clear in finding.clears),
         remedy=either(measure_instead_of_sla(worst), lower_objective(availability.flow, availability.at("usual").low)),
         unstated="measured.availability",
@@ -391,7 +391,8 @@ def _availability_remedy(availability: FlowAvailability, budget: Budget, largest
         )
     if isinstance(part, Domain):
         return either(
-            f"Make '{flow.name}' survive the loss of {label}. Run `archlint impact --of {flow.name}` to see what fails",
+            f"Add redundancy outside {label}, so '{flow.name}' survives an outage there. "
+            f"Run `archlint impact --of {flow.name}` to see what fails",
             promise_less,
         )
     component = part.of if isinstance(part, Own) else None

@@ -166,9 +166,8 @@ def _change_cost_finding(
         message=(
             f"Failed {names} changes cause {show(total_downtime, 's')} of downtime per year for '{flow.flow.name}', "
             f"and its {objective} SLO allows {allowed}. "
-            f"Of {show(worst.per_year)} '{worst.name}' changes per year, {show(worst.failure_rate, 'fraction')} fail, "
-            f"each taking {show(worst.restore, 's')} to restore "
-            f"and affecting {show(worst.share.least, 'fraction')} of users"
+            f"Of {show(worst.per_year)} '{worst.name}' changes per year, {show(worst.failure_rate, 'fraction')} fail. "
+            f"Each failure affects {show(worst.share.least, 'fraction')} of users for {show(worst.restore, 's')}"
             f"{'' if severity is ERROR else '. Using over 75% of the error budget leaves little for other failures'}"
         ),
         summary=fitting(
@@ -188,8 +187,8 @@ def _change_cost_finding(
         formula="expected downtime = sum of changes per year x failure rate x restore time x users affected",
         clears=_clears_of_change(worst, exposure) if len(changes) == 1 else (),
         remedy=(
-            "Roll out in stages, monitor each stage for longer than it takes to detect a problem, "
-            "and roll back bad changes automatically (" + safe_release(element.name) + ")."
+            "Roll out in small stages with automatic rollback (" + safe_release(element.name) + "). "
+            "Monitor each stage for longer than it takes to detect a problem."
         ),
         related=tuple(
             Related(other_flow, "sets this SLO", "slo.availability") for other_flow in flows_over_limit[:NAMED]
@@ -431,9 +430,10 @@ def _slow_repair_finding(
         field=field,
         severity=severity,
         message=(
-            f"{message_start} {time} (detect, acknowledge, mitigate). "
-            f"The {show(budget.availability, 'fraction')} SLO for '{name}' allows only {show(window, 's')} of downtime "
-            f"{'even over a whole quarter' if budget.in_window is None else 'per window'}"
+            f"{message_start} {time} (time to detect, acknowledge and mitigate). "
+            f"The {show(budget.availability, 'fraction')} target for '{name}' allows only "
+            f"{show(window, 's')} of downtime "
+            f"{'even over a whole quarter' if budget.in_window is None else 'per SLO window'}"
         ),
         summary=f"manual recovery takes {show(repair.total, 's')}, SLO allows {show(window, 's')}",
         exposure=repair.total / window if window else math.inf,

@@ -186,8 +186,11 @@ def _lost_messages_remedy(queue: Broker | Cache, contents: str) -> Remedy:
         return either(wait, _advise_stating_rpo(queue))
     # An outbox does not help: it forgets a message as soon as the queue has accepted it.
     return (
-        f"Store critical {contents} in a database until they are processed, and periodically resend missing ones. "
-        f"Then declare how much data '{queue.label}' may lose (" + quoted_edit(f"rpo: {_tolerable_loss(queue)}") + ")."
+        f"Store {contents} you can't afford to lose in a database until they are processed, "
+        "and periodically resend missing ones. "
+        f"Then declare the acceptable data loss on '{queue.label}' ("
+        + quoted_edit(f"rpo: {_tolerable_loss(queue)}")
+        + ")."
     )
 
 
@@ -286,7 +289,7 @@ def _lost_writes_remedy(store: Store, rpo: float | None, *, is_unfenced: bool) -
     safe_writes = "Replicate writes synchronously to the standby (" + _synchronous_mode(store) + ")"
     if behaves(store, "replicates-asynchronously"):
         safe_writes = (
-            f"Move critical data from '{store.label}' to a database with synchronous replication ("
+            f"Move data you can't afford to lose from '{store.label}' to a database with synchronous replication ("
             + quoted_edit("technology: postgresql")
             + ", "
             + quoted_edit("replication: {mode: sync}")

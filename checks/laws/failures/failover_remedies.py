@@ -47,9 +47,9 @@ def remedy_for_region(point: SinglePoint, severity: Severity, analyses: Analyses
     backed_up = [store for store in stores if stated(store.spec, "backup.location") in ("same-zone", "same-region")]
     moved = " (" + quoted_on_each("backup.location: other-region", backed_up) + ")" if backed_up else ""
     plan = (
-        "Keep backups in another region and rehearse restoring there"
+        "Keep backups in another region"
         + moved
-        + f". Then set the recovery time on '{stores[0].label}', for example "
+        + f", and rehearse a rebuild there. Then set the rebuild time on '{stores[0].label}', for example "
         + quoted_edit(f"rto: {{region: {_example_of_rto(stores[0], analyses)}}}", stores[0])
     )
     return either(plan, run_twice)
@@ -75,9 +75,9 @@ def _run_in_second_region(components: list[Component]) -> Remedy:
     if isinstance(components[0], External):
         return f"Use '{components[0].label}' in a second region too (`region`)"
     names = listed_names([component.label for component in components], most=MAX_NAMED_IN_REMEDY)
-    advice = manual_step(f"Run {names} in a second region too (`zones`)")
+    advice = manual_step(f"Run {names} in a second region too, and add the new zones to the zone list (`zones`)")
     if any(map(keeps_data, components)):
-        advice += ", and set up cross-region failover for the data (`failover.scope: region`)"
+        advice += ". Then set up cross-region failover for the data (`failover.scope: region`)"
     return advice
 
 

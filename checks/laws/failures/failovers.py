@@ -39,6 +39,7 @@ from archlint.checks.laws.failures.single_points.causes import is_run_here
 from archlint.checks.laws.failures.single_points.messages import domain_finding
 from archlint.checks.laws.failures.single_points.remedies import AUTOMATIC_FAILOVER
 from archlint.checks.laws.failures.single_points.severities import severity_of
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -489,7 +490,7 @@ def _untested_failover_finding(component: Component, *, manual: bool) -> Finding
         at=component,
         field="failover.automatic" if manual else "failover.proven",
         message=f"'{name}' relies on {'manual ' * manual}failover to recover{time_note}. {proof}",
-        summary=f"{'manual ' * manual}failover of '{name}' {state}",
+        summary=fitting(f"{'manual ' * manual}failover of '{name}' {state}", f"failover of '{name}' {state}"),
         evidence=() if time is None else (Evidence("failover time", float(time), "s"),),
         remedy=advise_automation(component) if manual else advise_a_test(component),
         unstated="" if manual or failed_on else "failover.proven",
@@ -498,7 +499,7 @@ def _untested_failover_finding(component: Component, *, manual: bool) -> Finding
 
 _FORMULA = (
     "exposure = the largest of: failures per year x failover time / yearly error budget; "
-    "failover time / error budget per window; failover time / RTO (manual failover only)"
+    "failover time / error budget per SLO window; failover time / RTO (manual failover only)"
 )
 
 
@@ -556,7 +557,7 @@ def _describe_tightest_limit(takeover: Takeover, *, manual: bool) -> str:
     objective = show(budget.availability, "fraction")
     if budget.in_window is not None and budget.spent_at_once(failure, takeover.share) == exposure:
         cost_of_one, allowed = show(failure.recovery * takeover.share, "s"), show(budget.in_window, "s")
-        return f". One failover costs {cost_of_one} of downtime, and the {objective} SLO allows {allowed} per window"
+        return f". That costs {cost_of_one} of downtime, and the {objective} target allows {allowed} per SLO window"
     yearly_downtime, allowed = show(failure.downtime * takeover.share, "s"), show(budget.in_year, "s")
     return f". Expected downtime is {yearly_downtime} per year, and the {objective} SLO allows {allowed}"
 

@@ -120,7 +120,7 @@ def _shortage_finding(component: Component, supply: Supply, supplies: list[Suppl
         formula="capacity left = (instances at peak - 1) x capacity per instance",
         clears=(Clear(field, needed.value, needed.text, INFO),) if is_fixed and supply.resource == "rate" else (),
         remedy=_run_more(component, supply, supplies, is_fixed=is_fixed)
-        + ", so the rest can handle the load with headroom when one fails.",
+        + ", so the rest have headroom at peak when one fails.",
     )
 
 
@@ -142,7 +142,10 @@ def _count_with_spare(worst: Supply, supplies: list[Supply]) -> int:
 def _describe_shortage(supply: Supply) -> str:
     left, demand = show(supply.left * supply.each, supply.unit), show(supply.demand, supply.unit)
     if supply.resource == "consumers":
-        return f"it can process only {left} of the {demand} from '{supply.element.name}', so the backlog grows"
+        return (
+            f"it can process messages from '{supply.element.name}' at only {left}. "
+            f"They arrive at {demand}, so the backlog grows"
+        )
     if supply.unit == "/s":
         return f"it can serve only {left} of its {demand} peak load"
     nouns = {"pool": "pool connections", "bulkhead": "bulkhead permits", "slots": "workers", "memory": "of memory"}

@@ -166,7 +166,7 @@ def _hard_dependency_finding(component: Component, crossings: list[Crossing]) ->
         severity=INFO,
         message=f"Without {_label_with_role(component)}, {listed_names(sources, most=NAMED)} can't elect a leader "
         "and may reject writes",
-        remedy=f"Run '{component.label}' in three `zones`, and test how '{sources[0]}' behaves without it.",
+        remedy=f"Run '{component.label}' in three zones (`zones`), and test how '{sources[0]}' behaves without it.",
     )
 
 
@@ -235,7 +235,9 @@ def _label_with_role(component: Component) -> str:
 
 def _summary_of(source: str, component: Component) -> str:
     needed = _label_with_role(component)
-    return fitting(f"'{source}' depends on {needed}", f"requests need {needed}")
+    return fitting(
+        f"'{source}' depends on {needed}", f"requests need {needed}", f"requests depend on '{component.label}'"
+    )
 
 
 def _describe_role(component: Component) -> str:

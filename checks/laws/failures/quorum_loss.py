@@ -155,6 +155,7 @@ def _quorum_finding(
         summary=fitting(
             f"'{name}' loses quorum if {place} fails",
             f"'{name}' loses quorum if one {domain.noun} fails",
+            f"{domain.noun} loss breaks '{name}' quorum",
             f"one {domain.noun} outage breaks quorum",
         ),
         exposure=point.exposure,

@@ -6,7 +6,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.recovery_cycles import ComponentNeed, RecoveryCycle
 from archlint.analysis.availability.takeovers import is_proven, is_rehearsed
 from archlint.analysis.technology import is_proxy
-from archlint.phrases import listed
+from archlint.phrases import listed, listed_names
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -147,13 +147,14 @@ def _recovery_cycle_finding(cycle: RecoveryCycle, analyses: Analyses) -> Finding
     if len(ordered) > NAMED:
         ordered = [*ordered[: NAMED - 1], f"{len(ordered) - NAMED + 1} more dependencies complete the cycle"]
     others_note = f". This also affects {show(len(cycle.others), 'more components')}" if cycle.others else ""
+    link = ", because" if cycle.place or len(steps) == 1 else ". The dependency is circular:"
     group = {*cycle.members, *cycle.others}
     return Finding(
         at=closing.why.item,
         field=closing.why.field,
         key=closing.alternatives[0].name,
         severity=_cycle_severity(cycle, analyses),
-        message=f"{_describe_outcome(cycle)}. The dependency is circular: {listed(ordered)}{others_note}",
+        message=f"{_describe_outcome(cycle)}{link} {listed(ordered)}{others_note}",
         summary=f"'{cycle.members[-1].label}' depends on itself to recover",
         evidence=(Evidence("cycle", path), Evidence("members", len(labels) + len(cycle.others))),
         remedy=_cycle_remedy(cycle),
@@ -181,8 +182,10 @@ def _describe_step(need: ComponentNeed, cycle: RecoveryCycle, index: int) -> str
     if need.why.kind == "placed":
         return f"'{dependant}' also goes down with {cycle.place}"
     dependency = "itself" if len(cycle.members) == 1 else f"'{dependency}'"
+    if need.why.partly and need.why.kind == "request":
+        return f"'{dependant}' needs {dependency} to serve some requests"
     return _STEPS[need.why.kind].format(a=f"'{dependant}'", b=dependency) + (
-        " (in some cases)" if need.why.partly else ""
+        " (for some requests)" if need.why.partly else ""
     )
 
 
@@ -220,18 +223,22 @@ def _is_proxy_controlling_its_store(cycle: RecoveryCycle) -> bool:
 def _describe_outcome(cycle: RecoveryCycle) -> str:
     """Return the start of the message: which failure the components cannot recover from."""
     kind, failed, needed = cycle.closing.why.kind, cycle.members[-1].label, cycle.members[0].label
+    members = _name_members(cycle)
     if cycle.certainty == "partly":
-        return "Startup can deadlock after a full shutdown"
+        return f"{members} can deadlock on startup after a full shutdown"
     if cycle.place:
         return f"If {cycle.place} fails, '{failed}' can't be recovered"
     if kind in _MISSING_REPAIRS:
         meanwhile = f" while '{needed}' restarts" if cycle.certainty == "together" else ""
         return f"If '{failed}' fails{meanwhile}, {_MISSING_REPAIRS[kind]}"
     if cycle.certainty == "together":
-        return "If these components fail together, they need manual recovery"
-    if len(cycle.members) == 1:
-        return f"'{failed}' can't restart after a full shutdown"
-    return "These components can't restart after a full shutdown"
+        return f"A simultaneous failure of {members} requires manual recovery"
+    return f"{members} can't restart after a full shutdown"
+
+
+def _name_members(cycle: RecoveryCycle) -> str:
+    *others, failed = (member.label for member in cycle.members)
+    return listed_names([failed, *others], most=NAMED)
 
 
 _MISSING_REPAIRS = {
@@ -248,7 +255,7 @@ def _cycle_remedy(cycle: RecoveryCycle) -> Remedy:
         return either(f"Run '{b}' outside {cycle.place} (`zones`)", f"Recover '{a}' from outside {cycle.place}")
     if len(cycle.members) == 1 and kind == "startup":
         return (
-            f"Start '{a}' from a local copy of its last state when no other instance is running ("
+            f"Keep a local copy of the last known state, so '{a}' can start when none of its instances are running ("
             + quoted_edit("fallback: cached")
             + ")."
         )
@@ -265,15 +272,17 @@ def _advise_independence(cycle: RecoveryCycle) -> Remedy:
             return f"Cache the startup data from '{needed}' locally, so '{name}' can start without it (" + cached + ")."
         case "scaling":
             return (
-                f"Build everything '{name}' needs from '{needed}' into its machine image, "
-                f"and remove '{needed}' from `autoscaling.needs`."
+                f"Build what '{name}' needs into its machine image, so it can scale out while '{needed}' is down. "
+                f"Then remove '{needed}' from `autoscaling.needs`."
             )
         case "recovery":
-            return f"Keep an offline copy of everything you need from '{needed}' to recover '{name}' (" + cached + ")."
+            return (
+                f"Keep an offline copy of what you need to recover '{name}' while '{needed}' is down (" + cached + ")."
+            )
         case "control":
             access = quoted_edit("access: {break_glass: true, depends_on: []}", under="operations", from_top=True)
             return (
-                f"Set up emergency access to '{name}' that doesn't depend on these components, such as a console ("
+                f"Set up emergency access to '{name}' that depends on nothing in this cycle, such as a console ("
                 + access
                 + " under `operations`)."
             )

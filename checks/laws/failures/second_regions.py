@@ -10,9 +10,10 @@ from archlint.analysis.requests.units import request_makes
 from archlint.checks.laws.failures.single_points.phrases import NAMED
 from archlint.checks.laws.failures.ways_around import work_without
 from archlint.checks.summaries import fitting
-from archlint.phrases import listed, listed_names
+from archlint.phrases import listed, listed_names, upper_first
 from archlint.plugin import INFO, WARNING, Call, Component, Evidence, Finding, Flow, Related, either, stated
 from archlint.system.elements import Dependency
+from archlint.system.naming import name_flows
 
 _HIGH_STAKES = 0.999
 """Below this objective, nobody moves a component because a region may fail."""
@@ -44,7 +45,7 @@ def second_region(component: Component, analyses: Analyses) -> Iterator[Finding]
         field="zones",
         severity=INFO if all(_has_low_stakes(flow, analyses) for flow in stopped_flows) else WARNING,
         message=(
-            f"{listed_names(names, most=NAMED)} {'runs' if len(flows) == 1 else 'run'} in {home_regions}, "
+            f"{upper_first(name_flows(names, NAMED))} {'runs' if len(flows) == 1 else 'run'} in {home_regions}, "
             f"but '{caller.label}' depends on '{component.label}' in '{region.name}'. "
             f"Losing either region takes down {'the flow' if len(flows) == 1 else 'these flows'}"
         ),

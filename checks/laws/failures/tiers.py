@@ -105,7 +105,9 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
     sources = list(dict.fromkeys(analyses.tiers.critical(edge.source) or edge.source for edge in required_edges))
     names = listed_names([source.label for source in sources], most=NAMED + 1)
     first, *others = required_edges
-    through_note = f", an indirect dependency through '{first.source.label}'" if first.source not in sources else ""
+    through_note = (
+        f". The dependency is indirect, through '{first.source.label}'" if first.source not in sources else ""
+    )
     optional = _edit_that_makes_optional(first)
     same_kind = [edge for edge in required_edges if _edit_that_makes_optional(edge) == optional]
     users = listed_names(list(dict.fromkeys(edge.source.label for edge in same_kind)), most=NAMED)
@@ -119,7 +121,7 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
         message=f"{names} (critical) can't {verb} without the lower-tier '{component.label}' ({tier}){through_note}",
         summary=fitting(
             f"critical '{sources[0].label}' needs lower-tier '{component.label}'",
-            f"critical path needs lower-tier '{component.label}'",
+            f"'{component.label}' is a lower-tier dependency",
         ),
         evidence=(Evidence("tier", tier), Evidence("critical components that need it", len(sources))),
         remedy=either(

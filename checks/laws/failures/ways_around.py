@@ -151,7 +151,7 @@ def measure_instead_of_sla(service: str) -> Remedy:
     # Nobody buys a second S3. Its SLA only says what is refunded.
     return manual_step(
         f"Check your monitoring for the actual availability of {service}, which is usually above its SLA. "
-        f"Then declare it, for example `measured: {{availability: 99.99%}}`"
+        f"Then declare it on {service}, for example `measured: {{availability: 99.99%}}`"
     )
 
 

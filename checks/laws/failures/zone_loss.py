@@ -144,8 +144,8 @@ def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Fi
         severity=severity,
         message=(
             f"'{name}' loses {loss.lost} of {show(loss.count, 'replicas')} if its largest zone fails. "
-            f"The remaining {remaining} can serve only {capacity}{_autoscaling_note(loss)}, "
-            f"but peak load is {'' if known else 'at least '}{offered}"
+            f"Peak load is {'' if known else 'at least '}{offered}, "
+            f"but the remaining {remaining} can serve only {capacity}{_autoscaling_note(loss)}"
         ),
         summary=fitting(
             f"'{name}' serves {capacity} of {offered} if a zone fails", f"losing a zone overloads '{name}'"

@@ -114,7 +114,7 @@ def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) 
 
     utilisation, capacity_left = supply.used(without_a_zone=True), supply.left * supply.each
     writes_note = f". Writes also use {show(supply.taken, 'fraction')} of each node" if supply.taken else ""
-    resource = "workers" if supply.resource == "slots" else supply.resource
+    resource = {"slots": "workers", "capacity": "load"}.get(supply.resource, supply.resource)
     return Finding(
         at=supply.element,
         field=supply.field,
@@ -125,7 +125,8 @@ def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) 
         ),
         message=(
             f"'{component.label}' {_describe_demand(supply)}. If its largest zone fails, the remaining capacity is "
-            f"{show(capacity_left, supply.unit)} ({show(supply.left)} x {show(supply.each, supply.unit)}){writes_note}"
+            f"{show(capacity_left, supply.unit)} "
+            f"({show(supply.left, 'instances')} x {show(supply.each, supply.unit)}){writes_note}"
         ),
         exposure=utilisation,
         evidence=(
@@ -147,11 +148,11 @@ def _describe_demand(supply: Supply) -> str:
     return {
         "pool": f"needs {demand} connections{target} at peak",
         "bulkhead": f"needs {demand} bulkhead permits for calls{target} at peak",
-        "ports": f"needs ports for {demand} new connections{target} at peak",
+        "ports": f"needs ports for new connections{target} at a peak rate of {demand}",
         "slots": f"needs {demand} workers at peak",
         "memory": f"needs {demand} of memory for in-flight requests at peak",
-        "consumers": f"must process {demand} from '{element.name}'",
-        "capacity": f"receives {demand}{' of reads' if supply.field == 'capacity.reads' else ''} at peak",
+        "consumers": f"must process messages from '{element.name}' at {demand}",
+        "capacity": f"has a peak {'read ' if supply.field == 'capacity.reads' else ''}load of {demand}",
     }[supply.resource]
 
 

@@ -20,8 +20,7 @@ from archlint.checks.alternatives import ID_FROM_SENDER
 from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.summaries import fitting
 from archlint.checks.timeouts import timeout_advice
-from archlint.fix import capitalised
-from archlint.phrases import listed
+from archlint.phrases import listed, upper_first
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -221,7 +220,7 @@ def _repeated_write_finding(
         if balancer.repeats_writes and behaves(network, "retries-lost-connections"):
             setting += ", " + quoted_edit("retries.writes: false")
     if _repeats_writes_after_any_error(balancer) and not any(map(balancer.retries_on, _AMBIGUOUS_FAILURES)):
-        late_note += f". {capitalised(RETRIES_LOST_CONNECTIONS.shortfall(balancer=network.label).reason)}"
+        late_note += f". {upper_first(RETRIES_LOST_CONNECTIONS.shortfall(balancer=network.label).reason)}"
     return Finding(
         at=network,
         field=_field_or_settings(network, "retries.on"),

@@ -245,8 +245,8 @@ def synchronous_cycle_across_teams(system: System, analyses: Analyses) -> Iterat
         yield Finding(
             at=place,
             key="teams",
-            message=f"The call cycle {path} couples {show(len(teams), 'teams')}: {listed_names(teams)}",
-            summary=f"'{cycle.members[0].label}' is in a call cycle across {show(len(teams), 'teams')}",
+            message=f"The synchronous call cycle {path} couples {show(len(teams), 'teams')}: {listed_names(teams)}",
+            summary=f"'{cycle.members[0].label}' is in a cross-team call cycle",
             evidence=(Evidence("cycle", path), Evidence("teams", ", ".join(teams))),
             remedy=either(
                 "Replace this call with an asynchronous message (`publishes`)",

@@ -657,7 +657,7 @@ def _missing_control_finding(
 def _quote_probe(component: Component, kind: str, failures: int) -> Remedy:
     """Return the words that state a new probe, in brackets and after a space."""
     if component.system.drafted:
-        return " (`health_check`)"
+        return " (`health_check`)" if kind == "readiness" else ""  # the field translates to `readinessProbe`
     probe = f"{{kind: {kind}, deep: false, interval: 10s, timeout: 5s, failures: {failures}}}"
     if stated(component.spec, "health_check") in (None, NONE):
         return " (" + quoted_edit(f"health_check: [{probe}]") + ")"

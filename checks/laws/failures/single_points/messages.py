@@ -64,8 +64,8 @@ from archlint.checks.laws.failures.single_points.severities import (
 )
 from archlint.checks.laws.failures.ways_around import work_without
 from archlint.checks.summaries import fitting
-from archlint.fix import capitalised, in_lower_case, manual_step
-from archlint.phrases import listed, listed_names
+from archlint.fix import in_lower_case, manual_step
+from archlint.phrases import listed, listed_names, upper_first
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -90,13 +90,13 @@ from archlint.plugin import (
 from archlint.records import replace
 from archlint.time_units import YEAR
 
-_WITHOUT_OBJECTIVE = "an outage is acceptable, because no `slo` applies. Set one if availability matters"
+_WITHOUT_OBJECTIVE = "an outage is acceptable. This finding is info only because no `slo` applies"
 
 _SHORT_WEAKNESSES = {
     Weakness.ONE_INSTANCE: "has only 1 {instance}",
     Weakness.UNREPLICATED_DATA: "doesn't replicate its data",
     Weakness.NO_FAILOVER: "has no automatic failover",
-    Weakness.NO_PROMOTION: "may have no replica to promote",
+    Weakness.NO_PROMOTION: "may be unable to fail over",
     Weakness.NO_MAJORITY: "can't elect a new leader",
     Weakness.NO_SPARE_MEMBER: "needs every member to be up",
     Weakness.CLASSIC_QUEUE: "isn't replicated",
@@ -125,7 +125,7 @@ def _with_shortfall(finding: Finding, loss: StopsFlows) -> Finding:
     """Return the finding, with the reason why a stated protection does not take it away."""
     if loss.shortfall is None:
         return finding
-    return replace(finding, message=f"{finding.message}. {capitalised(loss.shortfall.reason)}")
+    return replace(finding, message=f"{finding.message}. {upper_first(loss.shortfall.reason)}")
 
 
 def _with_objective_assumption(finding: Finding, grade: Grade[Loss]) -> Finding:
@@ -198,7 +198,10 @@ def _weakness_and_trigger(component: Component) -> tuple[str, str]:
             return f"{name} has only 1 {count_field(component).removesuffix('s')}", "each failure"
         case Weakness.UNREPLICATED_DATA:
             nodes = need(component, least_instances(component))
-            return f"{name} spreads its data over {nodes} nodes without replication", "losing any node"
+            return (
+                f"{name} spreads its data over {nodes} nodes without replication, so it needs every node",
+                "losing one",
+            )
         case Weakness.NO_FAILOVER if isinstance(component, Network):
             return f"{name} has no failover between its nodes", "losing the active node"
         case Weakness.NO_FAILOVER:
@@ -209,8 +212,9 @@ def _weakness_and_trigger(component: Component) -> tuple[str, str]:
             return f"{name} can't elect a new leader", "losing the leader"
         case Weakness.NO_SPARE_MEMBER:
             size = need(component, redundancy(component))
-            members = f"{size.needed} of its {size.copies} members" if size.copies > 1 else "its only voting member"
-            return f"{name} needs {members} to be up", "losing a member"
+            if size.copies == 1:
+                return f"{name} has only 1 voting member", "losing that member"
+            return f"{name} has {size.copies} members and needs {size.needed} to be up", "losing one"
         case Weakness.CLASSIC_QUEUE:
             return f"{name} is a classic queue, so it isn't replicated", "losing its node"
         case Weakness.UNREPLICATED_TOPIC:
@@ -260,7 +264,7 @@ def _with_missed_lag(finding: Finding, loss: StopsFlows) -> Finding:
 
 def _wait_in_words(failure: Failure, lag: AllowedLag) -> str:
     wait = show(failure.recovery, "s") + ("" if failure.has_stated_recovery else " (assumed)")
-    return str(capitalised(TOO_LATE.shortfall(wait=wait, field=lag.field, allowed=show(lag.seconds, "s")).reason))
+    return upper_first(TOO_LATE.shortfall(wait=wait, field=lag.field, allowed=show(lag.seconds, "s")).reason)
 
 
 def _delayed_work_finding(loss: DelaysWork, severity: Severity) -> Finding:
@@ -485,7 +489,7 @@ def _replace_provider(provider: Component, point: SinglePoint) -> Remedy:
     if isinstance(provider, External):
         return work_without(provider, names_of_hits(replace(point, hits=(point.worst,))))
     return manual_step(
-        f"If you must survive its outages, set up '{provider.label}' at a second provider with DNS failover "
+        f"If you must survive a provider outage, set up '{provider.label}' at a second provider with DNS failover "
         "(`domains: {provider: [FIRST, SECOND]}`, `failover: {automatic: true}`)"
     )
 
@@ -494,14 +498,14 @@ def _cost_of_provider(loss: SoleProvider) -> str:
     """Return the end of the message: the downtime that the provider's availability allows, or "" if it is unknown."""
     limit = loss.limit
     if availability_bound(loss.provider) is not None and not (limit and limit.exposure):
-        return ". It had no outages during the measurement period"
+        return f". '{loss.provider.label}' had no outages during the measurement period"
     if limit is None:
         return ""
     downtime = show((1 - limit.ceiling) * YEAR, "s")
     allowed = show(limit.budget.in_year, "s")
     counted = "" if limit.is_always_needed else " (weighted by the share of requests that need it)"
     return (
-        f". Its declared availability implies {downtime} of downtime per year{counted}, "
+        f". The availability declared for '{loss.provider.label}' implies {downtime} of downtime per year{counted}, "
         f"and the '{limit.flow.name}' SLO allows {allowed}"
     )
 
@@ -574,7 +578,8 @@ def _summary_of_domain(point: SinglePoint, domain: Domain, *, is_confined: bool)
     subjects = [names_of_lost(point, *point.bystanders)]
     if count > 1:
         subjects += [f"{name} and {count - 1:,} more", f"{count:,} components"]
-    return fitting(*(f"{subject} {verb} {preposition} only one {noun}" for subject in subjects))
+    summaries = [f"{subject} {verb} {preposition} only one {noun}" for subject in subjects]
+    return fitting(*summaries, f"{subjects[-1]} {verb} {preposition} one {noun}")
 
 
 def _placement_words(domain: Domain, count: int) -> tuple[str, str]:

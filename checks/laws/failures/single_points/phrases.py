@@ -17,7 +17,7 @@ NAMED = 4
 
 FORMULA = (
     "expected downtime = failures per year x recovery time; exposure = the larger of "
-    "expected downtime / yearly error budget and recovery time / error budget per window"
+    "expected downtime / yearly error budget and recovery time / error budget per SLO window"
 )
 
 SMALL_BUDGET_SHARE = 0.1
@@ -102,7 +102,7 @@ def words_of_spending(point: SinglePoint) -> str:
     if budget.in_window is not None and budget.spent_at_once(failure, share) > spent:
         cost = show(failure.recovery * share, "s")
         allowed = show(budget.in_window, "s")
-        return f". That costs {cost} of downtime, and the {objective} SLO allows {allowed} per window"
+        return f". That costs {cost} of downtime, and the {objective} target allows {allowed} per SLO window"
     if spent < SMALL_BUDGET_SHARE:
         recovery = show(failure.recovery, "s")
         if all(map(_is_whole_entry, point.hits)):

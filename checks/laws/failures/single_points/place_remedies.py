@@ -96,7 +96,9 @@ def fifth_member_note(cluster: Component) -> Remedy:
     size = redundancy(cluster)
     if isinstance(size, Known) and (size.value.copies, size.value.needed) == (4, 3):
         fifth = implied_edit("nodes", "5", cluster) if stated(cluster.spec, "nodes") == 4 else ""
-        return f" Add a fifth member to '{cluster.label}', or one location will still hold two of the four." + fifth
+        return (
+            f" Add a fifth member to '{cluster.label}', because with four, one of three locations holds half." + fifth
+        )
     return ""
 
 
@@ -104,7 +106,7 @@ def spread_members(cluster: Component, domain: Domain) -> Remedy:
     """Return the advice that keeps a quorum of the members when one domain of this kind is lost."""
     field = placement_field(cluster, domain)
     three_zones = in_zones(cluster, 3) if domain.kind == "zone" and field == "zones" else ""
-    fields = three_zones or manual_step(f" (`{field}`)")
+    fields = three_zones or manual_step(f". Declare where they run (`{field}`)")
     return (
         f"Spread the '{cluster.label}' members evenly across at least 3 {domain.noun}s, "
         f"so no {domain.noun} holds half of them" + fields + "." + fifth_member_note(cluster)
@@ -188,7 +190,10 @@ def remedy_for_domain(point: SinglePoint, severity: Severity) -> Advice:
     if stated(component.spec, field) is None:
         field = "zones"
     if domain.kind == "provider" and severity is INFO:
-        elsewhere = f"Run {_names_in_remedy(point.components)} at a second provider too (`zones`)"
+        elsewhere = (
+            f"Run {_names_in_remedy(point.components)} at a second provider too, "
+            "and add the new zones to the zone list (`zones`)"
+        )
         return Advice(field, "Few systems need a second provider. " + either(accept_risk("LAW124"), elsewhere))
     both_places = f"domains: {{{domain.kind}: {names_in_brackets([domain.name, 'OTHER'])}}}"
     statement = " (`zones`)" if field == "zones" else in_brackets((both_places,), *point.components)

@@ -300,7 +300,8 @@ def _advice_without_count(component: Component) -> Remedy:
     name = component.label
     if must_run_alone(component):
         return either(
-            f"Add leader election to '{name}', because only one instance may be active. Then add a standby replica",
+            f"Add a leader lock to '{name}', because only one instance may be active. "
+            "Then add a standby replica that waits for the lock",
             accept_risk("LAW120"),
         )
     return advise_without_replication(component) or _advise_plan_with_standby(component)
@@ -313,7 +314,7 @@ def advise_without_replication(component: Component) -> Remedy:
     if keeps_data(component) and behaves(component, "is-embedded"):
         return (
             f"Move '{component.label}' to a database server with a standby and failover (`technology`), "
-            "because an embedded database can't replicate."
+            "because this embedded database doesn't replicate."
         )
     return ""
 
