@@ -14,7 +14,7 @@ KNOWERS = ("code", "monitoring", "provider", "person")
 EXAMPLE = "{example}"
 """Stands for the example among the values of a question."""
 DEFAULT_WORK = "request"
-YES_OR_NO = "If no, write `{1}`. If yes:"
+YES_OR_NO = "If not, write `{1}`. If so:"
 """The explanation that the table abbreviates as `yes/no`."""
 _SAME_AS = "="
 

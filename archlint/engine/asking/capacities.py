@@ -48,7 +48,7 @@ def _needed_by_instance(service: Service, path: Path, analyses: Analyses) -> Sta
     work = work_at(service.system, path)
     harm = f"{work}s pile up at peak"
     shared = f"{show(instances)} instances share" if instances > 1 else "its only instance receives"
-    load = f"{shared} {_rate_text(rate)}"
+    load = f"{shared} a load of {_rate_text(rate)}"
     if path[-1] == "per_replica":
         return Stake(f"Below {_rate_text(rate / instances)}, {harm}, because {load}.", least=rate / instances)
     seconds = usual_time(service) or 0.0

@@ -22,29 +22,30 @@ _MARGIN = 2
 class Stake:
     """The sentence after a question, and the `least` or `most` that is a safe answer, if it names such a threshold.
 
-    `risk` is a noun for what happens beyond the threshold.
+    `effect` is a short clause on what may happen beyond the threshold.
     """
 
     sentence: str
     least: float | None = None
     most: float | None = None
-    risk: str = "overload"
+    effect: str = "it may be overloaded"
 
     def applied_to(self, words: FieldQuestion) -> FieldQuestion:
         """Return the words with an example on the safe side of the threshold."""
         return replace(words, example=self._safe_example(words.example))
 
     def in_short(self, example: str) -> str:
-        """Return the threshold in the unit of the example, as in "Under 120/s risks overload."; "" if there is none."""
+        """Return the threshold in the unit of the example and its effect, as a sentence; "" if there is none."""
         if not self.least and not self.most:
             return ""
-        return f"{'Under' if self.least else 'Over'} {self.threshold_in(unit_of(example))} risks {self.risk}."
+        return f"{self.threshold_in(unit_of(example))}, {self.effect}."
 
     def threshold_in(self, unit: str) -> str:
-        """Return the threshold with its unit, such as "120/s"."""
+        """Return the unsafe answers as the start of a sentence, such as "Below 120/s"."""
         threshold = self.least or self.most or 0.0
         # The answer is for one second, so a slow rate is not shown for a minute.
-        return f"{show(threshold)}/s" if unit == "/s" else show(threshold, unit)
+        figure = f"{show(threshold)}/s" if unit == "/s" else show(threshold, unit)
+        return f"{'Below' if self.least else 'Above'} {figure}"
 
     def _safe_example(self, example: str) -> str:
         if self.least and quantity(example) < self.least * _MARGIN:

@@ -89,5 +89,4 @@ def _moved(stake: Stake, starts: list[tuple[float, str]], unit: str) -> Stake:
     """Return the stake with the start that an answer reaches first."""
     start, code = max(starts) if stake.least else min(starts)
     moved = replace(stake, least=start) if stake.least else replace(stake, most=start)
-    side = "Below" if stake.least else "Above"
-    return replace(moved, sentence=f"{side} {moved.threshold_in(unit)}, you get a warning ({code}). {stake.sentence}")
+    return replace(moved, sentence=f"{moved.threshold_in(unit)}, you get a warning ({code}). {stake.sentence}")

@@ -79,7 +79,7 @@ _CALLEES = FieldQuestion(
     who="code",
     explanation="List every dependency.",
 )
-_MAY_WARN_SOONER = "You may also get a warning at higher values."
+_MAY_WARN_SOONER = "Warnings may start above that threshold."
 _SAME = "SAME or "
 _OBJECTIVE = "flows.*.slo.availability"
 
@@ -405,7 +405,7 @@ class GapFinder:
         text = f"does {{name}} {verb} '{topic.name}'?"
         found = "code: producers and consumers"
         kind = f"{role} {topic.name}"
-        words = FieldQuestion(kind, text, found, f"[{topic.name}]", _OVERLOADED, 3, 4, "code", "If yes:")
+        words = FieldQuestion(kind, text, found, f"[{topic.name}]", _OVERLOADED, 3, 4, "code", "If so:")
         question = question_at(self._system, (*service.path, role), words, 2, codes, len(users))
         return replace(question, at_stake="If so, archlint can check its load against the topic's limits.")
 
@@ -434,7 +434,7 @@ class GapFinder:
             return None
         path = (*max(flows, key=self._reach).path, "peak")
         question = question_at(self._system, path, field_questions()[route_pattern(path)], 2, count=len(flows))
-        return replace(question, at_stake="Without it, archlint can't check capacity or limits.")
+        return replace(question, at_stake="Without a peak load, archlint can't check capacity or limits.")
 
     def _question_on_objective(self) -> Question | None:
         """Return the question for an availability objective, or None if a flow already has an objective."""

@@ -77,7 +77,7 @@ def _calls_without_access(system: System, analyses: Analyses, codes: Sequence[st
         writes = open_writes(store, analyses.measures)
         if writes is not None and writes.rate > writes.most and writes.at.system is system:
             most, rate = show(writes.most, "/s"), show(writes.rate, "/s")
-            stake = f"If over {most} of the {rate} are writes, '{store.label}' is saturated."
+            stake = f"'{store.label}' is saturated if writes make up more than {most} of the {rate} load."
             route = "datastores.*.load.writes" if writes.at is store else "services.*.calls.*.access"
             words = replace(field_questions()[route], stake=stake)
             yield OpenLoad(writes.at, writes.field, words, codes, is_specific=True)
@@ -89,6 +89,6 @@ def _unread_schedules(system: System, codes: Sequence[str]) -> Iterator[OpenLoad
             words = field_questions()["jobs.*.every"]
             if job.spec.duration_max:
                 duration = show(job.spec.duration_max, "s")
-                stake = f"Below {duration}, runs overlap. archlint can't parse its `at` schedule."
+                stake = f"archlint can't parse its `at` schedule. Runs overlap if they start under {duration} apart."
                 words = replace(words, stake=stake)
             yield OpenLoad(job, "every", words, codes, is_specific=bool(job.spec.duration_max))

@@ -20,7 +20,14 @@ ONE_KEY = Stake("Each key maps to one partition, so adding partitions doesn't he
 """What is at stake where no limit of a partition is known."""
 ONE_PERIOD = Stake("If the key changes every period, each partition holds only one period's data.")
 _ONE_ROW = "Above {threshold}, writes queue up for the row lock, no matter how large {name} is."
-_RISK_BY_TOPIC = {"duplicates": "duplicate processing", "partition": "a hot partition", "pools": "connection errors"}
+_EFFECT_BY_FIELD = {
+    "connections.max": "it may run out of connections",
+    "duration_max": "runs may overlap",
+    "indexes.keys.*.hottest": "the index may have a hot partition",
+    "partition_key.hottest": "you risk a hot partition",
+    "processing.mean": "messages may time out and be redelivered",
+    "retry_delay": "the task may be redelivered while it waits",
+}
 _MAX_NAMED_FLOWS = 3
 
 
@@ -38,16 +45,16 @@ def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Ana
         "threshold": "" if threshold is None else show(threshold, unit_of(answer.value)),
         "flows": _stopped_flows(finding, path, analyses) if "{flows}" in answer.stake else "",
     }
-    template, risk = answer.stake, _RISK_BY_TOPIC.get(answer.topic, "overload")
+    template, effect = answer.stake, _EFFECT_BY_FIELD.get(answer.field, "you may get a finding")
     if answer.risky_side and is_about_a_row(system, path):
-        template, risk = _ONE_ROW, "lock contention"
+        template, effect = _ONE_ROW, "writes may queue up for the row lock"
     sentence = template.format_map(words)
     if finding.unstated == "idempotency" != answer.field:
         # Else a true answer alone would give a warning for a write that is safe.
-        sentence += " If that write is safe to repeat, set its `idempotency` too."
+        sentence += " For a write that is safe to repeat, also set `idempotency`."
     if answer.risky_side == "below":
-        return Stake(sentence, least=threshold, risk=risk)
-    return Stake(sentence, most=threshold, risk=risk)
+        return Stake(sentence, least=threshold, effect=effect)
+    return Stake(sentence, most=threshold, effect=effect)
 
 
 def threshold_of(answer: OrdinaryAnswer, finding: Finding) -> float | None:

@@ -69,6 +69,7 @@ def _threshold_sentence(ceiling: OpenCeiling) -> Stake | None:
     name = f"'{ceiling.component.label}'"
     load = show(ceiling.load, ceiling.unit)
     limit = show(ceiling.limit, ceiling.unit)
+    overload = f"{name} may be overloaded"
     has_room = ceiling.missing == "key" and ceiling.threshold >= 1
     if (has_room or ceiling.missing == "key alone") and _has_consumer_of_unknown_pace(ceiling.component):
         return Stake("Messages with the same key go to one consumer, so adding consumers doesn't help a hot key.")
@@ -78,19 +79,19 @@ def _threshold_sentence(ceiling: OpenCeiling) -> Stake | None:
         return _key_sentence(ceiling)
     if ceiling.missing == "largest":
         sentence = f"Above {show(ceiling.threshold, 'B')}, its partition is too large, regardless of read traffic."
-        return Stake(sentence, most=ceiling.threshold, risk="an oversized partition")
+        return Stake(sentence, most=ceiling.threshold, effect="its partition may be too large")
     if ceiling.missing == "share":
-        return Stake(f"Above {limit} across all publishers, {name} is saturated.", most=ceiling.limit)
+        return Stake(f"Above {limit} across all publishers, {name} is saturated.", most=ceiling.limit, effect=overload)
     if ceiling.missing == "writes":
         return Stake(f"Above {limit} of writes, {name} is saturated.")
     if ceiling.missing == "size":
-        return Stake(f"Above {show(ceiling.threshold, 'B')}, {name} exceeds its limit.", most=ceiling.threshold)
+        sentence = f"Above {show(ceiling.threshold, 'B')}, {name} exceeds its limit."
+        return Stake(sentence, most=ceiling.threshold, effect=overload)
     if isinstance(ceiling.at, Consume):
         return _pace_sentence(ceiling, ceiling.at)
     reason = f"it receives {load} with a concurrency of {show(ceiling.limit)}"
-    return Stake(
-        f"Above {show(ceiling.threshold, 's')}, {name} is saturated, because {reason}.", most=ceiling.threshold
-    )
+    sentence = f"Above {show(ceiling.threshold, 's')}, {name} is saturated, because {reason}."
+    return Stake(sentence, most=ceiling.threshold, effect=overload)
 
 
 def _key_sentence(ceiling: OpenCeiling) -> Stake:
@@ -102,7 +103,7 @@ def _key_sentence(ceiling: OpenCeiling) -> Stake:
     figures = f"{ceiling.what}: {load} in total, limit {limit} per {ceiling.part}"
     share = show(ceiling.threshold, "fraction")
     sentence = f"Above {share}, one {ceiling.part} is saturated ({figures})."
-    return Stake(sentence, most=ceiling.threshold, risk=f"a hot {ceiling.part}")
+    return Stake(sentence, most=ceiling.threshold, effect=f"you risk a hot {ceiling.part}")
 
 
 def _has_consumer_of_unknown_pace(topic: Component) -> bool:
@@ -116,6 +117,7 @@ def _pace_sentence(ceiling: OpenCeiling, consume: Consume) -> Stake:
     if ceiling.missing == "time":  # its limit counts the slots of all consumers
         consumers /= slots_of_consumer(consume) or 1
     pace = ceiling.load / consumers
-    shared = f"{show(consumers)} consumers share {show(ceiling.load)}/s"
+    shared = f"{show(consumers)} consumers share {show(ceiling.load)} messages/s"
     reason = "a single consumer receives them all" if consumers == 1 else shared
-    return Stake(f"Below {show(pace)}/s, messages pile up, because {reason}.", least=pace, risk="a backlog")
+    sentence = f"Below {show(pace)}/s, messages pile up, because {reason}."
+    return Stake(sentence, least=pace, effect="a backlog may build up")

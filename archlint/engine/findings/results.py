@@ -15,7 +15,7 @@ from archlint.engine.findings.scope import Scope
 from archlint.fix import join_alternatives
 from archlint.manifest.text.problems import Path, Place
 from archlint.notes import Note
-from archlint.phrases import with_full_stop
+from archlint.phrases import upper_first, with_full_stop
 from archlint.plugin import Check, Citation, Rise, Severity, Trait
 from archlint.production.identity import Address  # at run time too: the cache reads the types of fields
 from archlint.records import dataclass, field, replace
@@ -421,14 +421,12 @@ class Question:
     @property
     def on_screen(self) -> str:
         """Return the question about `path` alone and its `in_short`, as sentences."""
-        question = self.single_question or self.question
-        return f"{question[:1].upper()}{question[1:]} {self.in_short}".rstrip()
+        return f"{upper_first(self.single_question or self.question)} {self.in_short}".rstrip()
 
     @property
     def in_full(self) -> str:
         """Return the question and what is at stake, as sentences."""
-        question = self.question[:1].upper() + self.question[1:]
-        return f"{question} {self.at_stake or self.matters_at}".rstrip()
+        return f"{upper_first(self.question)} {self.at_stake or self.matters_at}".rstrip()
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Question
 
 _NESTING = "Write paths as nested YAML"
+_ENTRY_BY_LIST = {"calls": "the call to", "consumes": "the entry that reads from"}
 
 
 def how_to_write(questions: Sequence[Question]) -> str:
@@ -24,14 +25,18 @@ def how_to_write(questions: Sequence[Question]) -> str:
     # An item that is only a name can take no field, so its line has the whole item.
     for *_, field, item in routes:
         if _is_item(item):
-            return f"{_NESTING}; the `{field.name}[{item.name}]` value replaces that list entry."
-    for field, item in chain.from_iterable(map(pairwise, routes)):
-        if _is_item(item):
-            meaning = f"the call to '{item.name}'" if field.name == "calls" else "an entry in that list"
-            return f"{_NESTING}; `{field.name}[{item.name}]` is {meaning}."
-        if item.quoted:
-            return f'{_NESTING}; `["{item.name}"]` is a single key.'
-    return f"{_NESTING}, one level per dot."
+            return f"{_NESTING}; replace the whole '{item.name}' entry in `{field.name}` with the value shown."
+    pairs = chain.from_iterable(map(pairwise, routes))
+    examples = [_meaning_of(field, item) for field, item in pairs if _is_item(item) or item.quoted]
+    return f"{_NESTING}; {min(examples, key=len)}." if examples else f"{_NESTING}, one level per dot."
+
+
+def _meaning_of(field: RouteStep, item: RouteStep) -> str:
+    """Return a clause on what a name in brackets stands for."""
+    if item.quoted:
+        return f'`["{item.name}"]` is a single key'
+    entry = _ENTRY_BY_LIST.get(field.name or "", "the list entry for")
+    return f"`{field.name}[{item.name}]` is {entry} '{item.name}'"
 
 
 def _steps_of(line: AnswerLine) -> Sequence[RouteStep]:

@@ -33,7 +33,9 @@ def line_without_questions(report: Report, *, waits_for_fix: bool) -> str:
     if report.faults:
         return "Questions may be missing, because not all checks could run."
     if is_partial(report.questions):
-        return "Questions may be missing, because the system is too large to analyse fully (see `--show-unknown`)."
+        return (
+            "Questions may be missing, because there are too many possible answers to evaluate (see `--show-unknown`)."
+        )
     if not checks_of_risks() <= {rule.definition.code for rule in report.rules}:
         return "The selected checks raise no more questions, but disabled checks might."
     return ONLY_FINDINGS_LEFT if report.summary.error or report.summary.warning else CLOSING_LINE

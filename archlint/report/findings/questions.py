@@ -18,9 +18,9 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Question, Report, ReportedFinding
     from archlint.report import RenderOptions
 
-LINES = 55
+LINES = 57
 """The lines that a screen aims at."""
-_MOST_LINES = 62
+_MOST_LINES = 65
 """The usual questions on the three risks may make it so long."""
 MOST_QUESTIONS = 10
 _FEWEST_QUESTIONS = 3
