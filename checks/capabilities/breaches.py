@@ -106,7 +106,7 @@ def technology_breach(gap: Missing, name: str, summary: str, *related: Related) 
     return Breach(
         at=gap.at,
         field=gap.field,
-        message=f"'{name}' runs {gap.technology}, where {gap.otherwise}{cause_text}",
+        message=f"'{name}' uses {gap.technology}, where {gap.otherwise}{cause_text}",
         summary=summary,
         remedy=gap.remedy,
         severity=WARNING if gap.said is None else ERROR,

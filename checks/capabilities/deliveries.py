@@ -14,6 +14,7 @@ from archlint.analysis.technology import does
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, judge_by_technology, technology_breach
 from archlint.checks.capabilities.durable_writes import weak_acks_breach
 from archlint.checks.outbox_advice import advise_outbox
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -56,7 +57,7 @@ def at_least_once_delivery(requirement: Requirement, journey: Journey, analyses:
                 at=publish,
                 field="on_failure",
                 message=f"'{publish.publisher.label}' drops messages for '{publish.name}' while the broker is down",
-                summary=f"'{publish.publisher.label}' drops messages in broker outages",
+                summary=f"'{publish.publisher.label}' drops data in a broker outage",
                 remedy="Buffer messages until the broker is back (" + quoted_edit("on_failure: buffer") + ").",
                 severity=ERROR,
             )
@@ -77,7 +78,7 @@ def at_least_once_delivery(requirement: Requirement, journey: Journey, analyses:
                 at=topic,
                 field="delivery",
                 message=f"'{topic.label}' uses at-most-once delivery, so a message is lost if its consumer fails",
-                summary=f"'{topic.label}' never redelivers messages",
+                summary=f"'{topic.label}' can lose messages",
                 remedy="Acknowledge messages after processing them (" + quoted_edit("delivery: at-least-once") + ").",
                 severity=ERROR,
             )
@@ -138,13 +139,17 @@ def _dropped_message_breach(consume: Consume) -> Breach | None:
     )
 
 
+def _duplicates_summary(topic: Topic) -> str:
+    return fitting(f"'{topic.label}' can deliver duplicates", f"duplicates from '{topic.label}'")
+
+
 def at_most_once_delivery(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Hop]:
     """Yield the outcome for AtMostOnceDelivery of each consumed topic: a breach if it can deliver twice."""
     for topic in journey.topics:
         if not topic.consumers:
             continue
         if (gap := missing(topic, "AtMostOnceDelivery", "messages", analyses, *clients(topic))) is not None:
-            yield technology_breach(gap, topic.label, f"'{topic.label}' can deliver duplicates")
+            yield technology_breach(gap, topic.label, _duplicates_summary(topic))
             continue
         loss = missing(topic, "AtLeastOnceDelivery", "messages", analyses, *clients(topic))
         if topic.spec.delivery is None and loss is not None:
@@ -167,7 +172,7 @@ def at_most_once_delivery(requirement: Requirement, journey: Journey, analyses: 
                     f"'{topic.label}' redelivers a message if its acknowledgement is lost"
                     f"{f', as {default} does by default' if default else ''}"
                 ),
-                summary=f"'{topic.label}' can deliver duplicates",
+                summary=_duplicates_summary(topic),
                 remedy=either(
                     "Acknowledge messages before processing them (" + quoted_edit("delivery: at-most-once") + ")",
                     "Require ExactlyOnceEffect instead",

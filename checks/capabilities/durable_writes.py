@@ -148,7 +148,7 @@ def _judge_store_durability(store: Component, call: Call, analyses: Analyses) ->
             message=f"'{store.label}' has only one node and an ephemeral disk (`persistent: false`), "
             "so replacing the node loses the data",
             summary=summary,
-            remedy=("Store the data on a persistent volume (" + quoted_edit("persistent: true", under="disk") + ")."),
+            remedy="Store the data on a persistent volume (" + quoted_edit("persistent: true", under="disk") + ").",
             severity=ERROR,
             related=(writer,),
         )
@@ -208,7 +208,7 @@ def _judge_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[
             at=publish,
             field="on_failure",
             message=f"'{publisher}' drops messages for '{publish.name}' while the broker is down (`on_failure: drop`)",
-            summary=f"'{publisher}' drops messages in broker outages",
+            summary=f"'{publisher}' drops data in a broker outage",
             remedy=advise_instead_of_drop(publish),
             severity=ERROR,
         )
@@ -262,7 +262,10 @@ def weak_acks_breach(publish: Publish, ack_setting: SettingValue) -> Breach:
             f"'{publish.publisher.label}' {wait_text} when publishing to '{publish.name}' "
             f"(`acks: {ack_setting.value}`), so a broker failure loses messages"
         ),
-        summary=f"`acks: {ack_setting.value}` in '{publish.publisher.label}' can lose data",
+        summary=fitting(
+            f"`acks: {ack_setting.value}` in '{publish.publisher.label}' can lose messages",
+            f"'{publish.publisher.label}' can lose messages",
+        ),
         remedy=(
             "Wait for all in-sync replicas ("
             + quoted_edit("acks: all", publish)
@@ -290,7 +293,7 @@ def _judge_low_min_in_sync(
         message=(
             f"'{publish.publisher.label}' publishes to '{topic.label}' with `acks: all`"
             f"{' (its default)' * ack_setting.by_default}, "
-            f"but only {show(min_in_sync.value, 'replicas')} must be in sync"
+            f"but only {show(min_in_sync.value, 'replicas')} has to be in sync"
             f"{' by default' * min_in_sync.by_default}. If that replica fails, acknowledged messages are lost"
         ),
         summary=_lost_messages_summary(topic),

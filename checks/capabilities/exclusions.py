@@ -105,12 +105,12 @@ def _distant_leader_finding(
             message=(
                 f"The round trip from '{call.caller.label}' to the leader of '{store.label}' is {show(trip, 's')} "
                 f"('{origin}' to '{leader}'). A linearizable read takes at least that long, "
-                "so it can't finish in under 1ms"
+                "but reads are required to finish in under 1ms"
             ),
             summary=f"'{store.label}' is too far away for 1ms reads",
             remedy=either(
                 f"Place the leader of '{store.label}' near '{call.caller.label}' (`primary`)",
-                "Drop one of the two requirements",
+                "Drop either LinearizableWrite or SubMillisecondRead from `requires`",
             ),
             exposure=trip / MILLISECOND,
             evidence=(Evidence("round trip", trip, "s"),),

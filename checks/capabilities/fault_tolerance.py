@@ -15,6 +15,7 @@ from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import does
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open
 from archlint.checks.counts import edit_count
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     Broker,
@@ -109,7 +110,9 @@ def _few_record_copies_breach(store: Component, failures: int) -> Breach | None:
     needed = quorum or (copy_count // 2 + 1 if majority else 1)
     enough = max(needed + failures, 2 * failures + 1 if majority else 0)
     field = "replication.factor" if replication.shards else replication.copies_field
-    return _few_copies_breach(store, field, copy_count, needed, enough) if copy_count - needed < failures else None
+    if copy_count - needed < failures:
+        return _few_copies_breach(store, field, copy_count, needed, enough, failures)
+    return None
 
 
 def _judge_topic_copies(journey: Journey, failures: int, analyses: Analyses) -> Iterator[Hop]:
@@ -129,10 +132,12 @@ def _judge_topic_copies(journey: Journey, failures: int, analyses: Analyses) -> 
             else 1
         )
         if copy_count.value - needed < failures:
-            yield _few_copies_breach(topic, "replication_factor", copy_count.value, needed, needed + failures)
+            yield _few_copies_breach(topic, "replication_factor", copy_count.value, needed, needed + failures, failures)
 
 
-def _few_copies_breach(component: Component, field: str, copy_count: int, needed: int, enough: int) -> Breach:
+def _few_copies_breach(
+    component: Component, field: str, copy_count: int, needed: int, enough: int, failures: int
+) -> Breach:
     """Return the breach of a component with too few copies, of which `needed` must answer.
 
     `enough` is the count that would survive the failures.
@@ -142,8 +147,10 @@ def _few_copies_breach(component: Component, field: str, copy_count: int, needed
         at=component,
         field=field,
         message=f"'{component.label}' keeps {show(copy_count, 'replicas')} of each record and needs {needed} "
-        f"to respond, so it tolerates {survived}",
-        summary=f"'{component.label}' tolerates {survived}",
+        f"of them available, so it tolerates {survived} instead of the required {failures}",
+        summary=fitting(
+            f"'{component.label}' tolerates {survived}, not {failures}", f"'{component.label}' has too few replicas"
+        ),
         remedy="Keep " + edit(field, enough) + f" replicas (`{field}`), each on a different node.",
         severity=ERROR,
         exposure=enough / max(copy_count, 1),
@@ -161,7 +168,7 @@ def _few_instances_breach(component: Component, count: int, needed: int, failure
         field=field,
         message=(
             f"'{component.label}' has {show(count, field)} and {rule}, "
-            f"so it tolerates {show(survived, 'failures')} instead of {show(failures)}"
+            f"so it tolerates {show(survived, 'failures')} instead of the required {show(failures)}"
         ),
         summary=f"'{component.label}' tolerates {show(survived, 'failures')}, not {show(failures)}",
         remedy="Run " + edit_count(field, needed, field) + f" of '{component.label}'.",

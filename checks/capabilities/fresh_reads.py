@@ -116,7 +116,7 @@ def _judge_stale_read(stale: OldRead) -> Iterator[Hop]:
             message=(
                 f"'{stale.call.caller.label}' reads from the primary of {name_targets(stale.call)} for "
                 f"{show(time_on_primary, 's')} after a write, but the replicas lag by up to {lag}, "
-                "so users may not see their own changes"
+                "so users may still miss their own changes"
             ),
             remedy=(
                 "Set `primary_after_write` to "
@@ -141,11 +141,11 @@ def _missed_write_breach(stale: OldRead) -> Breach:
     """Return the breach of a read from a cache, replica or copy that can miss what the user has just saved."""
     caller, answerer = stale.call.caller.label, stale.answers.label
     age = "" if stale.age is None or math.isinf(stale.age) else show(stale.age, "s")
-    until = f"for {age}" if age else "for a while"
-    harm = f"users don't see their own changes {until}"
+    duration = "for that long" if age else "for a while"
+    harm = f"users don't see their own changes {duration}"
     if stale.kind == "cache":
         kept_for = f"for {age}" if age else "until it is removed"
-        message = f"After a write to '{stale.source.label}', '{answerer}' keeps the stale entry {kept_for}, so {harm}"
+        message = f"When '{stale.source.label}' changes, '{answerer}' keeps the stale entry {kept_for}, so {harm}"
         remedy: Remedy = (
             f"Invalidate the entry on every write to '{stale.source.label}' ("
             + quoted_edit("invalidation: explicit")
@@ -153,13 +153,9 @@ def _missed_write_breach(stale: OldRead) -> Breach:
         )
     elif stale.kind == "replicas":
         lag_text = f"lag by up to {age}" if age else "lag behind the primary"
-        duration = "for that long" if age else "for a while"
-        message = (
-            f"'{caller}' reads {name_targets(stale.call)} from replicas that {lag_text}, "
-            f"so users don't see their own changes {duration}"
-        )
+        message = f"'{caller}' reads from replicas of {name_targets(stale.call)} that {lag_text}, so {harm}"
         remedy = (
-            "Route a user's reads to the primary after each write, for longer than the lag. "
+            "After a user writes, route their reads to the primary for longer than the replication lag. "
             f"On {name_element(stale.call)}, set `primary_after_write` to "
             + edit("primary_after_write", _time_on_primary(stale), stale.call)
             + "."
@@ -167,7 +163,7 @@ def _missed_write_breach(stale: OldRead) -> Breach:
     else:
         lag_text = f"is up to {age} behind" if age else "lags behind"
         message = f"'{caller}' reads from '{answerer}', which {lag_text} '{stale.source.label}', so {harm}"
-        remedy = f"Read from '{stale.source.label}' after a write in the same session."
+        remedy = f"Read directly from '{stale.source.label}' after a write in the same session."
     return Breach(
         at=stale.at,
         field="invalidation" if stale.kind == "cache" else stale.field,
@@ -196,8 +192,8 @@ def monotonic_reads(requirement: Requirement, journey: Journey, analyses: Analys
                 at=stale.at,
                 field="any_of" if stale.kind == "copy" else stale.field,
                 message=(
-                    f"'{call.caller.label}' reads {name_targets(call)} from any of several replicas that lag by "
-                    f"{lag_text}, so a second read can return older data than the first"
+                    f"'{call.caller.label}' reads from {name_targets(call)}, and each read can go to a different "
+                    f"replica. The replicas lag by {lag_text}, so a second read can return older data than the first"
                 ),
                 summary=f"'{call.caller.label}' may see data go back in time",
                 remedy="Read from the primary (" + from_primary(stale) + ").",
@@ -319,11 +315,8 @@ def staleness_breach(stale: OldRead, limit: float, limit_name: str) -> Breach:
         message = f"'{stale.answers.label}' is up to {age} behind '{stale.source.label}', but {accepts}"
         if stale.kind == "replicas":
             message = f"Reads from {name_targets(stale.call)} go to replicas that lag by up to {age}, but {accepts}"
-        remedy = (
-            f"Read from the primary of '{stale.source.label}' ("
-            + from_primary(stale)
-            + f") when the lag is above {allowed}."
-        )
+        source = "from the primary of" if stale.kind == "replicas" else "directly from"
+        remedy = f"When the lag is above {allowed}, read {source} '{stale.source.label}' (" + from_primary(stale) + ")."
         remedy = _advise_overlapping_quorums(stale) or remedy
     return Breach(
         at=stale.at,

@@ -56,7 +56,7 @@ def serial_work_breaches(journey: Journey, analyses: Analyses) -> Iterator[Breac
                 message=(
                     f"{show(float(serial), 'fraction')} of the processing in '{service.label}' is serial, "
                     f"so throughput is capped at {show(replica_rate.value * max_speedup, '/s')} with any number "
-                    f"of replicas. That is {show(factor, 'x')} the current load, short of the 10x target"
+                    f"of replicas. That is {show(factor, 'x')} the current load, not the required 10x"
                 ),
                 summary=f"serial work caps '{service.label}' at {show(factor, 'x')} load",
                 remedy=either(
@@ -93,9 +93,9 @@ def replica_limit_breaches(journey: Journey, times: float) -> Iterator[Breach]:
                 at=service,
                 field="capacity",
                 message=f"'{service.label}' has {show(count.value, 'replicas')}, "
-                f"and its throughput drops with every replica beyond {peak_replicas}",
-                summary=f"'{service.label}' slows down beyond {show(peak_replicas, 'replicas')}",
-                remedy="Remove the contention between replicas, or split them into `cells`.",
+                f"and scaling beyond {peak_replicas} reduces its throughput",
+                summary=f"'{service.label}' can't scale past {show(peak_replicas, 'replicas')}",
+                remedy="Remove the shared bottleneck, or split the replicas into independent cells (`cells`).",
                 evidence=(Evidence("best number of replicas", peak_replicas),),
                 explains=(service,),
             )
@@ -126,7 +126,7 @@ def weak_scaling_breaches(journey: Journey) -> Iterator[Breach]:
                 message=f"With {show(replica_growth, 'x')} as many replicas, '{service.label}' reached only "
                 f"{show(gain, 'x')} the throughput",
                 summary=f"'{service.label}' scales out poorly",
-                remedy="Remove the contention between replicas, or split them into `cells`.",
+                remedy="Remove the shared bottleneck, or split the replicas into independent cells (`cells`).",
                 evidence=(Evidence("replicas", replica_growth, "x"), Evidence("throughput", gain, "x")),
                 formula="throughput growth >= min(replica growth, 10) / 2",
             )

@@ -11,6 +11,7 @@ from archlint.analysis.capabilities.requirements import Requirement
 from archlint.analysis.primitives.messages import is_spread_at_random, sequences_of
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, judge_by_technology, technology_breach
 from archlint.checks.capabilities.deliveries import clients, places_with_dead_letter
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     Consume,
@@ -82,6 +83,10 @@ def _judge_dead_letter_order(consume: Consume, topic: Topic, summary: str, analy
     return technology_breach(gap, topic.label, summary)._replace(at=place, field="dead_letter")
 
 
+def _no_order_summary(topic: Topic) -> str:
+    return fitting(f"'{topic.label}' has no global message order", f"no global order in '{topic.label}'")
+
+
 def total_order(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Hop]:
     """Yield the outcomes for TotalOrder: a breach for each topic with several partitions or a weaker ordering."""
     for topic in journey.topics:
@@ -92,7 +97,7 @@ def total_order(requirement: Requirement, journey: Journey, analyses: Analyses) 
                 field="partitions",
                 message=f"'{topic.label}' has {partitions} partitions, "
                 "and messages are only ordered within a partition",
-                summary=f"'{topic.label}' only orders per partition",
+                summary=_no_order_summary(topic),
                 remedy=either("Use the same `key` for messages that must stay in order", "Use one partition"),
                 severity=ERROR,
                 evidence=(Evidence("partitions", partitions),),
@@ -102,11 +107,11 @@ def total_order(requirement: Requirement, journey: Journey, analyses: Analyses) 
                 at=topic,
                 field="ordering",
                 message=f"'{topic.label}' doesn't guarantee ordering across all messages (`ordering: {ordering}`)",
-                summary=f"'{topic.label}' has no global ordering",
+                summary=_no_order_summary(topic),
                 remedy=either(
                     "Use one partition and one consumer", "Use the same key for messages that must stay in order"
                 ),
                 severity=ERROR,
             )
         else:
-            yield from _judge_topic_order(topic, "TotalOrder", f"'{topic.label}' has no global ordering", analyses)
+            yield from _judge_topic_order(topic, "TotalOrder", _no_order_summary(topic), analyses)

@@ -130,7 +130,7 @@ def _causal_order_breach(store: Component, consistency: str, summary: str, reade
         field="consistency",
         message=(
             f"'{store.label}' makes writes visible in any order (`consistency: {consistency}`), "
-            "so a reader can see a reply before the original message"
+            "so a reader can see a write before an earlier one that it depends on"
         ),
         summary=summary,
         remedy=(
@@ -153,7 +153,7 @@ def _weak_consistency_breach(store: Component, consistency: str, summary: str, r
             "so users don't see their own changes"
         ),
         summary=summary,
-        remedy=("Use session-consistent reads, and set " + quoted_edit("consistency: session") + " or stronger."),
+        remedy="Use session-consistent reads, and set " + quoted_edit("consistency: session") + " or stronger.",
         severity=ERROR,
         related=(reader,),
     )
@@ -166,7 +166,7 @@ def _disjoint_quorums_breach(store: Component, summary: str, reader: Related) ->
         message=f"The read and write quorums of '{store.label}' don't always overlap, "
         "so a read can miss the latest write",
         summary=summary,
-        remedy="Raise the read and write quorums until their sum exceeds the replica count, "
-        "for example to a majority each.",
+        remedy="Raise the read and write quorums until their sum exceeds the replica count. "
+        "For example, use a majority for both.",
         related=(reader,),
     )

@@ -93,11 +93,11 @@ def _misnamed_finding(misnamed: Misnamed, analyses: Analyses) -> Finding:
     elif misnamed.capability in PARAMETERS:
         example = f"{misnamed.capability}({PARAMETERS[misnamed.capability]})"
         message, remedy = (
-            f"`{misnamed.label}` needs a valid parameter to check against",
-            f"Add the parameter, for example `{example}`.",
+            f"`{misnamed.label}` has a missing or invalid parameter, so it can't be checked",
+            f"Put a value in brackets, for example `{example}`.",
         )
     else:
-        message, remedy = f"`{misnamed.capability}` takes no parameter", f"Use plain `{misnamed.capability}`."
+        message, remedy = f"`{misnamed.capability}` takes no parameter", f"Write `{misnamed.capability}` on its own."
     return Finding(
         at=misnamed.at,
         field=f"requires[{misnamed.index}]",
@@ -237,8 +237,8 @@ def _breach_finding(breach: Breach, requirements: Iterable[Requirement]) -> Find
 
 
 def _requirer_text(requirements: list[Requirement]) -> str:
-    """Return who has these requirements, for a message: "the system", or the names of up to three flows."""
+    """Return who has these requirements, for a message: "the system", or the first few flows."""
     flows = [requirement.at.name for requirement in requirements if isinstance(requirement.at, Flow)]
     if len(flows) < len(requirements):
         return "the system"
-    return name_flows(flows[:3])
+    return name_flows(flows, most=4)

@@ -58,7 +58,7 @@ def linearizable_write(requirement: Requirement, journey: Journey, analyses: Ana
                 yield Breach(
                     at=stale.at,
                     field=stale.field,
-                    message=f"'{call.caller.label}' reads {name_targets(call)} from replicas that are "
+                    message=f"'{call.caller.label}' reads from replicas of {name_targets(call)} that are "
                     f"{lag_text}behind, so some reads still return the old value",
                     summary=f"'{call.caller.label}' may read stale data",
                     remedy="Read from the primary (" + from_primary(stale) + ").",
@@ -74,12 +74,12 @@ def _stale_cache_breach(call: Call, stale: OldRead) -> Breach:
     return Breach(
         at=call,
         field="to",
-        message=f"'{call.caller.label}' reads from '{stale.answers.label}'. After a write, "
-        f"that cache keeps the old value {duration}",
+        message=f"'{call.caller.label}' reads from the cache '{stale.answers.label}'. After a write, "
+        f"the cache keeps the old value {duration}",
         summary=f"'{call.caller.label}' may read stale data",
         remedy=f"Read directly from '{stale.source.label}' wherever you need the latest write.",
         severity=ERROR,
-        related=(Related(stale.at, "caches entries for this long", stale.field),),
+        related=(Related(stale.at, "cache entry lifetime", stale.field),),
     )
 
 
@@ -98,7 +98,7 @@ def _first_writes(journey: Journey) -> Iterator[tuple[Call, Datastore]]:
 
 def _judge_linearizability(store: Datastore, call: Call, read: Call, analyses: Analyses) -> Hop:
     """Return whether the store shows the write of `call` to `read` at once, and loses no concurrent write."""
-    summary = f"'{store.label}' may lose a concurrent write"
+    summary = f"'{store.label}' may lose or hide a write"
     access = Related(call, "reads here" if call.reads else "writes here")
     conditional = call.spec.idempotency == "compare-and-set"
     consistency = store.spec.consistency
@@ -159,7 +159,7 @@ def multi_leader_breach(store: Datastore, call: Call, answer: Answer, analyses: 
         field="replication.mode",
         message=f"Several nodes of '{store.label}' accept writes, "
         "so two conflicting writes to one record are both acknowledged",
-        summary=f"'{store.label}' may lose a concurrent write",
+        summary=f"'{store.label}' may lose or hide a write",
         remedy="Route all writes for a record to one node (`replication.mode`).",
         severity=ERROR,
         related=(Related(call, "reads here" if call.reads else "writes here"),),
@@ -222,7 +222,7 @@ def serializable_transaction(requirement: Requirement, journey: Journey, analyse
                 yield Breach(
                     at=stale.at,
                     field=stale.field,
-                    message=f"'{call.caller.label}' reads {name_targets(call)} from replicas, "
+                    message=f"'{call.caller.label}' reads from replicas of {name_targets(call)}, "
                     "so its transactions see stale data",
                     summary=f"'{call.caller.label}' may act on stale data",
                     remedy="Read from the primary in transactions (" + from_primary(stale) + ").",

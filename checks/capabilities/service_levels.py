@@ -76,7 +76,7 @@ def sub_millisecond_read(requirement: Requirement, journey: Journey, analyses: A
             yield Breach(
                 at=target,
                 field=field,
-                message=f"Reads from '{target.label}' have a p99 latency of at least {show(p99, 's')}",
+                message=f"Reads from '{target.label}' have a p99 latency of {show(p99, 's')}",
                 summary=f"reads from '{target.label}' take {show(p99, 's')} at p99",
                 remedy="Keep the data in the caller's memory, or in a cache in the same zone.",
                 exposure=p99 / MILLISECOND,
@@ -114,8 +114,10 @@ def _slow_misses_breach(cache: Cache, reader: Related) -> Iterator[Breach]:
             at=cache,
             field="hit_ratio",
             message=(
-                f"{show(1 - hit_ratio, 'fraction')} of reads miss '{cache.label}' and go to '{source.label}', "
-                f"whose median latency is {show(p50, 's')}, so more than 1 in 100 reads takes at least that long"
+                f"{show(1 - hit_ratio, 'fraction')} of reads miss the '{cache.label}' cache "
+                f"and go to '{source.label}', "
+                f"which has a median latency of {show(p50, 's')}. "
+                "More than 1% of all reads take at least that long"
             ),
             summary=f"cache misses on '{cache.label}' take {show(p50, 's')}",
             remedy=either("Raise the hit ratio to " + edit("hit_ratio", "99%"), "Pre-warm the cache"),
@@ -135,11 +137,11 @@ def predictable_tail(requirement: Requirement, journey: Journey, analyses: Analy
             at=entry,
             field=field,
             message=(
-                f"'{entry.label}' has a p99 latency of at least {show(p99, 's')}, "
+                f"'{entry.label}' has a p99 latency of {show(p99, 's')}, "
                 f"{show(p99 / p50, 'x')} the median ({show(p50, 's')})"
             ),
             summary=f"p99 of '{entry.label}' is {show(p99 / p50, 'x')} its median",
-            remedy="Bound every `queue`, set a `timeout` on the slow calls, and hedge reads (`hedge`).",
+            remedy="Limit each `queue` and set a `timeout` on slow calls. Use hedged requests for reads (`hedge`).",
             exposure=p99 / p50 / MAX_TAIL_RATIO,
             evidence=(Evidence("p50", p50, "s"), Evidence("p99", p99, "s")),
             formula="p99 / p50 < 10",
@@ -158,12 +160,12 @@ def high_availability(requirement: Requirement, journey: Journey, analyses: Anal
             yield Breach(
                 at=flow,
                 field="slo.availability",
-                message=f"The '{flow.name}' flow has an SLO of {show(promised, 'fraction')}, "
+                message=f"The '{flow.name}' flow has an availability SLO of {show(promised, 'fraction')}, "
                 "but high availability means 99.9% or more",
                 summary=f"the SLO of '{flow.name}' is below 99.9%",
                 remedy=either(
                     "Raise the SLO to at least " + edit("slo.availability", "99.9%") + " (`slo.availability`)",
-                    "Drop the requirement",
+                    "Remove HighAvailability from `requires`",
                 ),
                 severity=ERROR,
                 exposure=(1 - promised) / (1 - HIGH_AVAILABILITY),
@@ -185,7 +187,7 @@ def high_availability(requirement: Requirement, journey: Journey, analyses: Anal
                 field=field,
                 message=(
                     f"'{component.label}' has {noun} of {show(availability, 'fraction')}, "
-                    "and every request depends on it"
+                    "and no request succeeds without it"
                 ),
                 summary=f"'{component.label}' offers only {show(availability, 'fraction')} uptime",
                 remedy=f"Add a fallback for '{component.label}', or make it redundant.",
@@ -239,10 +241,10 @@ def elastic_scale(requirement: Requirement, journey: Journey, analyses: Analyses
                 at=store,
                 field="shards",
                 message=(
-                    f"A single node handles all writes to '{store.label}', up to {show(capacity, '/s')}. That is "
-                    f"{show(factor, 'x')} the current load, short of the 10x target, and adding nodes doesn't help"
+                    f"A single node handles all writes to '{store.label}', at most {show(capacity, '/s')}. That is "
+                    f"{show(factor, 'x')} the current load, not the required 10x, and adding nodes doesn't help"
                 ),
-                summary=f"writes to '{store.label}' only scale to {show(factor, 'x')}",
+                summary=f"one writer caps '{store.label}' at {show(factor, 'x')} load",
                 remedy="Shard the data by key (`shards`), with a separate writer for each shard.",
                 exposure=GROWTH * writes.value / capacity,
                 evidence=(Evidence("writes", writes.value, "/s"), Evidence("capacity", capacity, "/s")),
@@ -311,10 +313,13 @@ def real_time_metrics(requirement: Requirement, journey: Journey, analyses: Anal
             message=(
                 f"Alerts take {show(detection_time, 's')} to fire, "
                 f"but the error budget of the '{flow.name}' flow is only {show(budget, 's')} "
-                f"per {show(window_of(flow), 's')}"
+                f"of downtime per {show(window_of(flow), 's')} SLO window"
             ),
             summary="alerts fire after the error budget is spent",
-            remedy=manual_step(f"Alert on the user-facing error rate well within {show(budget, 's')} (`detection`)."),
+            remedy=manual_step(
+                f"Add an alert on the user-facing error rate "
+                f"that fires in well under {show(budget, 's')} (`detection`)."
+            ),
             exposure=detection_time / budget if budget else None,
             evidence=(Evidence("detection", detection_time, "s"), Evidence("downtime allowed", budget, "s")),
             formula="detection <= (1 - availability) x window",

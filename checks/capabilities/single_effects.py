@@ -94,7 +94,7 @@ def _judge_repeated_write(call: Call, analyses: Analyses) -> Iterator[Hop]:
     yield Breach(
         at=call,
         field="idempotency",
-        message=f"'{call.caller.label}' {resend_text} to {name_targets(call)}{lack}. A write may be applied twice",
+        message=f"'{call.caller.label}' {resend_text} to {name_targets(call)}{lack}, so a write may be applied twice",
         summary=f"writes to {name_targets(call)} may be duplicated",
         also_assumes=assumed_by(shortfall),
         remedy=(
@@ -176,8 +176,8 @@ def _judge_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
         at=consume,
         field="dedupe",
         message=(
-            f"'{consume.consumer.label}' can receive duplicate messages from '{consume.name}'{reason}{lack}. "
-            "A message may be processed twice"
+            f"'{consume.consumer.label}' can receive duplicate messages from '{consume.name}'{reason}{lack}, "
+            "so a message may be processed twice"
         ),
         summary=f"'{consume.consumer.label}' may process a message twice",
         also_assumes=assumed_by(shortfall),
@@ -214,9 +214,9 @@ def _judge_writes_outside_broker(consume: Consume) -> Iterator[Hop]:
                 ),
                 summary=f"writes to {name_targets(call)} may be duplicated",
                 remedy=(
-                    "Send the message ID as an idempotency key ("
+                    f"If {name_targets(call)} supports idempotency keys, send the message ID as the key ("
                     + quoted_edit("idempotency: {key: event_id}")
-                    + f"), if {name_targets(call)} supports one. {ID_FROM_SENDER}."
+                    + f"). {ID_FROM_SENDER}."
                 ),
                 severity=ERROR,
                 related=(Related(topic, "covers only the broker", "delivery"),),

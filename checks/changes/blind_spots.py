@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.checks.summaries import fitting
 from archlint.fix import Alternative, Fix
-from archlint.phrases import first_few
+from archlint.phrases import as_sentence, first_few
 from archlint.plugin import ERROR, WARNING, Iterator, check
 from archlint.production.blind_spots import LessStated, LostPart
 from archlint.production.findings import FileFinding
@@ -60,16 +60,20 @@ def no_longer_read(part: LostPart) -> Iterator[FileFinding]:
         spec: {template: {spec: {containers: [{name: web, image: "web:2"}]}}}
     """
     vanished = first_few([f"'{name}'" for name in part.vanished], 3)
-    unjudged_note = f". No longer checked: {vanished}" if part.vanished else ""
-    problem = "can't be deployed" if part.is_refused else "is no longer read"
-    advice = part.advice or ("fix this error" if part.is_refused else "change it so that archlint can read it again")
+    unjudged_note = f". Checks no longer cover {vanished}" if part.vanished else ""
+    if part.is_refused:
+        problem = "can't be deployed"
+        advice = f"correct the error in {part.path} before you deploy"
+    else:
+        problem = "can no longer be analysed"
+        advice = f"revert the edit that made {part.path} unreadable, or run archlint on its rendered output"
     yield FileFinding(
         at=part.at,
         severity=ERROR if part.is_refused else WARNING,
         summary=fitting(f"{part.path} {problem}", f"part of production {problem}"),
-        message=f"{part.path} {problem}: {part.reason}{unjudged_note}",
+        message=f"{part.path} {problem} ({part.reason}){unjudged_note}",
         quoted=tuple(part.vanished[:3]),
-        remedy=f"{advice[:1].upper()}{advice[1:]}.",
+        remedy=as_sentence(part.advice or advice),
     )
 
 
@@ -126,31 +130,29 @@ def manifest_hides_a_finding(manifest: LessStated) -> Iterator[FileFinding]:
     hidden_text = "a finding" if len(manifest.hidden) == 1 else f"{len(manifest.hidden)} findings, including"
     yield FileFinding(
         at=manifest.at,
-        summary="removing manifest data hides a finding",
+        summary="a deletion from the manifest hides a finding",
         message=f"This change removes information from the manifest, which hides {hidden_text}: {manifest.hidden[0]}",
-        remedy="Restore that information. Then fix the finding, or suppress it with a reason.",
+        remedy="Add the removed information back. Then fix the finding, or suppress it with a reason.",
     )
 
 
 def _self_excuse_finding(manifest: LessStated) -> FileFinding:
     count = len(manifest.hidden)
-    risks = (
-        "a risk introduced by the same change"
-        if count == 1
-        else f"{count} risks introduced by the same change, including"
-    )
+    findings = "a finding" if count == 1 else f"{count} findings"
+    including = "" if count == 1 else ", including"
     return FileFinding(
         at=manifest.at,
-        summary="a manifest edit hides a new risk",
-        message=f"{manifest.edit}. This hides {risks}: {manifest.hidden[0]}",
+        summary="a manifest edit hides a new finding",
+        message=f"{manifest.edit}. That edit hides {findings} introduced by the same change{including}: "
+        f"{manifest.hidden[0]}",
         remedy=_keep_or_measure(manifest),
     )
 
 
 def _keep_or_measure(manifest: LessStated) -> Fix | str:
+    restore = "Restore the old value and resolve the hidden finding"
     if not manifest.origins:
-        return "Restore the old value and fix the risk."
+        return f"{restore}."
     lines = " and ".join(f"`{line.text}` on {' and '.join(line.owners)}" for line in manifest.origins)
     # Both alternatives share one sentence, because the text report drops a long second one.
-    keep = Alternative("Restore the old value and fix the risk")
-    return Fix((keep, Alternative(f"if you measured the new value, set {lines}.")))
+    return Fix((Alternative(restore), Alternative(f"if you measured the new value, set {lines}.")))

@@ -87,7 +87,13 @@ def is_ignored(resource: Resource, path: str) -> bool:
 def edit_of(name: str, old: Part, new: Part) -> str:
     """Return "`name` changes from a to b", without the values if they are not plain or may be secret."""
     before, after = (_quote_value(name, part) for part in (old, new))
-    return f"`{name}` changes from {before} to {after}" if before and after else f"`{name}` changes"
+    if not (before and after):
+        return f"`{name}` changes"
+    if plain(old) is None:
+        return f"`{name}` is now {after} (previously not set)"
+    if plain(new) is None:
+        return f"`{name}` is no longer set (was {before})"
+    return f"`{name}` changes from {before} to {after}"
 
 
 def quoted_values(name: str, old: Part, new: Part) -> tuple[str, ...]:

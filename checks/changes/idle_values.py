@@ -102,13 +102,17 @@ def _unread_value_findings(revisions: Revisions) -> Iterator[FileFinding]:
         if lost_reader and (successor := renamed_key(value.path, file, revisions)):
             is_leftover = False
             effect = f"production falls back to the default for `{successor}`"
-            remedy = f"Rename `{'.'.join(value.path)}` to `{successor}` here too."
+            remedy = f"Rename `{'.'.join(value.path)}` to `{successor}` in this file too."
         yield FileFinding(
             at=value.origin,
             about=Address("helm", "", "value", ".".join(value.path)),
             key=file.rpartition("/")[2],
             severity=INFO if is_leftover else WARNING,
-            summary=fitting(f"no template uses `{'.'.join(value.path)}`", "a Helm value isn't used by any template"),
+            summary=fitting(
+                f"no Helm template uses `{'.'.join(value.path)}`",
+                f"unused Helm value `{'.'.join(value.path)}`",
+                "a Helm value isn't used by any template",
+            ),
             message=f"No chart template uses {names}{' any more' if lost_reader else ''}, so {effect}",
             quoted=tuple(value.leaves),
             remedy=remedy,
@@ -124,7 +128,7 @@ def _renamed_variable_finding(renamed: RenamedVariable) -> FileFinding:
         message=f"The module has no variable `{name}`, so this value is ignored. "
         f"`{renamed.declared}` is left unset and falls back to its default, if it has one",
         quoted=(renamed.declared,),
-        remedy=f"Rename `{name}` to `{renamed.declared}` here.",
+        remedy=f"Rename `{name}` to `{renamed.declared}` in this file.",
     )
 
 

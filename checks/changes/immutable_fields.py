@@ -104,10 +104,9 @@ def immutable_field_changed(change: Change[Object], revisions: Revisions) -> Ite
                 at=after.origin if after else new.origin,
                 key=name,
                 summary=fitting(f"immutable `{name}` changed on '{new.name}'", f"immutable `{name}` changed"),
-                message=f"{edit}, but the field is immutable, "
-                f"so Kubernetes will reject the update to {name_object(new)}",
+                message=f"{edit}. That field is immutable, so Kubernetes will reject the update to {name_object(new)}",
                 quoted=(name, *values),
-                remedy=either(f"Revert `{name}`", "Recreate the object in a separate step"),
+                remedy=either(f"Revert `{name}`", f"Recreate the {new.plain_kind} in a separate step"),
             )
         elif is_undecided(before, after):
             unknown.append(key_in_file(name, before.origin))

@@ -64,9 +64,7 @@ def consequences(resource: Resource, store: Store, policy: str | None, productio
     active_safeguards = [
         spelled(resource, name) for name, default in store.safeguards.items() if is_on(resource, name, default)
     ]
-    refusal = (
-        [f"For now, `{active_safeguards[0]}` blocks the deletion and fails the deploy"] if active_safeguards else []
-    )
+    refusal = [f"While `{active_safeguards[0]}` is on, the deploy fails instead"] if active_safeguards else []
     sentences = (*refusal, *_describe_remaining_copies(resource, store, policy, impact))
     return "".join(f". {sentence}" for sentence in sentences)
 
@@ -90,7 +88,7 @@ def _describe_remaining_copies(resource: Resource, store: Store, policy: str | N
         outcome = "but automated backups are kept" if keeps_backups else "and automated backups are deleted too"
         yield f"No final snapshot is taken, {outcome}"
     elif impact.has_backup:
-        yield "Check that its backup survives the deletion"
+        yield "A backup is declared, but check that it survives the deletion"
     elif store.kind not in _WITHOUT_BACKUPS:
         yield "No backup is declared"
 
@@ -105,5 +103,5 @@ def stopped(old: Address, revisions: Revisions) -> str:
 def needed_by(impact: Impact) -> str:
     """Return a sentence that names the flows that stop, or else the users, with ". " in front, or ""."""
     if impact.flows:
-        return f". Losing it takes down {name_flows(impact.flows, MAX_NAMED)}"
-    return f". It was used by {name_list(impact.users)}" if impact.users else ""
+        return f". Losing this resource takes down {name_flows(impact.flows, MAX_NAMED)}"
+    return f". This resource was used by {name_list(impact.users)}" if impact.users else ""

@@ -163,7 +163,7 @@ def _unread_queue_finding(queue: QueueLink, writers: Sequence[str], consumers: S
 def _unconsumed_message(queue: str, producers: str, consumers: str) -> str:
     return (
         f"'{queue}' is no longer consumed by {consumers} and has no other consumer. "
-        f"It still receives messages from {producers}, which will never be processed"
+        f"Messages from {producers} keep arriving and will never be processed"
     )
 
 
@@ -177,7 +177,8 @@ def _lost_consumer_finding(field: EditedField) -> FileFinding:
             "so those messages will never be processed"
         )
         remedy = either(
-            f"Subscribe the consumers to '{field.name}' too", "Keep publishing to the old topic until they have moved"
+            f"Subscribe the consumers to '{field.name}' too",
+            "Keep publishing to the old topic until its consumers have moved",
         )
     return FileFinding(
         at=field.at,
@@ -194,7 +195,7 @@ def _lost_publisher_finding(field: EditedField) -> FileFinding:
         rule="publisher",
         summary=fitting(f"'{field.name}' loses its last publisher", "a topic loses its last publisher"),
         message=f"'{field.owner}' was the last publisher to '{field.name}', "
-        f"so {field.shown} will stop receiving messages",
+        f"so {field.shown} will stop receiving its messages",
         remedy=either(
             f"Keep publishing to '{field.name}' until its consumers have moved", "Deploy the new publisher first"
         ),
@@ -224,7 +225,7 @@ def _lost_mount_finding(old: MountLink, new: MountLink) -> FileFinding:
         rule="mount",
         traits=(Trait.LOST_VOLUME,),
         summary=fitting(f"'{new.user.name}' no longer mounts its data volume", "a data volume is no longer mounted"),
-        message=f"This change removes the volume mount at `{old.folders[0]}` from {name_address(new.user)}, "
+        message=f"After this change, {name_address(new.user)} no longer mounts a volume at `{old.folders[0]}`, "
         "so it will start empty and lose its data on every restart",
         quoted=(old.folders[0],),
         remedy=f"Mount the volume at `{old.folders[0]}` again.",

@@ -14,7 +14,7 @@ from archlint.production.identity import KUBERNETES, Address
 from archlint.production.model import Reference
 from archlint.production.references import broken_references, redirected_references
 
-_EFFECT_BY_KIND = {"host": "Calls to that host will fail", "Service": "Requests to it will fail"}
+_EFFECT_BY_KIND = {"host": "Calls to that host will fail", "Service": "Requests that depend on it will fail"}
 _MAX_RELATED = 10
 
 
@@ -90,7 +90,7 @@ def _broken_port_finding(use: PortUse) -> FileFinding:
             f"'{use.target.name}' doesn't declare port {number}", f"requests go to undeclared port {number}"
         ),
         message=f"{sender} sends requests to port {number}, but {name_address(use.target)} only declares {declared}. "
-        "The ports matched before this change. Requests will fail if nothing listens on that port",
+        f"The ports matched before this change. Requests will fail if nothing listens on port {number}",
         quoted=(str(number),),
         remedy="Use the same port at both ends.",
     )
@@ -156,7 +156,7 @@ def _may_still_exist(use: Reference, revisions: Revisions) -> bool:
 
 
 def _namespace_move_note(use: Reference, revisions: Revisions) -> str:
-    """Return a sentence saying that the target moved to another namespace, with ". " in front, or ""."""
+    """Return a clause saying that the target moved to another namespace, with ", " in front, or ""."""
     for change in revisions.objects:
         old, new = change.before, change.after
         if (
@@ -165,5 +165,5 @@ def _namespace_move_note(use: Reference, revisions: Revisions) -> str:
             and new is not None
             and (old.kind, old.name) == _target_kind_and_name(use)
         ):
-            return f". {name_object(old)} moves from namespace '{old.namespace}' to '{new.namespace}'"
+            return f", because {name_object(old)} moves from namespace '{old.namespace}' to '{new.namespace}'"
     return ""

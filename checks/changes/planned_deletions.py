@@ -62,7 +62,9 @@ def plan_destroys_store(production: Production) -> Iterator[FileFinding]:
             action += " and recreates it empty"
             action += f", because of the change to {names}" if names else ""
         verb = "replaces" if deletion.is_replaced else "deletes"
-        remedy = f"Revert {names}." if names else "Don't apply this plan. Add a `moved` or `removed` block."
+        remedy = (
+            f"Revert {names}." if names else "Don't apply this plan. Add a `moved` or `removed` block to keep the data."
+        )
         yield FileFinding(
             at=resource.origin,
             about=resource.address,

@@ -17,12 +17,12 @@ from archlint.production.findings import FileFinding
 _LOWER_LIMITS = {
     "capacity": "the remaining capacity can handle peak load",
     "maximum": "it never needs to scale above its minimum",
-    "pool": "there are still enough connections for all threads and clients",
+    "pool": "the new limit is enough for all threads and clients",
     "memory": "memory usage stays within the new limit",
     "disk": "the data still fits",
     "timeout": "the slowest operations still finish in time",
     "probe": "a slow start or a short pause won't trigger a restart",
-    "retries": "you can afford to lose a request or job after one failed attempt",
+    "retries": "you can afford to lose work that fails on its first attempt",
     "retention": "nothing needs the older data",
     "eviction": "clients can handle the new eviction behaviour when memory is full",
     "expiry": "you can afford to lose all the older data",
@@ -44,7 +44,7 @@ CONDITIONS = _LOWER_LIMITS | {
     "mount": "the application writes its data to the new path",
     "data format": "you have prepared the data migration between these major versions",
     "alarm": "failures are still detected in time",
-    "redundancy": "the remaining setup survives the same failures",
+    "redundancy": "the system can still survive the same failures as before",
     "backups": "the remaining backups are recent and complete enough",
     "placement": "the pods can still be scheduled on a node",
     "disk place": "its volumes can move too. Most are tied to a zone or node, in which case new pods never start",
@@ -53,13 +53,13 @@ CONDITIONS = _LOWER_LIMITS | {
     "order": "the deploy steps can run in any order",
     "access": "no running workload needs this permission",
     "network": "no traffic uses this network path",
-    "port": "the other end of the connection already uses the new port, because this change doesn't update it",
+    "port": "the other end of the connection already uses the new port. This change only updates one end",
 }
 """The condition under which a cut is safe, for each row of knowledge/cuts.tsv."""
 _CONDITIONS_OF_DELETIONS = CONDITIONS | {
     "no targets": "no traffic reaches the listener that still forwards to its target group"
 }
-_CONFIRM = "Check that this is true before you deploy"
+_CONFIRM = "Verify this before you deploy"
 
 
 @check(
@@ -125,7 +125,7 @@ def _field_finding(field: EditedField) -> FileFinding:
         rule="lower-limit" if is_lower_limit else "lost-support",
         traits=(Trait.LOWERED_LIMIT,) if is_lower_limit else (),
         summary=fitting(
-            f"`{field.field}` on {field.owner} changes significantly", f"`{field.field}` changes significantly"
+            f"`{field.field}` change on {field.owner} may be unsafe", f"`{field.field}` change may be unsafe"
         ),
         message=f"{field.text}. That is safe only if {CONDITIONS[field.name]}",
         remedy=either(_CONFIRM, f"Revert `{field.field}`"),
@@ -143,7 +143,7 @@ def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
                 about=thing.address,
                 rule="lost-support",
                 is_removed=True,
-                summary=f"{name_address(thing.address)} is deleted",
+                summary=fitting(f"{name_address(thing.address)} is deleted", f"'{thing.address.name}' is deleted"),
                 message=f"This change deletes {name_address(thing.address)}. "
                 f"That is safe only if {_CONDITIONS_OF_DELETIONS[name]}",
                 remedy=either(_CONFIRM, f"Restore {name_address(thing.address)}"),
@@ -198,7 +198,10 @@ def _cut_finding(cut: Cut) -> FileFinding:
         key=".".join(value.keys),
         rule="lower-limit" if lowers_limit else "lost-support",
         traits=(Trait.LOWERED_LIMIT,) if lowers_limit else (),
-        summary=f"`{value.keys[-1]}` {edit.text}",
+        summary=fitting(
+            f"`{value.keys[-1]}` on '{cut.address.name or cut.address.scope}' {edit.text}",
+            f"`{value.keys[-1]}` {edit.text}",
+        ),
         message=f"`{key_in_words(value)}` on {name_address(cut.address)} {edit.text}. "
         f"That is safe only if {CONDITIONS[cut.name]}",
         quoted=(key_in_words(value), *edit.quoted),

@@ -47,7 +47,7 @@ def object_findings(old: Object, new: Object | None, is_renamed: bool, revisions
             message=f"The {store.noun} '{old.name}' {event}. Its data is lost unless the volume is retained"
             f"{stopped(_mounting_workload(old, revisions), revisions)}",
             quoted=(old.namespace, new.namespace) if new else (),
-            remedy=either("Keep it under the same name and namespace", "Migrate the data first"),
+            remedy=either("Keep the original name and namespace", "Migrate the data first"),
         )
 
 
@@ -75,7 +75,7 @@ def _stateful_set_findings(old: Object, new: Object | None, revisions: Revisions
             message=f"{name_object(old)} {event}, so its pods get new, empty volume claims. The old claims "
             f"{'are deleted' if deletes_claims else 'are left behind'}{impact_note}",
             quoted=(old.name, new.name) if new.name != old.name else (old.namespace, new.namespace),
-            remedy=either("Keep it under the same name and namespace", "Migrate the data first"),
+            remedy=either("Keep the original name and namespace", "Migrate the data first"),
         )
     elif deletes_claims and not revisions.is_out_of_sight(old):
         yield FileFinding(
@@ -97,13 +97,13 @@ def _shrunk_volume_findings(old: Object, new: Object) -> Iterator[FileFinding]:
         before = value.before
         after = value.after
         if 0 < (bytes_of(after) or 0) < (bytes_of(before) or 0):
-            effect = "the deploy will fail" if store.kind == "claim" else "its operator will reject the change"
+            effect = "The deploy will fail" if store.kind == "claim" else "Its operator will reject the change"
             yield FileFinding(
                 at=after.origin,
                 key="size",
                 summary=store_summary(store, new.name, "can't be shrunk"),
-                message=f"{edit_of(value.keys[-1], before, after)}, but the {store.noun} '{new.name}' can't be shrunk, "
-                f"so {effect}",
+                message=f"{edit_of(value.keys[-1], before, after)}, but the {store.noun} '{new.name}' can't be shrunk. "
+                f"{effect}",
                 quoted=quoted_values(value.keys[-1], before, after),
                 remedy=either(f"Keep the size at {before.text()}", f"Migrate the data to a new {store.noun}"),
             )

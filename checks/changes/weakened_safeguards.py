@@ -28,7 +28,7 @@ HARMS = {
     "regions": "no other region has a copy of its data",
     "failover": "nothing takes over after a failure",
     "spread": "all replicas can land on one node or in one zone",
-    "backups": "you can no longer restore lost data from these backups",
+    "backups": "you lose the ability to restore data from those backups",
     "history": "corruption found days later can't be rolled back",
     "versions": "overwritten or deleted data is lost immediately",
     "persistence": "its data is lost on restart",
@@ -44,7 +44,7 @@ HARMS = {
     "durability": "a crash can lose or corrupt acknowledged writes",
     "alarm": "the alarm no longer notifies anyone",
     "redelivery": "a message that fails once is never retried",
-    "backlog": "messages are lost if the consumer is down for just minutes",
+    "backlog": "messages are lost if the consumer is down for minutes",
     "shutdown": "every deploy interrupts in-flight work",
     "dead letters": "messages that keep failing no longer go to a dead-letter queue",
     "outbox": "a crash between the database write and the publish loses the message",
@@ -111,7 +111,7 @@ def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]
 def _field_finding(field: EditedField) -> FileFinding:
     if field.is_deleted:
         condition = f"If that means {field.worst}" if field.worst else "If it was removed in production too"
-        harm = HARMS.get(field.name, f"it adds this risk: {field.shown}")
+        harm = HARMS.get(field.name, f"the change adds this risk: {field.shown}")
         message = f"{field.text}. {condition}, {harm}"
         remedy = f"Restore `{field.field}`, or set it to the value that production uses now."
     else:
@@ -151,7 +151,7 @@ def _weakening_finding(weakening: Weakening) -> FileFinding:
     message = f"`{name}` on {name_address(address)} {edit.text}, so {HARMS[weakening.safeguard]}"
     if weakening.is_by_name:
         unread = "module or provider" if address.format == TERRAFORM else "chart"
-        message += f". This is inferred from the key name, because the {unread} wasn't read"
+        message += f". This is inferred from the key name, because archlint didn't read the {unread}"
     key = ".".join(value.keys)
     is_of_volume = address.type == "volume" or key.endswith(_KEYS_OF_VOLUMES)
     return FileFinding(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
+from archlint.phrases import counted
 from archlint.plugin import INFO, Evaluation, Evidence, Finding, Iterator, Options, check, show
 from archlint.records import dataclass
 
@@ -26,7 +27,7 @@ WORTH_SAYING = 5
 def manifest_says_little(evaluation: Evaluation, analyses: Analyses, options: SaysLittle) -> Iterator[Finding]:
     """Most checks cannot run because their fields are not stated.
 
-    What it finds: less than half of the applicable checks have enough data (the option `least` sets the share). The
+    What it finds: less than half of the checks that apply have enough data (the option `least` sets the share). The
     remedy names the five fields that help most.
 
     Why it matters: a check without data has not passed. Few findings do not mean that the system is safe.
@@ -64,11 +65,11 @@ def manifest_says_little(evaluation: Evaluation, analyses: Analyses, options: Sa
     best_fields = evaluation.missing[:UNLOCKING_FIELDS]
     if evaluation.share >= options.least or not best_fields or best_fields[0][1] < WORTH_SAYING:
         return
-    fields = ", ".join(f"`{name}` ({count})" for name, count in best_fields)
+    fields = ", ".join(f"`{name}` ({counted(count, 'check')})" for name, count in best_fields)
     yield Finding(
         at=evaluation,
-        message=f"Only {show(evaluation.share, 'fraction')} of the applicable checks have enough data",
+        message=f"Only {show(evaluation.share, 'fraction')} of the applicable checks have enough data to run",
         summary=f"only {show(evaluation.share, 'fraction')} of the checks have enough data",
         evidence=(Evidence("evaluated share", evaluation.share, "fraction"),),
-        remedy=f"Add {fields}. The numbers show how many checks need each field.",
+        remedy=f"Add the fields that help the most checks: {fields}.",
     )

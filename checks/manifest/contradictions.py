@@ -237,7 +237,8 @@ def _load_contradictions(spec: object, field: str) -> Iterator[Contradiction]:
     if burst is not None and peak is not None and burst < peak:
         yield Contradiction(
             f"{prefix}burst",
-            f"the busiest second ({show(burst, '/s')}) is below the busiest minute ({show(peak, '/s')})",
+            f"the rate in the busiest second ({show(burst, '/s')}) is below "
+            f"the rate in the busiest minute ({show(peak, '/s')})",
             (Evidence("burst", burst, "/s"), Evidence("peak", peak, "/s")),
         )
 
@@ -267,7 +268,8 @@ def _throughput_contradictions(service: Service) -> Iterator[Contradiction]:
             "capacity.per_replica",
             f"a replica can't serve the declared {show(capacity.per_replica, '/s')}, "
             "because its concurrency only allows "
-            f"{show(possible_rate, '/s')} ({show(capacity.concurrency)} / {show(capacity.service_time, 's')})",
+            f"{show(possible_rate, '/s')} "
+            f"({show(capacity.concurrency)} at a time / {show(capacity.service_time, 's')} per request)",
             (
                 Evidence("per_replica", capacity.per_replica, "/s"),
                 Evidence("concurrency / service_time", possible_rate, "/s"),
@@ -338,7 +340,7 @@ def _share_contradictions(service: Service) -> Iterator[Contradiction]:
     if total > TOLERANCE:
         yield Contradiction(
             "operations",
-            f"the operations add up to {show(total, 'fraction')} of all requests",
+            f"the `share` values of its operations add up to {show(total, 'fraction')}",
             (Evidence("sum of the shares", total, "fraction"),),
             "Correct the `share` of each operation.",
             WARNING,
@@ -511,7 +513,7 @@ def _size_contradictions(publish: Publish) -> Iterator[Contradiction]:
         yield Contradiction(
             "size",
             f"published messages are {show(size, 'B')}, "
-            f"but the topic's maximum is {show(topic.spec.message_size, 'B')}",
+            f"but the topic's largest message is {show(topic.spec.message_size, 'B')}",
             (Evidence("size", size, "B"), Evidence("message_size", topic.spec.message_size, "B")),
             "Correct `size` or the topic's `message_size`.",
             WARNING,
@@ -519,7 +521,7 @@ def _size_contradictions(publish: Publish) -> Iterator[Contradiction]:
 
 
 def _may_lose_nothing(topic: Topic) -> bool:
-    """Return whether the broker has an RPO of zero, and the topic declares no weaker delivery."""
+    """Return whether the broker has an RPO of zero, and the topic states no weaker delivery."""
     if topic.broker.spec.rpo is None or topic.spec.delivery is not None:
         return False
     from archlint.analysis.availability.lost_writes import rpo_of

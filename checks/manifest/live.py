@@ -120,14 +120,15 @@ def not_deployed(system: System, analyses: Analyses) -> Iterator[Finding]:
           shop-web: {image: shop/web:1.4}
     """
     layers = _layers(system)
-    unread = f". Not read: {first_few(layers.unread, _MAX_NAMED_FILES)}" if layers.unread else ""
+    unread = f". Files not read: {first_few(layers.unread, _MAX_NAMED_FILES)}" if layers.unread else ""
     for orphan in layers.orphans:
-        similar_text = f". The files do define {listed_names(orphan.near)}" if orphan.near else ""
+        similar_text = f". Those files do define {listed_names(orphan.near)}" if orphan.near else ""
         if orphan.is_left_out:
             remedy = "Remove the entry, or rename it to match the deployment files."
         elif orphan.near:
             remedy = (
-                f"If that is the same component, set `deployed: {orphan.near[0]}`. Otherwise set `deployed: elsewhere`."
+                f"If '{orphan.near[0]}' is the same component, set `deployed: {orphan.near[0]}`. "
+                "Otherwise set `deployed: elsewhere`."
             )
         else:
             remedy = (

@@ -24,7 +24,8 @@ def no_effect_finding(fact: NoEffect, summary: str = "") -> Finding:
         field=fact.field,
         severity=WARNING if fact.matters else INFO,
         message=f"`{fact.shown or fact.field}` has no effect here, because {fact.because}",
-        summary=summary or fitting(f"`{field}` has no effect here", "a field has no effect here"),
+        summary=summary
+        or fitting(f"`{field}` is set but has no effect", f"`{field}` has no effect", "a manifest field has no effect"),
         remedy=fact.write,
         key=fact.key,
     )
@@ -115,7 +116,7 @@ def unused_origin(system: System, analyses: Analyses) -> Iterator[Finding]:
         raise NotApplicable
     for path, route in unused_origins(system):
         because = f"'{path[-1]}' has no value at `{route}`"
-        write = "Use the path of a value that is set here, or remove the entry."
+        write = f"Use the path of a value that '{path[-1]}' sets, or remove the entry."
         fact = NoEffect(holder_of(system, path), f"origins[{json.dumps(route)}]", because, write, shown="origins")
         yield no_effect_finding(fact, "an `origins` entry matches no value")
 
@@ -218,7 +219,5 @@ def unused_misread(system: System, analyses: Analyses) -> Iterator[Finding]:
         raise NotApplicable
     for path, reason in layers.idle:
         write = "Use the path of a value that the deployment files set, or remove the entry."
-        fact = NoEffect(
-            holder_of(system, path), "", f"it matches nothing in the deployment files: {reason}", write, shown="misread"
-        )
+        fact = NoEffect(holder_of(system, path), "", f"in the deployment files {reason}", write, shown="misread")
         yield no_effect_finding(fact, "a `misread` entry matches nothing")

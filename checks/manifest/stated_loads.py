@@ -81,8 +81,9 @@ def derived_and_stated_load_differ(component: Component, analyses: Analyses) -> 
             continue
         name, stated_text, sent_text = f"'{component.label}'", show(stated_load, "/s"), show(derived, "/s")
         part = field.partition(".")[2].replace("peak", "total")
+        declared = f"{'a peak load' if part == 'total' else part} of {stated_text}"
         if part != "total":
-            stated_text = f"{part} of {stated_text}"
+            stated_text = declared
         is_certain = ratio > MORE and analyses.coinciding_peaks.certain(component, part) > stated_load
         is_measured = was_measured(component, field)
         remedy: Remedy = either(
@@ -93,18 +94,18 @@ def derived_and_stated_load_differ(component: Component, analyses: Analyses) -> 
             is_certain = is_certain and _is_contradicted(component, stated_load, part)
         if is_measured and ratio > MORE:
             message = (
-                f"{name} declares {stated_text} as measured, but its callers in the manifest would send {sent_text}. "
+                f"{name} declares {declared} (measured), but its callers in the manifest would send {sent_text}. "
                 "Checks use the measured value"
             )
         elif is_certain:
-            message = f"{name} declares {stated_text}, but its callers send {sent_text}"
+            message = f"{name} declares {declared}, but its callers send {sent_text}"
         elif ratio > MORE:
             message = (
-                f"{name} declares {stated_text}, but its callers send up to {sent_text} if they peak at the same time"
+                f"{name} declares {declared}, but its callers send up to {sent_text} if they peak at the same time"
             )
         else:
             message = (
-                f"{name} declares {stated_text}, but its known callers send only {sent_text}, "
+                f"{name} declares {declared}, but its known callers send only {sent_text}, "
                 "so some callers are missing from the manifest"
             )
         yield Finding(
@@ -113,7 +114,9 @@ def derived_and_stated_load_differ(component: Component, analyses: Analyses) -> 
             severity=WARNING if is_certain else INFO,
             message=message,
             summary=fitting(
-                f"{name} declares {stated_text}, callers send {sent_text}", f"load on {name} doesn't match its callers"
+                f"{name} declares {stated_text}, callers send {sent_text}",
+                f"load on {name} doesn't match its callers",
+                f"inconsistent load on {name}",
             ),
             exposure=ratio if is_certain else None,
             evidence=(
@@ -149,7 +152,7 @@ def _rate_below_requests(publish: Publish, analyses: Analyses) -> Iterator[Findi
         ),
         summary=fitting(
             f"'{publisher.label}' declares {rate_text} but publishes {sent_text}",
-            "the declared publish rate is too low",
+            "publish `rate` conflicts with the request rate",
         ),
         exposure=sent / rate if is_certain else None,
         evidence=(Evidence("requests publish", sent, "/s"), Evidence("stated rate", rate, "/s")),
@@ -174,9 +177,10 @@ def _remedy_for_measured_load(component: Component, field: str, ratio: float) ->
     if ratio < LESS:
         return f"Add the missing callers of '{component.label}', or raise the rates of the declared ones."
     if component.entered_by:
-        return either("Lower the `peak` of its flows", f"Remove `{field}` to plan for that peak")
+        return either("Lower the `peak` of its flows", f"Remove `{field}` to plan for the peak of its flows")
     return (
-        f"Correct the `share` of the calls to '{component.label}'. Only {show(1 / ratio, 'fraction')} of them arrive."
+        f"Correct the `share` of the calls to '{component.label}'. "
+        f"The measured load is only {show(1 / ratio, 'fraction')} of what they would send."
     )
 
 

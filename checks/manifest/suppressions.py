@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from archlint.analysis.analyses import Analyses
+from archlint.checks.summaries import fitting
 from archlint.phrases import listed
 from archlint.plugin import WARNING, Finding, Ignore, Iterator, Options, Trait, Waiver, check, either
 from archlint.records import dataclass
@@ -65,7 +66,7 @@ def unused_waiver(waiver: Waiver, analyses: Analyses) -> Iterator[Finding]:
         yield Finding(
             at=waiver,
             field=waiver.mistake.field,
-            message=f"The waiver has no effect: {waiver.mistake.message}",
+            message=f"The waiver has no effect. {waiver.mistake.message}",
             summary=f"the waiver for `{waiver.name}` has no effect",
             remedy=waiver.mistake.remedy,
         )
@@ -257,12 +258,14 @@ def unused_ignore(ignore: Ignore, analyses: Analyses) -> Iterator[Finding]:
           ledger: {nodes: 3}
     """
     for name in ignore.unused:
-        problem = "has no line after it" if ignore.line is None else f"matches no finding on line {ignore.line}"
-        removal = "the comment" if ignore.unused == ignore.names else f"`{name}` from it"
+        problem = (
+            "has no following line to apply to" if ignore.line is None else f"matches no finding on line {ignore.line}"
+        )
+        removal = "the comment" if ignore.unused == ignore.names else f"`{name}` from the comment"
         yield Finding(
             at=ignore,
             message=f"The ignore comment for `{name}` {problem}",
-            summary=f"unused ignore for `{name}`",
+            summary=fitting(f"unused ignore comment for `{name}`", f"unused ignore for `{name}`"),
             remedy=either(f"Remove {removal}", "Move the comment to the line of the finding"),
             key=name,
         )

@@ -266,7 +266,7 @@ def _remedy(lost: list[Reason], technology: str) -> Remedy:
         statement = f"settings: {{{pairs}}}"
         # Edits for only some of the steps would not give the capability.
         quoted = manual_step(f"`{statement}`") if steps or ANY in values.values() else quoted_edit(statement)
-        steps.append(f"Reconfigure {technology} (" + quoted + ").")
+        steps.append(f"Reconfigure {technology}, then declare the change with " + quoted + ".")
     return joined(" ", steps)
 
 

@@ -69,8 +69,8 @@ def _why_not_settable(limit: Limit) -> tuple[str, str]:
     if limit.kind != "hard":
         because = "this is a published value, not an adjustable quota or default"
     write = (
-        "Remove it. If the vendor has changed the value, override it in your own file, listed under `technologies` in "
-        "archlint.toml."
+        "Remove it. If the vendor has changed the value, override it in a custom technology file "
+        "(`technologies` in archlint.toml)."
     )
     return because, write
 
@@ -78,15 +78,15 @@ def _why_not_settable(limit: Limit) -> tuple[str, str]:
 def _why_unknown(component: Component, technology: Technology | None, figure: float) -> tuple[str, str]:
     """Return the reason and the Fix for a key that names no limit."""
     if technology is None and technology_of(component) is None:
-        return "`limits` overrides a technology's limits, and `technology` is not set", _OWN_FIELDS
+        return "`limits` only applies when `technology` is set", _OWN_FIELDS
     limits = [] if technology is None else list(filter(_can_be_set, technology.limits))
     if technology is None or not limits:
-        return "the catalogue has no adjustable limits for this technology", _OWN_FIELDS
+        return "archlint knows no adjustable limits for this technology", _OWN_FIELDS
     limits.sort(key=lambda limit: not _has_unit_of(limit, figure))
     ids = list(dict.fromkeys(f"`{limit.id}`" for limit in limits))
     write = f"Use one of these limits: {', '.join(ids[:IDS_SHOWN])}."
     if len(ids) > IDS_SHOWN:
-        write += f" `archlint explain {technology.slug}` lists them all."
+        write += f" Run `archlint explain {technology.slug}` for the full list."
     return f"{technology.name} has no limit with that name", write
 
 

@@ -45,7 +45,7 @@ def misplaced_settings(component: Component) -> Iterator[NoEffect]:
         elif field is None and (limit := _limit_named(component, key)):
             write = f"Use `limits: {{{limit.id}: {value}}}` instead."
         elif field is None and _is_own_limit(component, key):
-            write = "Use `rate_limit` or `capacity` for a rate. Put any other limit under `ceilings`, with its `use`."
+            write = "Use `rate_limit` or `capacity` for a rate. Put any other limit under `ceilings`, and set `use`."
         else:
             continue
         yield NoEffect(component, route_of_key("settings", key), _BECAUSE, write, shown=f"{key}: {value}")
