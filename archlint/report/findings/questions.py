@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Question, Report, ReportedFinding
     from archlint.report import RenderOptions
 
-LINES = 57
+LINES = 59
 """The lines that a screen aims at."""
 _MOST_LINES = 65
 """The usual questions on the three risks may make it so long."""
