@@ -38,7 +38,7 @@ def assume_messages_matter(*topics: Topic | None) -> tuple[str, ...]:
 def assume_outage_matters(component: Component, analyses: Analyses) -> tuple[str, ...]:
     if stated(component.spec, "tier") is not None or analyses.promises.concern(component):
         return ()
-    return (f"an outage of '{component.label}' is harmful. If not, set {_BEST_EFFORT}",)
+    return (f"a failure of '{component.label}' is harmful. If not, set {_BEST_EFFORT}",)
 
 
 def assume_duplicate_matters(targets: str) -> tuple[str, ...]:

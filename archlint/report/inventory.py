@@ -12,32 +12,37 @@ from archlint.report.style import visible
 
 _WIDTH = 80
 _SET_ASIDE: dict[Role, str] = {
-    "development": "for development",
-    "tests": "for tests",
-    "examples": "in examples",
-    "generated": "generated",
-    "vendored": "vendored",
-    "encrypted": "encrypted",
-    "unused": "unused",
+    "development": "development path",
+    "tests": "test path",
+    "examples": "example path",
+    "generated": "generated path",
+    "vendored": "vendored path",
+    "encrypted": "encrypted path",
+    "unused": "unused path",
 }
 
 
 def what_was_read(contents: Contents, size: str) -> str:
     """Return a sentence on the environment that was read. `size` counts the files and components."""
-    name = _names_that_fit(contents.environments, _WIDTH // 2) or (
-        "production" if contents.is_production else "unnamed"
-    )
+    name = "production" if contents.is_production else "an unnamed environment"
+    if set(contents.environments) - {name}:
+        name = _name_environments(contents.environments, _WIDTH // 2)
     others = _names_that_fit(contents.other_environments, _WIDTH // 2)
     note = "" if contents.is_production else " (not production)"
     return f"Read {name}{note}: {size}." + (f" Other environments (`--env`): {others}." if others else "")
 
 
+def _name_environments(names: Sequence[str], width: int) -> str:
+    """Return `environment 'eu'`, or `environments 'eu', 'us' and 3 more`."""
+    quoted = _names_that_fit([f"'{name}'" for name in names], width)
+    return f"environment {quoted}" if len(names) == 1 else f"environments {quoted}"
+
+
 def productions_not_judged(contents: Contents) -> Iterator[str]:
     """Yield a line that names the other production environments, because a run reads only one."""
     if others := contents.other_productions:
-        noun = "environments" if others[1:] else "environment"
-        names = _names_that_fit([f"'{name}'" for name in others], _WIDTH)
-        yield visible(f"Not checked: production {noun} {names} (use `--env {shell_words(others[0])}`).")
+        names = _name_environments(others, _WIDTH)
+        yield visible(f"Not checked: production {names} (use `--env {shell_words(others[0])}`).")
 
 
 def what_was_not_read(contents: Contents, *, with_environments: bool = True) -> list[str]:
@@ -46,7 +51,7 @@ def what_was_not_read(contents: Contents, *, with_environments: bool = True) -> 
     if groups := _unread_groups(contents):
         example = next((group[0] for group in groups if group[0].advice), groups[0][0])
         forms = ", ".join(counted(len(group), group[0].form) for group in groups)
-        lead = ", such as" if len(contents.of("unread")) > 1 else " at"
+        lead = ". For example:" if len(contents.of("unread")) > 1 else " at"
         lines.append(f"Not read: {forms}{lead} {_path_with_reason(example)}")
     return [visible(line) for line in (*lines, *_set_aside_lines(contents))]
 
@@ -100,13 +105,13 @@ def _set_aside_lines(contents: Contents) -> Iterator[str]:
     """Yield how many files were left out as not production, and advice if no deployment remains."""
     counts = Counter(role for _, role in {(entry.path, entry.role) for entry in contents.of(*_SET_ASIDE)})
     if counts:
-        named = [f"{counts[role]:,} {words}" for role, words in _SET_ASIDE.items() if role in counts]
+        named = [counted(counts[role], noun) for role, noun in _SET_ASIDE.items() if role in counts]
         aside = contents.of(*_SET_ASIDE)
         example = f"{'such as ' if len(aside) > 1 else ''}{aside[0].path}"
-        yield f"Skipped as non-production: {', '.join(named)} ({example})."
+        yield f"Skipped: {', '.join(named)} ({example})."
     if not contents.has_deployment and (aside := contents.of("other-environment", *_SET_ASIDE)):
         path = _likeliest_production(aside).path
-        yield f"Skipped: {path}. If it deploys to production, list it under `roles` in the configuration."
+        yield f"If {path} deploys to production, list it under `roles` in the configuration."
 
 
 def _likeliest_production(aside: Sequence[Entry]) -> Entry:

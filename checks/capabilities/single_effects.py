@@ -176,7 +176,7 @@ def _judge_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
         at=consume,
         field="dedupe",
         message=(
-            f"'{consume.consumer.label}' can receive duplicate messages from '{consume.name}'{reason}{lack}, "
+            f"'{consume.consumer.label}' sometimes receives duplicate messages from '{consume.name}'{reason}{lack}, "
             "so a message may be processed twice"
         ),
         summary=f"'{consume.consumer.label}' may process a message twice",

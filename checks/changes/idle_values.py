@@ -6,7 +6,6 @@ import re
 from collections.abc import Iterator
 
 from archlint.checks.changes.renamed_values import RenamedVariable, renamed_inputs, renamed_key, renamed_variables
-from archlint.checks.object_names import name_address, short_list
 from archlint.checks.summaries import fitting
 from archlint.plugin import INFO, WARNING, Remedy, Unknown, check, either
 from archlint.production.changes import Revisions
@@ -14,6 +13,7 @@ from archlint.production.charts import ChartValue, maybe_read
 from archlint.production.findings import FileFinding
 from archlint.production.identity import Address
 from archlint.production.model import Production
+from archlint.production.naming import name_address, short_list
 from archlint.production.objects import Object
 from archlint.production.parts import Part
 

@@ -6,13 +6,13 @@ import re
 from collections.abc import Iterator
 
 from archlint.checks.changes.differences import bytes_of, differs, edit_of, is_undecided, quoted_values
-from archlint.checks.object_names import name_object
 from archlint.checks.summaries import fitting
 from archlint.plugin import WARNING, Unknown, check, either
 from archlint.production.certainty import is_certain
 from archlint.production.changes import Change, Revisions
 from archlint.production.defaults import default_of
 from archlint.production.findings import FileFinding, key_in_file
+from archlint.production.naming import name_object
 from archlint.production.objects import Object
 from archlint.production.parts import Part
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.checks.changes.differences import attribute
-from archlint.checks.object_names import MAX_NAMED, name_list
 from archlint.checks.summaries import fitting
 from archlint.production.changes import Revisions
 from archlint.production.identity import CLOUDFORMATION, Address
 from archlint.production.model import Impact, Production
+from archlint.production.naming import MAX_NAMED, name_list
 from archlint.production.resources import Resource
 from archlint.production.stores import Store
 from archlint.system.naming import name_flows

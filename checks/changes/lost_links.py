@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TypeVar
 
-from archlint.checks.object_names import name_address, name_list, short_list
 from archlint.checks.summaries import fitting
 from archlint.phrases import abridged
 from archlint.plugin import WARNING, Trait, Unknown, check, either
@@ -14,6 +13,7 @@ from archlint.production.edited_fields import UNCONSUMED, UNPUBLISHED, EditedFie
 from archlint.production.findings import FileFinding, key_in_file
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.links import AddressLink, Consumer, Link, Links, MountLink, QueueLink
+from archlint.production.naming import name_address, name_list, short_list
 from archlint.production.references import broken_references
 
 AnyLink = TypeVar("AnyLink", bound=Link)

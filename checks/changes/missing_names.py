@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.checks.changes.ports import PortUse, broken_ports
-from archlint.checks.object_names import name_address, name_list, name_object, short_list
 from archlint.checks.summaries import fitting
 from archlint.plugin import WARNING, Unknown, check, either
 from archlint.production.changes import Revisions
 from archlint.production.findings import FileFinding, key_in_file
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.model import Reference
+from archlint.production.naming import name_address, name_list, name_object, short_list
 from archlint.production.references import broken_references, redirected_references
 
 _EFFECT_BY_KIND = {"host": "Calls to that host will fail", "Service": "Requests that depend on it will fail"}

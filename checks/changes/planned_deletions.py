@@ -6,11 +6,11 @@ from collections.abc import Iterator
 
 from archlint.checks.changes.leftovers import is_short_lived
 from archlint.checks.changes.losses import consequences, impact_of, loses_data, needed_by
-from archlint.checks.object_names import short_list
 from archlint.checks.summaries import fitting
 from archlint.plugin import INFO, WARNING, Trait, Unknown, check
 from archlint.production.findings import FileFinding
 from archlint.production.model import Production
+from archlint.production.naming import short_list
 from archlint.production.stores import store_at
 
 

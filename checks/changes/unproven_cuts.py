@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from archlint.checks.changes.cuts import Cut, cut_by_deletion, cut_values
 from archlint.checks.changes.queue_names import AbandonedQueue, HalfRename, abandoned_queues, half_renames
 from archlint.checks.changes.value_words import edit_in_words, key_in_words
-from archlint.checks.object_names import name_address, name_list
 from archlint.checks.summaries import fitting
 from archlint.plugin import INFO, Trait, check, either
 from archlint.production.changes import Revisions
 from archlint.production.edited_fields import EditedField
 from archlint.production.findings import FileFinding
+from archlint.production.naming import name_address, name_list
 
 _LOWER_LIMITS = {
     "capacity": "the remaining capacity can handle peak load",

@@ -7,13 +7,13 @@ from collections.abc import Iterator
 from archlint.checks.changes.differences import bytes_of, differs, edit_of, is_undecided, quoted_values
 from archlint.checks.changes.losses import stopped, store_summary
 from archlint.checks.changes.value_pairs import changed_values
-from archlint.checks.object_names import name_object
 from archlint.checks.summaries import fitting
 from archlint.plugin import Trait, Unknown, either
 from archlint.production.certainty import is_certain
 from archlint.production.changes import Revisions
 from archlint.production.findings import FileFinding, key_in_file
 from archlint.production.identity import Address
+from archlint.production.naming import name_object
 from archlint.production.objects import Object
 from archlint.production.resources import Resource
 from archlint.production.stores import store_at

@@ -7,13 +7,13 @@ from collections.abc import Iterator, Sequence
 from archlint.checks.changes import guarded
 from archlint.checks.changes.value_words import edit_in_words, key_in_words
 from archlint.checks.changes.weakenings import Weakening, gives, weakenings
-from archlint.checks.object_names import name_address, short_list
 from archlint.checks.summaries import fitting
 from archlint.plugin import WARNING, Trait, Unknown, check
 from archlint.production.changes import Revisions
 from archlint.production.edited_fields import EditedField
 from archlint.production.findings import FileFinding, key_in_file
 from archlint.production.identity import COMPOSE, TERRAFORM
+from archlint.production.naming import name_address, short_list
 from archlint.production.objects import Object
 from archlint.production.resources import Resource
 from archlint.production.safeguards import NONE, SET, type_of, weakened_safeguard
@@ -21,7 +21,7 @@ from archlint.production.stores import store_at
 
 HARMS = {
     "copies": "a single failure takes it down",
-    "minimum": "a single failure at low load takes it down",
+    "minimum": "a single failure at low load causes an outage",
     "standby": "there is no standby to fail over to",
     "replication": "a single node failure can lose data",
     "zones": "a single zone outage can take it down",

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.checks.object_names import name_object
 from archlint.plugin import ERROR, Unknown, check
 from archlint.production.certainty import is_certain
 from archlint.production.findings import FileFinding
 from archlint.production.model import Production
+from archlint.production.naming import name_object
 from archlint.production.objects import Object
 from archlint.production.parts import Part
 from archlint.production.quantities import is_no_quantity, quantity

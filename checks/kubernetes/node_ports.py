@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.checks.object_names import name_object
 from archlint.plugin import WARNING, NotApplicable, Unknown, check
 from archlint.production.certainty import is_certain
 from archlint.production.containers import protocol_of
 from archlint.production.findings import FileFinding
 from archlint.production.model import Production
+from archlint.production.naming import name_object
 from archlint.production.objects import Object
 from archlint.production.parts import Origin
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.checks.object_names import name_object
 from archlint.checks.summaries import fitting
 from archlint.phrases import listed
 from archlint.plugin import ERROR, INFO, WARNING, NotApplicable, Unknown, check
@@ -12,6 +11,7 @@ from archlint.production.certainty import is_certain, is_whole
 from archlint.production.containers import has_port, is_for_metrics, protocol_of
 from archlint.production.findings import FileFinding
 from archlint.production.model import Production
+from archlint.production.naming import name_object
 from archlint.production.objects import Object
 from archlint.production.parts import Part
 from archlint.production.workloads import WORKING, Workload

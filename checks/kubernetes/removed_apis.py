@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.operations.support import kubernetes_release_date, removal_of
-from archlint.checks.object_names import name_object
 from archlint.checks.summaries import fitting
 from archlint.plugin import WARNING, Unknown, check
 from archlint.production.certainty import is_certain
 from archlint.production.findings import FileFinding
 from archlint.production.model import Production
+from archlint.production.naming import name_object
 from archlint.production.objects import Object
 
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.object_names import name_object
 from archlint.checks.summaries import fitting
 from archlint.plugin import ERROR, Unknown, check, either
 from archlint.production.certainty import is_certain
 from archlint.production.findings import FileFinding
 from archlint.production.model import Production
+from archlint.production.naming import name_object
 from archlint.production.workloads import GRACE, Workload
 
 

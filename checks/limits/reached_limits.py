@@ -337,7 +337,7 @@ def limit_older_than_two_years(component: Component, analyses: Analyses, options
         at=component,
         field="" if next(iter(old.values())).subject.protocol else _field_of_technology(component),
         message=(
-            f"'{component.label}' is near or over limits that may be out of date: "
+            f"'{component.label}' approaches or exceeds limits known only from old documentation: "
             f"{', '.join(map(_describe_old_limit, breaches))}"
         ),
         summary=fitting(

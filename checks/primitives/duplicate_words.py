@@ -643,7 +643,7 @@ def _redelivery_message(duplicate: RepeatedMessage) -> str:
     """Return why the consumer receives duplicates, why nothing stops them, and what it then does twice."""
     consume = duplicate.at
     consumer = f"'{consume.consumer.label}'"
-    event = f"{consumer} can receive duplicate messages from '{consume.name}'"
+    event = f"{consumer} sometimes receives duplicate messages from '{consume.name}'"
     lack = "has no deduplication" if consume.spec.dedupe else "doesn't set `dedupe`"
     outcome = _consequence(duplicate)
     problem = f"{lack}, so it {outcome}"

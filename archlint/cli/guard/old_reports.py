@@ -69,7 +69,7 @@ _TEXT_STARTS = (
     _VERDICT,
     _REMARK,
     _CHANGE_COUNTS,
-    r"For information \(see `--format|Missing information \(|File roles \(override ",
+    r"For information \(`--format|Missing information \(|File roles \(override ",
     r"(?:(?:assumed|Not \w+|Environment|Skipped|Deleted|Other systems read|This change)[:, ]"
     rf"|{_CODE} is no longer checked|[A-Z][\w ]+:(?:.|\n  )+?:\d)"
     rf"(?s:.*)\n(?:{_VERDICT}|{_COUNTS}|{_DATED})",

@@ -66,4 +66,4 @@ def _stake(breach: Breach) -> str:
     allowed = "lower (and unpublished)" if limit.is_set_by_account else show(breach.bound.usable, unit)
     needed = show(breach.measured.value, unit)
     what, name = limit.id.replace("_", " "), breach.subject.component.label
-    return f"'{name}' needs {needed}, but the {what} limit on '{limit.condition.tier}' is {allowed}."
+    return f"'{name}' needs {needed}, but the {what} limit on the {limit.condition.tier} plan is {allowed}."

@@ -215,7 +215,7 @@ def _for_screen(confirmed: Confirmed) -> Confirmed:
     names = [place.name for place in confirmed.places[1:]]
     if not confirmed.answer.is_asked_once or not names:
         return confirmed
-    note = f"(Answer for {listed_names(names, most=_MAX_CANDIDATES_NAMED)} too; archlint won't ask again.)"
+    note = f"What about {listed_names(names, most=_MAX_CANDIDATES_NAMED)}? (This is asked only once.)"
     return replace(confirmed, question=replace(confirmed.question, in_short=note), elsewhere=())
 
 

@@ -164,7 +164,7 @@ def _with_unproven(outcomes: Outcomes, checks: dict[str, Check]) -> Outcomes:
 def _unproven_finding(check: Check, element: Element, needs: tuple[str, ...]) -> Finding:
     """Return the warning that an element cannot be shown safe, placed at the first field that would decide it."""
     if element.kind == IN_FILES:
-        message = f"Can't verify '{element.name}' because the files don't determine {_join_in_backticks(needs)}"
+        message = f"Can't check '{element.name}' because the files don't determine {_join_in_backticks(needs)}"
         remedy = "Set the value in the files, or pass it with `--values` or `--var-file`."
         return Finding(at=element, severity=WARNING, key="unproven", message=message, remedy=remedy)
     entries = [
@@ -173,12 +173,12 @@ def _unproven_finding(check: Check, element: Element, needs: tuple[str, ...]) ->
     if len(entries) > _MAX_NAMED_OWNERS:
         entries[_MAX_NAMED_OWNERS:] = [f"fields on {len(entries) - _MAX_NAMED_OWNERS:,} more"]
     missing = ", and ".join(entries)
-    reason = f"without {missing}" if missing else "from the declared values"
+    reason = f"until you set {missing}" if missing else "with only the declared values"
     return Finding(
         at=element,
         field=next((need for need in needs if has_field(element, need)), ""),
         severity=WARNING,
-        message=f"Can't verify {name_element(element)} {reason}",
+        message=f"Can't run this check on {name_element(element)} {reason}",
         remedy=f"Set {missing}." if missing else f"Run `archlint explain {check.code}` to see what the check needs.",
         cause=f"unproven {check.code} {_join_in_backticks(needs)}",
     )

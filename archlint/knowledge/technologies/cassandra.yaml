@@ -30,7 +30,7 @@ limits:
     scope: partition
     kind: recommended
     measure: partition_size
-    breaks: compacting, repairing and reading the partition fill the heap, and its replicas become hotspots
+    breaks: compactions, repairs and reads exhaust the heap, and the partition's replicas become hotspots
     note: a rule of thumb; compaction warns of larger ones
     confidence: high
     source: *partitions

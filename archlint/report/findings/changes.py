@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.phrases import counted, listed_names
+from archlint.phrases import counted, listed, listed_names
 from archlint.plugin import Severity
 from archlint.records import replace
 from archlint.report.findings.folding import changed_values, place_of
@@ -47,12 +47,12 @@ def coverage_gaps(report: Report, since: Since) -> list[str]:
 
 
 def headline(report: Report, since: Since, detail: str = "") -> str:
-    """Return a summary such as `1 new finding, 2 fixed since main`. `detail` follows the revision."""
-    counts_text = ", ".join(change_counts(report, since, distinct_findings(report.findings)))
-    findings = f"{counts_text or 'no new findings'} since {since.revision}{detail}"
+    """Return a summary such as `1 new finding and 2 fixed since main`. `detail` follows the revision."""
+    counts = change_counts(report, since, distinct_findings(report.findings))
+    findings = f"{listed(counts or ['no new findings'])} since {since.revision}{detail}"
     if gaps := coverage_gaps(report, since):
-        return "; ".join((findings, *gaps) if counts_text else (*gaps, findings))
-    return f"no changes since {since.revision}" if since.is_same and not counts_text else findings
+        return "; ".join((findings, *gaps) if counts else (*gaps, findings))
+    return f"no changes since {since.revision}" if since.is_same and not counts else findings
 
 
 def accepted_by_change(report: Report) -> list[tuple[ReportedFinding, str]]:

@@ -93,7 +93,7 @@ def _heading(report: Report, options: RenderOptions) -> list[str]:
     lines = [paint(line, "strong", options.color) for line in wrapped(_HEADING, options.columns)]
     if report.drafted:
         objective = f" --objective {options.objective}" if options.objective else ""
-        lines += _paragraph(f"To answer, create a manifest with `archlint init --live{objective}`.", options)
+        lines += _paragraph(f"Put your answers in the file created by `archlint init --live{objective}`.", options)
     return lines
 
 

@@ -77,22 +77,22 @@ def _finding_lines(
     ]
     listed += _listed_information(information, report, has_urgent=bool(urgent))
     lines = [line for finding in whole for line in block(finding, sources, options)]
-    is_gate = report.since is not None
     if listed and not options.quiet:
-        heading = f"{'Other findings' if whole else 'For information'} ({_where_to_read_more(listed[0])})"
+        heading = f"{'Other findings' if whole else 'For information'} (`--format full` shows all, with fixes)"
         lines += [paint(line, "strong", options.color) for line in wrapped(heading, options.columns, "", "  ")]
     if listed:
-        lines += [*short_lines(listed, options), ""]
-    elif whole and not is_gate and not options.quiet:
-        more = wrapped(
-            f"For details, use `--format full` or `archlint explain {whole[0].code}`.", options.columns, "", "  "
-        )
-        lines += [*(paint(line, "faint", options.color) for line in more), ""]
+        lines += short_lines(listed, options)
+        lines += [*_hint(f"Run `archlint explain {listed[0].code}` to learn about a check.", options, "  "), ""]
+    elif whole and report.since is None and not options.quiet:
+        lines += [*_hint(f"For details, use `--format full` or `archlint explain {whole[0].code}`.", options), ""]
     return lines
 
 
-def _where_to_read_more(finding: ReportedFinding) -> str:
-    return f"see `--format full` for fixes, or `archlint explain {finding.code}`"
+def _hint(text: str, options: RenderOptions, indent: str = "") -> list[str]:
+    """Return the text as faint lines, or nothing with `--quiet`."""
+    if options.quiet:
+        return []
+    return [paint(line, "faint", options.color) for line in wrapped(text, options.columns, indent, "  ")]
 
 
 def _is_urgent(finding: ReportedFinding, options: RenderOptions) -> bool:

@@ -59,7 +59,7 @@ def _join_findings(system: str, owner: str, findings: list[ReportedFinding]) -> 
         first,
         name=NAME,
         severity=max(finding.severity for finding in findings),
-        message=f"Can't verify {name_owner(owner)} {reason}",
+        message=f"Can't verify that {name_owner(owner)} is safe {reason}",
         remarks=(f"Needed by {codes}",) if fields else (),
         summary=f"can't verify {name_owner(owner)}",
         missing_fields=(MissingFields(system, owner, fields),),

@@ -114,13 +114,13 @@ def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) 
 
     utilisation, capacity_left = supply.used(without_a_zone=True), supply.left * supply.each
     writes_note = f". Writes also use {show(supply.taken, 'fraction')} of each node" if supply.taken else ""
-    resource = {"slots": "workers", "capacity": "load"}.get(supply.resource, supply.resource)
+    resource = "workers" if supply.resource == "slots" else supply.resource
     return Finding(
         at=supply.element,
         field=supply.field,
         severity=severity_of_shortage(component, supply, analyses),
         summary=fitting(
-            f"'{component.label}' {resource} at {show(utilisation, 'fraction')} if a zone fails",
+            f"'{component.label}' is short of {resource} if a zone fails",
             f"losing a zone overloads '{component.label}'",
         ),
         message=(

@@ -607,7 +607,10 @@ def _slow_consumers_remedy(consume: Consume, active: int, per_consumer: float, a
     mean = analyses.load.mean_of_topic_at_least(topic)
     allowed = allowed_lag(consume, analyses.objectives)
     if not isinstance(analyses.load.mean_of_topic(topic), Known) and not exceeds(mean, active * per_consumer):
-        may_wait = "If peaks are short and messages can wait, set the `mean` message rate and a `max_lag`"
+        may_wait = (
+            "If peaks are short and messages can wait, "
+            "declare the average rate (`mean`) and the acceptable delay (`max_lag`)"
+        )
         return either(_advise_consumers(consume, peak / per_consumer), may_wait if allowed is None else "")
     covered = (
         min(peak, USUAL_PEAK * mean) if allowed is None else rate_within_lag(topic, analyses.load, allowed.seconds)

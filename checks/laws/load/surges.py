@@ -192,7 +192,7 @@ def _queue_wait_finding(
         return None
     replica_wait = replica_wait_with(count)
     wait = shared_wait if is_certain else replica_wait
-    queueing = "even with one shared queue" if is_certain else "with one queue per replica"
+    queueing = "even if all replicas share one queue" if is_certain else "with one queue per replica"
     clears = tuple(_replica_clears(service, limit, load, servers_each, service_time)) if is_certain else ()
     more_replicas: Remedy = "Raise `replicas`"
     if clears and (enough := fewest(fits_in_own_queues, int(clears[0].value))):

@@ -51,7 +51,7 @@ _EFFECT_AND_REMEDY = {
     ),
     "not-asynchronous": (
         "Lambda only uses it for asynchronous invocations, and no known trigger is asynchronous",
-        "Remove it.",
+        "Remove this setting.",
     ),
     "not-replicated": (
         "replication isn't configured, so each instance holds different data and none can take over from another",

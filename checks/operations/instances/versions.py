@@ -137,14 +137,12 @@ def version_out_of_support(component: Service | Datastore | Cache | Broker, anal
             target = _upgrade_target(component, field, support, today)
             remedy = "Check which version is running and update the file to match, or upgrade to " + target + "."
         elif support.is_of_all_versions:
-            problem = f"runs {version}, which is retired as of {support.end}, so no version gets fixes any more"
+            problem = f"runs {version}, which was retired by {support.end}, so no version gets fixes any more"
             summary = f"{version} is retired and gets no fixes"
             remedy = "Migrate to a maintained alternative, running both in parallel before you switch."
         else:
             ended = (
-                "was scheduled to leave standard support on"
-                if support.is_announced
-                else "is out of standard support as of"
+                "was scheduled to leave standard support on" if support.is_announced else "had lost standard support by"
             )
             problem = f"runs {version}, which {ended} {support.end}. {_end_of_support_effect(support, kind, today)}"
             summary = fitting(f"{version} on '{component.label}' is out of support", f"{version} is out of support")

@@ -9,7 +9,7 @@ from archlint.importers.sources.kubernetes.annotations import BACKEND_CONFIG, MI
 from archlint.importers.sources.kubernetes.entries import INGRESS_ROUTES, OPENSHIFT_ROUTE, ROUTES
 from archlint.importers.sources.kubernetes.operators import others, postgres, strimzi
 from archlint.importers.sources.kubernetes.retried_writes import SERVICE_PROFILE
-from archlint.importers.sources.kubernetes.telling import name_object
+from archlint.production.naming import name_object
 from archlint.production.objects import Object, Objects
 from archlint.production.parts import Part
 from archlint.production.workloads import KNATIVE, SCALED_OBJECT, SERVING, WORKING

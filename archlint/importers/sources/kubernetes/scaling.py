@@ -11,10 +11,11 @@ from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.quantities import share
 from archlint.importers.drafting.verdicts import state_verdicts
 from archlint.importers.sources.kubernetes.amounts import count_or_share
-from archlint.importers.sources.kubernetes.telling import name_object, note_objects
+from archlint.importers.sources.kubernetes.telling import note_objects
 from archlint.importers.sources.kubernetes.workloads import Workload
 from archlint.phrases import listed_names
 from archlint.production.certainty import Selectors, is_certain
+from archlint.production.naming import name_object
 from archlint.production.objects import Object, Objects
 from archlint.production.parts import Origin, Part
 from archlint.production.selectors import Labelled, Selector, selector_of

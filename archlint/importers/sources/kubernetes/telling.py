@@ -6,11 +6,8 @@ from collections.abc import Sequence
 
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.notes import first_subjects, join_names
+from archlint.production.naming import name_object
 from archlint.production.objects import Object
-
-
-def name_object(item: Object) -> str:
-    return f"{item.plain_kind} '{item.name}'"
 
 
 def note_objects(draft: Draft, items: Sequence[Object], singular: str, plural: str) -> None:

@@ -90,7 +90,7 @@ from archlint.plugin import (
 from archlint.records import replace
 from archlint.time_units import YEAR
 
-_WITHOUT_OBJECTIVE = "an outage is acceptable. This finding is info only because no `slo` applies"
+_WITHOUT_OBJECTIVE = "an outage is acceptable. This finding is info only because no `slo` says otherwise"
 
 _SHORT_WEAKNESSES = {
     Weakness.ONE_INSTANCE: "has only 1 {instance}",

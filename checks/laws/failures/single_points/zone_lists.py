@@ -50,7 +50,10 @@ def in_new_zones(component: Component, count: int) -> Remedy:
             listing = "{" + ", ".join(f"{zone}: {{}}" for zone in new) + "}" if isinstance(known, dict) else all_zones
             in_topology = implied_edit(f'topology.regions["{name}"].zones', listing, from_top=True)
             return (
-                " (" + quoted_edit(f"zones: {all_zones}", component) + ", also listed under `topology`)" + in_topology
+                " ("
+                + quoted_edit(f"zones: {all_zones}", component)
+                + "; add the new zones to `topology` too)"
+                + in_topology
             )
     return ""
 
