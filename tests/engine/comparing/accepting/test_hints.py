@@ -22,7 +22,7 @@ ALLOW = "--allow-new-ignores"
 MANIFEST = "archlint.yaml"
 NOTES = "decisions.md"
 ROOT = Path(__file__).parents[4]
-HINT = re.compile(r"(?:above (\S+):(\d+)|in a file that this change touches): `([^`]*)`")
+HINT = re.compile(r"(?:above (\S+):(\d+)|to any changed file): `([^`]*)`")
 NOT_IGNORABLE = {*MANIFEST_ERRORS, *(f"MAN0{number}" for number in range(11, 17))}
 RISKY = [case for case in all_cases() if case.fires and case.code not in NOT_IGNORABLE]
 
