@@ -109,12 +109,15 @@ def resource_short_after_zone_loss(component: Component, analyses: Analyses, opt
             yield _shortage_finding(component, supply, analyses)
 
 
+_RESOURCE_NOUNS = {"slots": "workers", "rate": "capacity", "pool": "connections", "bulkhead": "bulkhead capacity"}
+
+
 def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) -> Finding:
     from archlint.checks.laws.failures.instance_loss import severity_of_shortage
 
     utilisation, capacity_left = supply.used(without_a_zone=True), supply.left * supply.each
     writes_note = f". Writes also use {show(supply.taken, 'fraction')} of each node" if supply.taken else ""
-    resource = "workers" if supply.resource == "slots" else supply.resource
+    resource = _RESOURCE_NOUNS.get(supply.resource, supply.resource)
     return Finding(
         at=supply.element,
         field=supply.field,
