@@ -24,7 +24,7 @@ STORES = ("datastores", "caches", "brokers")
 DENIAL = re.compile(r"duplicates: harmless|tier: best-effort|delivery: at-most-once|rebuildable: true")
 STATES_HARM = re.compile(r"tier: critical|requires:|transactional:|domain:|duplicates: harmful|rpo:|reservations:")
 STATES_OBJECTIVE = re.compile(r"slo:")
-SAYS_LOSS = re.compile(r"\blos(e|es|t)\b|\bdeleted?\b|without the other")
+SAYS_LOSS = re.compile(r"\blos(e|es|t)\b|\bdeleted?\b|out of sync")
 CASES = [case for case in all_cases() if case.fires and not case.has_files and case.profile == "standard"]
 
 

@@ -52,7 +52,12 @@ def reported(text: str) -> list[ReportedFinding]:
     ("block", "code", "path", "words"),
     [
         ("cache", "CAP010", "caches.prices.ttl", ("for 1h", "at most 1m")),
-        ("ryw", "CAP010", "datastores.accounts.reads_from", ("800ms behind", "flow edit-profile requires")),
+        (
+            "ryw",
+            "CAP010",
+            "datastores.accounts.reads_from",
+            ("lag by up to 800ms", "required by the 'edit-profile' flow"),
+        ),
         ("saga", "PAT020", "transactions.book.steps[bank].undo", ("`charge the card`", "`reserve the seat` (step 3)")),
     ],
 )
@@ -110,5 +115,5 @@ def test_each_block_that_a_manifest_can_show_has_a_pair() -> None:
 
 
 def test_a_summary_with_long_names_ends_with_a_whole_word() -> None:
-    (found,) = reported(HEAD + "reservations: {seats-of-the-summer: {ttl: none}}")
-    assert found.summary == "unsold reservations of seats-of-the-summer ..."
+    (found,) = reported(HEAD + "reservations: {seats-of-the-summer-festival: {ttl: none}}")
+    assert found.summary == "'seats-of-the-summer-festival' reservations ..."

@@ -44,12 +44,12 @@ def test_a_services_own_limit_ends_work_that_nobody_waits_for():
         datastores: {{db: {{}}}}
     """
     passes("LAW064", text.format("2s"))
-    assert "takes up to 5s" in reports("LAW064", text.format("5s"))[0].message
+    assert "can wait up to 5s" in reports("LAW064", text.format("5s"))[0].message
 
 
 def test_a_services_own_limit_cuts_off_its_slow_requests():
     text = "services: {{web: {{timeout: {}, latency: {{p99: 4s}}}}}}"
-    assert "web gives up after 3s" in reports("LIM180", text.format("3s"))[0].message
+    assert "'web' times out after 3s" in reports("LIM180", text.format("3s"))[0].message
     passes("LIM180", text.format("5s"))
 
 
@@ -60,8 +60,8 @@ def test_no_connection_is_idle_for_longer_than_it_lives():
           api: {{idle_timeout: 1m}}
     """
     passes("LAW026", text.format("50s"))
-    assert "keeps them for 5m" in reports("LAW026", text.format("5m"))[0].message
-    assert "keeps them for 10m" in reports("LAW026", text.format("none"))[0].message
+    assert "keeps them open for 5m" in reports("LAW026", text.format("5m"))[0].message
+    assert "keeps them open for 10m" in reports("LAW026", text.format("none"))[0].message
 
 
 def test_reads_stay_on_the_primary_for_as_long_as_replicas_lag():
@@ -72,7 +72,7 @@ def test_reads_stay_on_the_primary_for_as_long_as_replicas_lag():
         flows: {{save: {{entry: web, requires: [ReadYourWrites]}}}}
     """
     passes("CAP010", text.format("3s"))
-    assert "from the primary for 2s after a write" in reports("CAP010", text.format("2s"))[0].message
+    assert "from the primary of 'db' for 2s after a write" in reports("CAP010", text.format("2s"))[0].message
 
 
 BROADCAST = """
@@ -99,7 +99,9 @@ def test_each_instance_of_a_broadcast_must_keep_up_alone():
 
 
 def test_each_instance_of_a_broadcast_makes_the_calls():
-    assert "1k/s" in reports("LIM009", BROADCAST.format(rate="200/s", broadcast="true", partitions=10))[0].message
+    assert (
+        "1k requests/s" in reports("LIM009", BROADCAST.format(rate="200/s", broadcast="true", partitions=10))[0].message
+    )
     passes("LIM009", BROADCAST.format(rate="200/s", broadcast="false", partitions=10))
 
 
@@ -178,6 +180,6 @@ THROUGH_NGINX = """
 
 
 def test_a_caller_waits_for_all_tries_of_a_balancer():
-    assert "takes up to 3s" in reports("LAW064", THROUGH_NGINX.format("timeout", "read"))[0].message
+    assert "can wait up to 3s" in reports("LAW064", THROUGH_NGINX.format("timeout", "read"))[0].message
     passes("LAW064", THROUGH_NGINX.format("error", "read"))
     passes("LAW064", THROUGH_NGINX.format("timeout", "write"))

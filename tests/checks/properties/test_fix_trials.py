@@ -58,7 +58,7 @@ FOLDERS = [*CHECK_FOLDERS, *OTHER_FOLDERS, ROOT / "examples"]
 MANIFEST = re.compile(r"^archlint: 1", re.MULTILINE)
 FIGURE = re.compile(r"(?<![\w./@-])\d+(?:,\d{3})*(?:\.\d+)?[A-Za-z%]*(?:/[a-z]+)?")
 STATEMENT = re.compile(r"`[\w.-]+: [^`]+`")
-PROMISES_LESS = re.compile(r"(?i)(lower|raise) the objective|promise (less|no more)|set an objective|require less")
+PROMISES_LESS = re.compile(r"(?i)(lower|relax) the ('[^']+' )?(SLO|guarantee)|choose an SLO|remove \w+ from `requires`")
 
 DATES = {"failover.proven": datetime.timedelta(0), "expires": datetime.timedelta(days=365)}
 """Fields that a Fix asks for and only the team can fill in, and how long after today a trial dates them."""

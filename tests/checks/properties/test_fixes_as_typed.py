@@ -132,8 +132,8 @@ def test_a_setting_is_quoted_with_its_value_and_its_place(code, text) -> None:
     system = yaml.safe_load(text)
     remedy = remedy_of(system, code)
     component = next(section["it"] for section in system.values() if "it" in section)
-    assert "}` on it" in remedy
-    assert ("remove its `durability`" in remedy) == ("durability" in component)
+    assert "}` on 'it'" in remedy
+    assert ("remove `durability`" in remedy) == ("durability" in component)
     component["settings"] = component.get("settings", {}) | quoted(remedy)["settings"]
     assert findings_of(system, code) == []
 
@@ -145,7 +145,9 @@ def test_a_limit_in_milliseconds_is_also_said_in_minutes() -> None:
     """)
     remedy = remedy_of(system, "LIM002", "LIM003")
     # 50m are 80% of 62.5m, and the next round duration is 90m.
-    assert remedy.startswith("Raise `consumer_timeout` of bus to 90m (`settings: {consumer_timeout: 5400000}`).")
+    assert remedy.startswith(
+        "Raise `consumer_timeout` on 'bus' to 90m (`settings: {consumer_timeout: 5400000}` in the manifest)."
+    )
     system["brokers"]["bus"] |= quoted(remedy)
     assert findings_of(system, "LIM002", "LIM003") == []
 
@@ -153,9 +155,9 @@ def test_a_limit_in_milliseconds_is_also_said_in_minutes() -> None:
 @pytest.mark.parametrize(
     ("technology", "advice"),
     [
-        ("postgresql@12", "Upgrade to `16` (supported until 2028-11-09) or later. Try the upgrade on a copy first."),
-        ("mysql@5.7", "skip no release series"),
-        ("kafka@3.6", "Upgrade to the newest release, which is later than `3.8`."),  # 3.8 ends in 17 days
+        ("postgresql@12", "Upgrade to `16` (supported until 2028-11-09) or later. Test the upgrade on a copy first."),
+        ("mysql@5.7", "don't skip any release series"),
+        ("kafka@3.6", "Upgrade to the latest release (newer than `3.8`)."),  # 3.8 ends in 17 days
     ],
 )
 def test_an_upgrade_lasts_and_fits_its_product(technology, advice) -> None:

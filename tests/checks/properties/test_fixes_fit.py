@@ -38,7 +38,7 @@ services:
 externals: {model: {technology: anthropic}}
 """
     # 80% of 60s are 48s.
-    assert only(body, "LIM180").remedy.startswith("Set `timeout` of front -> agent to 45s")
+    assert only(body, "LIM180").remedy.startswith("Set `timeout` to 45s on the call from 'front' to 'agent'")
 
 
 def test_a_cycle_of_reads_is_not_broken_by_leaving_out_an_answer():
@@ -78,7 +78,7 @@ def test_a_plan_without_the_limit_is_offered():
 services: {app: {load: {peak: 2/s, mean: 5000/day}, calls: [{to: post, access: write}]}}
 externals: {post: {technology: resend, settings: {plan: free}}}
 """
-    assert "`settings.plan`: pro has no published limit" in only(body, "LIM002").remedy
+    assert "`settings.plan` to pro, where no such limit is documented" in only(body, "LIM002").remedy
 
 
 LIMITED = """
@@ -111,5 +111,5 @@ services:
   sender: {replicas: 3, calls: [{to: one, access: write, fallback: {use: alternate, to: two, automatic: false}}]}
 externals: {one: {}, two: {}}
 """
-    assert "until the manual switch" in only(body, "LAW120").remedy
+    assert "until someone switches over" in only(body, "LAW120").remedy
     assert lint(HEAD + body, select=("PRM070",)).findings == ()

@@ -33,9 +33,9 @@ def calling(vendor, **call):
 @pytest.mark.parametrize(
     ("vendor", "start"),
     [
-        ({"technology": "stripe"}, "Send vendor an ID"),
-        ({}, "If vendor honours idempotency keys"),
-        ({"technology": "twilio"}, "If a second notice is worse than a lost one, retry only"),
+        ({"technology": "stripe"}, "Send 'vendor' the same idempotency key"),
+        ({}, "If 'vendor' supports idempotency keys"),
+        ({"technology": "twilio"}, "If a duplicate notification is worse than a lost one, retry only"),
     ],
 )
 def test_a_key_is_advised_outright_only_for_a_provider_that_is_known_to_honour_one(vendor, start):
@@ -51,7 +51,7 @@ def test_both_ways_to_write_once_at_a_provider_end_the_finding(dedupe, key, way)
     manifest["services"]["api"]["consumes"] = [{"from": "bus/orders", "dedupe": dedupe}]
     del manifest["flows"]
     (finding,) = findings(manifest, "PRM072")
-    ways = [quoted_fields(text) for text in finding.remedy.split("If vendor honours no key")]
+    ways = [quoted_fields(text) for text in finding.remedy.split("If 'vendor' doesn't support idempotency keys")]
     assert ways[0] == {"idempotency": {"key": key}}
     manifest["services"]["api"]["calls"][0] |= ways[way]
     assert findings(manifest, "PRM072") == ()
@@ -62,13 +62,13 @@ def test_a_flow_that_is_only_assumed_to_write_is_named_as_an_assumption(call, is
     manifest = calling({"technology": "stripe"}, access="read-write", **call)
     manifest["flows"] = {"buy": {"entry": "api", "retries": {"attempts": 2}}, "browse": {"entry": "api"}}
     (finding,) = findings(manifest, "PRM070")
-    assert any("buy makes this write" in assumption for assumption in finding.also_assumes) == is_assumed
+    assert any("the 'buy' flow makes this write" in assumption for assumption in finding.also_assumes) == is_assumed
 
 
 @pytest.mark.parametrize(
     ("technology", "p99", "words"),
     [
-        ("sqs", "4m", "to 12m,"),
+        ("sqs", "4m", "to 12m to allow for"),
         ("sqs", "4h", "to 5h."),  # 3 x 4h is the most that SQS allows
         ("sqs", "11h", "Split the work"),
     ],
@@ -97,17 +97,21 @@ def test_a_setting_that_holds_a_message_for_longer_ends_the_finding(technology, 
     }
     manifest = {"services": {"api": components["api"]}, "brokers": {"bus": components["bus"]}}
     (finding,) = findings(manifest, "PRM074")
-    components[re.search(r"` on (\w+)", finding.remedy)[1]] |= quoted_fields(finding.remedy)
+    components[re.search(r"` on '(\w+)'", finding.remedy)[1]] |= quoted_fields(finding.remedy)
     assert findings(manifest, "PRM074", "LIM001", "LIM002", "LIM003") == ()
 
 
 @pytest.mark.parametrize(
     ("vendor", "call", "condition"),
     [
-        ({}, {"access": "read"}, "If an old answer of vendor is safe for buy"),
-        ({}, {"access": "write"}, "If buy can answer before vendor has the write"),
-        ({}, {}, "If buy can answer without vendor"),
-        ({"technology": "stripe"}, {"access": "write"}, "If buy must work while vendor is down, add a second provider"),
+        ({}, {"access": "read"}, "If 'buy' can tolerate stale data, serve cached responses while 'vendor' is down"),
+        ({}, {"access": "write"}, "If 'buy' doesn't need to wait for 'vendor'"),
+        ({}, {}, "If 'buy' can work without 'vendor'"),
+        (
+            {"technology": "stripe"},
+            {"access": "write"},
+            "If 'buy' must work while 'vendor' is down, add a second provider",
+        ),
     ],
 )
 def test_a_way_around_a_provider_has_its_condition_and_the_way_to_accept_the_risk(vendor, call, condition):
@@ -120,7 +124,7 @@ def test_a_way_around_a_provider_has_its_condition_and_the_way_to_accept_the_ris
 def test_the_lower_objective_is_a_usual_one_that_leaves_half_of_the_budget(sla, objective):
     manifest = calling({"sla": sla})
     (finding,) = findings(manifest, "LAW102")
-    assert f"objective of buy to {objective} " in finding.remedy
+    assert f"lower the 'buy' SLO to {objective} " in finding.remedy
     assert findings(manifest | {"flows": {"buy": {"entry": "api", "slo": objective}}}, "LAW102", "LAW103") == ()
 
 
@@ -145,7 +149,7 @@ def test_a_lost_zone_names_only_the_flows_that_need_what_it_takes_down():
     services = {"api": {"replicas": 4, "zones": ["a"]}, "admin": {"replicas": 1, "zones": ["a"]}}
     flows = FLOWS | {"edit": {"entry": "admin", "slo": "99.9%"}}
     (finding,) = findings({"flows": flows, "services": services}, "LAW121")
-    assert "takes down api and stops the flow buy," in finding.message
+    assert "'api' runs entirely in zone 'a'. Losing that zone takes down the 'buy' flow for" in finding.message
 
 
 def test_a_second_region_is_advised_for_all_that_a_flow_needs():
@@ -153,8 +157,8 @@ def test_a_second_region_is_advised_for_all_that_a_flow_needs():
     api = {"replicas": 4, "zones": zones, "calls": [{"to": "db"}]}
     store = {"technology": "postgresql", "nodes": 1, "zones": zones[:1]}
     (finding,) = findings({"flows": FLOWS, "services": {"api": api}, "datastores": {"db": store}}, "LAW122")
-    assert "state its time on db" in finding.remedy
-    assert "run api and db in a second region" in finding.remedy
+    assert "set the rebuild time on 'db'" in finding.remedy
+    assert "run 'api' and 'db' in a second region" in finding.remedy
 
 
 def test_three_copies_of_a_topic_bring_no_finding_on_its_in_sync_replicas():
@@ -172,7 +176,7 @@ def test_a_job_keeps_its_restart_and_records_what_it_has_sent():
     manifest = {"jobs": {"debits": {"restart": "on-failure", "calls": [call]}}, "externals": {"bank": {}}}
     (finding,) = findings(manifest, "PRM070")
     assert "restart: none" not in finding.remedy
-    call |= quoted_fields(finding.remedy.partition("If not,")[2])
+    call |= quoted_fields(finding.remedy.partition("If keys aren't supported,")[2])
     assert not findings(manifest, "PRM070")
 
 
@@ -180,7 +184,7 @@ def test_queued_writes_get_a_consumer():
     manifest = calling({"sla": "99%"}, access="write")
     manifest["brokers"] = {"bus": {"topics": {"orders": {}}}}
     (finding,) = findings(manifest, "LAW102")
-    assert "a consumer that sends the queued writes to vendor" in finding.remedy
+    assert "a consumer that replays the writes when 'vendor' recovers" in finding.remedy
 
 
 def test_a_record_moves_above_the_call_that_it_guards():

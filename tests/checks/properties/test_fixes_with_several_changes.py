@@ -58,7 +58,7 @@ services:
     capacity: {concurrency: 100, service_time: 4s}
     memory: {working_set: 300MB, per_request: 50MB, limit: 4GB}
 """
-    assert follow("LAW028", text).startswith("Run 8 replicas of uploads,")
+    assert follow("LAW028", text).startswith("Run 8 replicas of 'uploads',")
 
 
 def test_a_spare_instance_gets_its_consumer() -> None:
@@ -68,7 +68,7 @@ services:
   mailer: {tier: critical, replicas: 3, consumes: [{from: bus/mail, instances: 3, per_instance: 80/s}]}
 brokers: {bus: {topics: {mail: {}}}}
 """
-    assert follow("LAW028", text).startswith("Run 5 replicas of mailer, each with a consumer (`instances: 5`),")
+    assert follow("LAW028", text).startswith("Run 5 replicas of 'mailer', each with a consumer (`instances: 5`),")
 
 
 def test_an_objective_gets_as_many_fallbacks_as_it_takes() -> None:
@@ -82,8 +82,8 @@ externals:
 flows: {buy: {entry: web, slo: 99.9%}}
 """
     assert follow("LAW100", text).endswith(
-        "That alone is not enough: also set `fallback: degrade` on each call to tax, "
-        "and `fallback: {use: cached}` on each call to rates."
+        "That alone isn't enough, so also set `fallback: degrade` on each call to 'tax', "
+        "and `fallback: {use: cached}` on each call to 'rates'."
     )
 
 
@@ -97,7 +97,7 @@ services:
   tax: {replicas: 3, slo: 99.96%}
 flows: {buy: {entry: web, slo: 99.9%}}
 """
-    assert follow("LAW100", text).endswith("also set `fallback: degrade` on each call to prices.")
+    assert follow("LAW100", text).endswith("also set `fallback: degrade` on each call to 'prices'.")
 
 
 def test_a_failover_is_automated_with_the_rollback() -> None:
@@ -107,7 +107,7 @@ datastores: {db: {nodes: 2, failover: {automatic: false}}}
 operations: {response: {acknowledge: 15m, mitigate: 30m}}
 """
     assert follow("LAW105", text).endswith("automatically (`changes.code.rollback: automatic`).")
-    assert "roll back" not in follow("LAW105", text + "changes: {code: {rollback: automatic}}")
+    assert "changes.code.rollback" not in follow("LAW105", text + "changes: {code: {rollback: automatic}}")
 
 
 def test_each_cycle_of_a_group_is_broken() -> None:
@@ -117,7 +117,7 @@ services:
   prices: {calls: [{to: rebates}]}
   rebates: {calls: [{to: checkout}, {to: prices}]}
 """
-    assert follow("LAW126", text).endswith("also set `async: true` on rebates -> checkout.")
+    assert follow("LAW126", text).endswith("also set `async: true` on the call from 'rebates' to 'checkout'.")
 
 
 def test_a_faster_catch_up_comes_with_a_repair_within_the_lag() -> None:
@@ -131,7 +131,7 @@ services:
 brokers: {bus: {technology: kafka, topics: {jobs: {partitions: 6}}}}
 """
     for alternative in (1, 2):
-        assert follow("LAW134", text, alternative).endswith("restart worker automatically within 15m (`own.repair`).")
+        assert follow("LAW134", text, alternative).endswith("restart 'worker' automatically within 15m (`own.repair`).")
     (finding,) = lint(whole(text + "flows: {buy: {entry: web, slo: {completion: 5m}}}"), select=("LAW134",)).findings
     restart = finding.alternatives[0]
     assert restart.text.endswith("within 15m (`own.repair`).")
@@ -158,7 +158,7 @@ services:
 datastores: {catalog: {capacity: {reads: 80/s, writes: 20/s}}}
 """
     sentence = follow("LAW137", text, 2, others=("MAN010",))
-    assert sentence.endswith("Then remove catalog, which nothing else in the manifest uses.")
+    assert sentence.endswith("Then remove 'catalog', which nothing else in the manifest uses.")
     for other_use in (
         "jobs: {import: {every: 1d, calls: [catalog]}}",
         "jobs: {import: {every: 1d, calls: [{to: web, required: false, fallback: {use: alternate, to: catalog}}]}}",
@@ -173,7 +173,7 @@ services: {web: {load: {peak: 900/s}, calls: [{to: orders, access: write, fallba
 datastores: {orders: {nodes: 1}}
 brokers: {bus: {capacity: {rate: 300/s}, topics: {later: {partitions: 3}}}}
 """
-    assert follow("LAW137", text).endswith("until it serves 900/s (`capacity.rate: 900/s` on bus).")
+    assert follow("LAW137", text).endswith("to handle 900/s (`capacity.rate: 900/s` on 'bus').")
 
 
 def test_a_pooler_that_is_a_service_gets_no_pooler() -> None:
@@ -183,7 +183,7 @@ services:
   bouncer: {technology: pgbouncer, replicas: 2, calls: [{to: db, pool: {size: 50}}]}
 datastores: {db: {technology: postgresql, latency: {mean: 25ms}}}
 """
-    assert follow("LIM002", text, others=("LAW021",)).startswith("Raise `max_connections` of db")
+    assert follow("LIM002", text, others=("LAW021",)).startswith("Raise `max_connections` on 'db'")
 
 
 def test_the_size_of_a_pooler_is_edited_in_its_setting() -> None:
@@ -192,8 +192,8 @@ services: {api: {replicas: 9, load: {peak: 3000/s}, calls: [{to: db, through: [b
 networks: {bouncer: {technology: pgbouncer, nodes: 1, settings: {default_pool_size: SIZE}}}
 datastores: {db: {technology: postgresql, latency: {mean: 15ms}}}
 """
-    assert "of bouncer to 60," in follow("LAW021", text.replace("SIZE", "20"), 2)
-    assert follow("LIM002", text.replace("SIZE", "200")).startswith("Let each node of bouncer open at most")
+    assert "on 'bouncer' to 60," in follow("LAW021", text.replace("SIZE", "20"), 2)
+    assert follow("LIM002", text.replace("SIZE", "200")).startswith("Limit each 'bouncer' node to")
 
 
 def test_more_nodes_of_a_pooler_open_no_more_connections() -> None:
@@ -203,7 +203,7 @@ networks: {bouncer: {technology: pgbouncer, nodes: 2, connections: {max: 20}}}
 datastores: {db: {technology: postgresql}}
 """
     sentence = follow("LIM002", text, 2, others=("LAW022",))
-    assert sentence == "Raise `nodes` to 5, and divide the connections to the store among them: 8 for each."
+    assert sentence == "Raise `nodes` to 5, and split the database connections between them (8 each)."
 
 
 def test_a_rebuild_in_another_region_takes_as_long_as_its_restore() -> None:
@@ -213,7 +213,7 @@ services: {web: {replicas: 3, zones: [a, b, c], calls: [db]}}
 datastores: {db: {nodes: 3, zones: [a, b, c], backup: {every: 1h, location: other-region, restore_time: 6h}}}
 flows: {buy: {entry: web, slo: 99.9%}}
 """
-    assert follow("LAW122", text, others=("OPS060",)).endswith("as in `rto: {region: 6h}`.")
+    assert follow("LAW122", text, others=("OPS060",)).endswith("for example `rto: {region: 6h}`.")
 
 
 def test_shards_are_counted_for_the_stated_growth() -> None:
@@ -226,18 +226,23 @@ def test_a_service_behind_a_cache_gets_the_replicas_for_all_reads() -> None:
 caches: {prices: {backed_by: pricing, nodes: 2, replication: none, hit_ratio: 90%, load: {reads: 1000/s}}}
 services: {pricing: {replicas: 4, load: {peak: 100/s}, capacity: {per_replica: 100/s}}}
 """
-    assert follow("PRM112", text) == "Raise the capacity of pricing to 1k/s (10 replicas), enough for an empty cache."
+    assert (
+        follow("PRM112", text)
+        == "Raise the capacity of 'pricing' to 1k/s (10 replicas), enough to handle an empty cache."
+    )
 
 
 def test_the_nodes_of_a_store_share_no_volume() -> None:
     text = whole("datastores: {orders: {nodes: 2, scheduling: {claims: [data]}}}")
     (finding,) = lint(text, select=("OPS097",)).findings
-    assert finding.alternatives[0].sentence == "Give each replica its own volume."
+    assert finding.alternatives[0].sentence == "Use a separate volume for each replica."
 
 
 def test_a_further_copy_comes_with_the_nodes_for_it() -> None:
     text = "datastores: {db: {technology: cockroachdb, nodes: 6, size: SIZE, replication: {mode: quorum, factor: 2}}}"
-    assert follow("LIM004", text.replace("SIZE", "27TiB")).endswith("also raise `nodes` to 9.")
+    assert follow("LIM004", text.replace("SIZE", "27TiB")).endswith(
+        "Also raise `nodes` to 9, so the data per node doesn't grow."
+    )
     assert follow("LIM004", text.replace("SIZE", "1TiB")) == "Raise `replication.factor` to 3."
 
 
@@ -248,7 +253,9 @@ brokers: {bus: {technology: sqs, topics: {jobs: {}}}}
 projections: {orders: {from: bus/jobs, to: view, rebuildable: false}}
 """)
     (finding,) = lint(text, select=("PAT042",)).findings
-    assert finding.remedy.startswith("Take a `backup` of what cannot be rebuilt. Or replace bus/jobs by a log")
+    assert finding.remedy.startswith(
+        "Back up the data that can't be rebuilt (`backup`). Or replace 'bus/jobs' with a log"
+    )
     assert finding.advised == ()
 
 
@@ -258,4 +265,4 @@ services: {api: {replicas: 15, calls: [{to: db, through: [bouncer], pool: {size:
 networks: {bouncer: {technology: pgbouncer, nodes: 3, settings: {max_client_conn: 5000, default_pool_size: 70}}}
 datastores: {db: {technology: postgresql}}
 """
-    assert follow("LIM002", text, others=("LAW029",)).endswith("let them share these (`pool_mode: transaction`).")
+    assert follow("LIM002", text, others=("LAW029",)).endswith("enable transaction pooling (`pool_mode: transaction`).")

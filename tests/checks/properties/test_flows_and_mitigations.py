@@ -45,13 +45,13 @@ def test_a_chain_ends_where_the_flow_does(code):
 
 def test_a_call_of_another_flow_hides_no_inversion():
     body = chain("join", "timeout: 1s", "timeout: 9s", ", {to: other, timeout: 4s}")
-    assert "rooms -> other takes up to 4s" in found("LAW064", body)[0].message
+    assert "'rooms' can wait up to 4s for 'other'" in found("LAW064", body)[0].message
 
 
 def test_a_patient_caller_of_another_flow_hides_no_late_retries():
     body = chain("connect", "timeout: 2s", THRICE).replace("entry: rooms", "entry: other")
     body = body.replace("other: {}", "other: {calls: [{to: rooms, timeout: 1m}]}")
-    assert "give up after 2s" in found("PRM082", body)[0].message
+    assert "time out after 2s" in found("PRM082", body)[0].message
 
 
 def test_each_flow_has_its_own_worst_chain():
@@ -64,7 +64,7 @@ services:
   low: {calls: [{to: end, access: read, in: [b], retries: {attempts: 2}}]}
   end: {}
 """
-    assert "(3 x 2)" in found("PRM083", body)[0].message
+    assert "(3 x 2 attempts across retry layers)" in found("PRM083", body)[0].message
 
 
 def test_clients_and_messages_carry_a_flow():
@@ -85,14 +85,15 @@ services:
   billing: {}
 """
     assert severities("LAW064", body % "9s") == []
-    assert "gives up after 2s" in found("LAW064", body % "2s")[0].message
+    assert "times out after 2s" in found("LAW064", body % "2s")[0].message
 
 
 def test_unlimited_tries_get_no_figure():
     body = "clients: {app: {calls: [{to: web, retries: {attempts: %s, backoff: exponential, jitter: full}}]}}\n"
     body += "services: {web: {}}\n"
-    assert "(unlimited), one request becomes any number of tries" in found("PRM083", body % "unlimited")[0].message
-    assert "(100), one request becomes up to 100 tries" in found("PRM083", body % 100)[0].message
+    message = found("PRM083", body % "unlimited")[0].message
+    assert "(unlimited attempts). When 'web' fails, it receives an unlimited number of calls" in message
+    assert "(100 attempts). When 'web' fails, it receives up to 100 calls" in found("PRM083", body % 100)[0].message
 
 
 def retrying(policy, call="", target="", load="1k/s"):

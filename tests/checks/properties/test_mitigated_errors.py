@@ -256,14 +256,17 @@ def test_one_fact_grades_a_finding(code, body, expected):
     assert severities(code, body) == expected
 
 
-@pytest.mark.parametrize(("access", "tries"), [("write", "15 tries"), ("read", "any number of tries")])
+@pytest.mark.parametrize(("access", "tries"), [("write", "up to 15 calls"), ("read", "an unlimited number of calls")])
 def test_retries_multiply_only_the_operations_that_they_ask_for(access, tries):
     (finding,) = found("PRM083", agents(access=access)) + found("PRM084", agents(access=access))
     assert tries in finding.message
 
 
 def test_a_measurement_that_requests_can_do_without_hides_no_outage_of_the_region():
-    assert "region r costs the most (30m" in found("LAW100", measured("99.995%", ", required: false"))[0].message
+    assert (
+        "The largest contributor is region 'r' (30m"
+        in found("LAW100", measured("99.995%", ", required: false"))[0].message
+    )
 
 
 def test_a_lock_stops_the_flow_that_takes_it_and_is_not_cached():
@@ -278,11 +281,13 @@ flows:
   send: {entry: api, operation: pay, slo: 99.9%}
 """
     (finding,) = found("LAW128", body)
-    assert finding.message.endswith("losing it stops the flow send")
+    assert finding.message.endswith("an outage there takes down the 'send' flow")
     assert "cached" not in finding.remedy
 
 
-@pytest.mark.parametrize(("test", "words"), [("none", "nobody has restored"), ("{on: [other]}", "test leaves out")])
+@pytest.mark.parametrize(
+    ("test", "words"), [("none", "has never been restored"), ("{on: [other]}", "isn't covered by the restore test")]
+)
 def test_an_untested_backup_claims_only_what_is_stated(test, words):
     body = f"datastores: {{db: {{backup: {{every: 1d}}}}, other: {{}}}}\nverification: {{restore_test: {test}}}\n"
     assert words in found("OPS011", body)[0].message

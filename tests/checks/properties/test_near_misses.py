@@ -73,7 +73,7 @@ def test_each_row_has_a_near_miss():
 def test_a_single_replica_is_a_consequence_of_its_single_host(hosts, expected):
     manifest = BUY + f"services: {{web: {{replicas: 1, runs_on: [box]}}, box: {{replicas: {hosts}}}}}"
     findings = lint(whole(manifest), select=("LAW120",)).findings
-    assert {finding.message.split()[0]: finding.is_consequence for finding in findings} == expected
+    assert {finding.component: finding.is_consequence for finding in findings} == expected
 
 
 @pytest.mark.parametrize(("zones", "expected"), [("[a]", ["billing.yaml", "shop.yaml"]), ("[a, b]", ["shop.yaml"])])
@@ -91,7 +91,7 @@ services:
     findings = check_sources(sources, Request(today=TODAY), settings, registry).findings
     assert sorted(finding.file for finding in findings) == expected
     for finding in findings:
-        assert finding.message.startswith("Losing zone a")
+        assert "runs entirely in zone 'a'. Losing that zone" in finding.message
         assert "near" not in finding.message  # far replaces it
 
 
@@ -102,9 +102,9 @@ def questions_for(field, manifest):
 @pytest.mark.parametrize(
     ("consumers", "start"),
     [
-        (8, "Above 14.3%, one partition is full"),  # (100 / 400 - 1 / 8) / (1 - 1 / 8)
+        (8, "Above 14.3%, one partition is saturated"),  # (100 / 400 - 1 / 8) / (1 - 1 / 8)
         # The key alone fills the consumer at 25%. With the other keys of its partition it does so sooner.
-        (1, "Above 15.8%, LAW080 warns. Above 25%, log/sales has a hot partition"),
+        (1, "Above 15.8%, you get a warning (LAW080). Above 25%, 'log/sales' has a hot partition"),
     ],
 )
 def test_the_pace_of_consumers_bounds_the_hottest_key_only_if_they_divide_the_keys(consumers, start):

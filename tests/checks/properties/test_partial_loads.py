@@ -41,8 +41,8 @@ def room(text: str):
 def test_the_default_of_a_publish_warns_from_the_share_that_fills_the_rest() -> None:
     (finding,) = report(SHARDS, "LIM170").findings
     assert finding.severity == WARNING
-    assert "one message for each request of web" in finding.full_message
-    assert "no risk if at most 30% of requests publish" in finding.full_message  # 1,500 / 5,000
+    assert "each 'web' request publishes one message" in finding.full_message
+    assert "safe if at most 30% of requests publish" in finding.full_message  # 1,500 / 5,000
     assert "over 30% of requests publish" in headroom_text(room(SHARDS))
 
 
@@ -67,8 +67,8 @@ def test_two_means_tell_the_share() -> None:
 def test_a_warning_that_needs_the_whole_load_is_kept_by_its_known_part() -> None:
     text = FLOW + "services: {web: {replicas: 6, capacity: {per_replica: 1000/s}}, office: {calls: [web]}}"
     (finding,) = report(text, "LAW130").findings
-    assert "83.3% busy" in finding.message
-    assert "only the load that is stated" in finding.full_message
+    assert "83.3% utilisation" in finding.message
+    assert "no load beyond what is declared" in finding.full_message
 
 
 @pytest.mark.parametrize(
@@ -116,7 +116,11 @@ THRESHOLDS = [
     (_table("technology: cassandra, size: 4GB"), "one key has over 100MB", "Above 100MB"),
     (_table("technology: cosmos-db, size: 1TB"), "one key has over 20GB", "Above 20GB"),
     (_table("technology: cassandra"), "one key has over 100MB data", "Above 100MB"),
-    (_table("technology: mongodb, shards: 3, size: 12.8GB"), "one key has over 128MB", "all new writes go to one"),
+    (
+        _table("technology: mongodb, shards: 3, size: 12.8GB"),
+        "one key has over 128MB",
+        "all new writes to 'db' go to one",
+    ),
     (_table("technology: mongodb, shards: 3, partition_key: {grows: none}"), "over 128MB data", "Above 128MB"),
     (_table("shards: 5, capacity: {writes: 10k/s}"), "one key has over 25%", "Above 25%"),  # (0.4 - 0.2) / 0.8
     (
@@ -145,7 +149,7 @@ def test_the_first_questions_and_headroom_say_where_it_breaks(text: str, words: 
 
 def test_headroom_names_no_room_beyond_an_estimate() -> None:
     text = headroom_text(room(_table("technology: rds, settings: {iops: 1000}")))
-    assert "may be full first: `iops` of db" in text
+    assert "may be full first: `iops` on 'db'" in text
     assert "No load up to" not in text
 
 

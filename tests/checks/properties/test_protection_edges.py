@@ -29,9 +29,21 @@ def assert_says(messages, words):
 @pytest.mark.parametrize(
     ("store", "access", "words"),
     [
-        ("postgresql, nodes: 2, settings: {synchronous_standby_names: 'FIRST 1 (a)'}", "write", "2 of its 2"),
-        ("postgresql, nodes: 3, settings: {synchronous_standby_names: 'FIRST 1 (a)'}", "write", "2 of its 2"),
-        ("postgresql, nodes: 3, settings: {synchronous_standby_names: 'ANY 2 (*)'}", "write", "3 of its 3"),
+        (
+            "postgresql, nodes: 2, settings: {synchronous_standby_names: 'FIRST 1 (a)'}",
+            "write",
+            "has 2 members and needs 2",
+        ),
+        (
+            "postgresql, nodes: 3, settings: {synchronous_standby_names: 'FIRST 1 (a)'}",
+            "write",
+            "has 2 members and needs 2",
+        ),
+        (
+            "postgresql, nodes: 3, settings: {synchronous_standby_names: 'ANY 2 (*)'}",
+            "write",
+            "has 3 members and needs 3",
+        ),
         ("postgresql, nodes: 3, settings: {synchronous_standby_names: 'ANY 1 (a, b)'}", "write", None),
         ("postgresql, nodes: 3, settings: {synchronous_standby_names: '*'}", "write", None),
         ("postgresql, nodes: 2, settings: {synchronous_standby_names: a}", "read", None),
@@ -41,7 +53,7 @@ def assert_says(messages, words):
         ("patroni, nodes: 3, settings: {synchronous_mode: true, synchronous_mode_strict: true}", "write", None),
         ("redis, mode: sentinel, nodes: 3", "write", None),
         ("redis, mode: sentinel, nodes: 2, replication: {voters: 3}", "write", None),
-        ("redis, mode: cluster, nodes: 4, shards: 2", "write", "majority of its 2 shards"),
+        ("redis, mode: cluster, nodes: 4, shards: 2", "write", "with only 2 shards there is no majority"),
         ("redis, mode: cluster, nodes: 6, shards: 3", "write", None),
         ("sqlite, nodes: 3", "read", None),
         ("sqlite, nodes: 3, replication: async", "write", None),
@@ -59,11 +71,11 @@ datastores: {{db: {{technology: {store}, failover: {{automatic: true}}}}}}
 @pytest.mark.parametrize(
     ("worker", "length", "overflow", "words"),
     [
-        ("replicas: 1", 500, "reject-publish", "stops the flow buy after 5s"),
+        ("replicas: 1", 500, "reject-publish", "After a delay of 5s, each failure takes down the 'buy' flow"),
         ("replicas: 1", 30_000, "reject-publish", None),
-        ("replicas: 1", 500, "drop-head", "full after 5s, and then loses messages"),
+        ("replicas: 1", 500, "drop-head", "fills up after 5s and then drops messages"),
         ("replicas: 1", 30_000, "drop-head", None),
-        ("replicas: 2, zones: [a]", 30_000, "reject-publish", "Losing zone a takes down worker"),
+        ("replicas: 2, zones: [a]", 30_000, "reject-publish", "'worker' runs entirely in zone 'a'"),
         ("replicas: 2, zones: [a]", 1_440_000, "reject-publish", None),
         ("replicas: 2, zones: [a, b]", 500, "reject-publish", None),
     ],
@@ -85,8 +97,8 @@ brokers:
 @pytest.mark.parametrize(
     ("call", "words"),
     [
-        ("any_of: [db, spare]", "spare reaches no instance"),
-        ("to: db, fallback: {use: alternate, to: spare}", "spare reaches no instance"),
+        ("any_of: [db, spare]", "'spare' has no running instance"),
+        ("to: db, fallback: {use: alternate, to: spare}", "'spare' has no running instance"),
         ("to: db, fallback: {use: cached, to: web}", None),
     ],
 )
@@ -112,7 +124,7 @@ networks: {{edge: {{technology: haproxy, nodes: 2, zones: [a, b], failover: {{au
     assert_says(warnings(body, "LAW120", "LAW121"), words)
 
 
-@pytest.mark.parametrize(("copies", "words"), [(2, "rejects writes when one copy is missing"), (3, None)])
+@pytest.mark.parametrize(("copies", "words"), [(2, "rejects writes unless all its replicas are up"), (3, None)])
 def test_a_stream_that_commits_by_majority(copies, words):
     body = f"""
 services: {{web: {{replicas: 2, publishes: [{{to: bus/orders}}]}}}}
@@ -121,7 +133,7 @@ brokers: {{bus: {{technology: nats, mode: jetstream, nodes: 3, topics: {{orders:
     assert_says(warnings(body, "LAW120"), words)
 
 
-@pytest.mark.parametrize(("key", "words"), [("country", "by country"), ("orderId", None), ("shop + order", None)])
+@pytest.mark.parametrize(("key", "words"), [("country", "by 'country'"), ("orderId", None), ("shop + order", None)])
 def test_the_name_of_a_key(key, words):
     body = f"""
 services: {{web: {{replicas: 2, publishes: [{{to: log/orders, key: {key}}}]}}}}
@@ -162,11 +174,11 @@ def test_a_reduced_answer_drops_a_write_behind_a_service(transactional, expected
 @pytest.mark.parametrize(
     ("publish", "worker", "queue", "words"),
     [
-        ("", "replicas: 1", "max_age: 1m", "waited for 1m"),
-        ("", "replicas: 1", "settings: {x-message-ttl: 60000}", "waited for 1m"),
-        (", via: outbox", "replicas: 1", "max_age: 1m", "waited for 1m"),
-        ("", "replicas: 2, zones: [a]", "retention: 1h", "Losing zone a takes down worker"),
-        ("", "replicas: 1", "max_age: 290s", "waited for 290s"),
+        ("", "replicas: 1", "max_age: 1m", "expire after 1m"),
+        ("", "replicas: 1", "settings: {x-message-ttl: 60000}", "expire after 1m"),
+        (", via: outbox", "replicas: 1", "max_age: 1m", "expire after 1m"),
+        ("", "replicas: 2, zones: [a]", "retention: 1h", "'worker' runs entirely in zone 'a'"),
+        ("", "replicas: 1", "max_age: 290s", "expire after 290s"),
         ("", "replicas: 1", "max_age: 5m", None),
         ("", "replicas: 2", "max_age: 1m", None),
         ("", "replicas: 1, tier: best-effort", "max_age: 1m", None),
@@ -187,8 +199,8 @@ brokers: {{mq: {{technology: rabbitmq, nodes: 3, topics: {{dead: {{}}, orders: {
 @pytest.mark.parametrize(
     ("broker", "words"),
     [
-        ("kafka, mode: kraft, nodes: 2", "a majority of 2 is 2"),
-        ("kafka@4.0, nodes: 2", "a majority of 2 is 2"),
+        ("kafka, mode: kraft, nodes: 2", "a majority of 2 needs both"),
+        ("kafka@4.0, nodes: 2", "a majority of 2 needs both"),
         ("kafka, mode: kraft, nodes: 2, voters: 3", None),
         ("kafka, mode: kraft, nodes: 3", None),
         ("kafka, mode: zookeeper, nodes: 2", None),
@@ -219,15 +231,15 @@ STANDBY = "postgresql, nodes: 2, failover: {automatic: true}, replication: "
 @pytest.mark.parametrize(
     ("store", "later", "words"),
     [
-        (STANDBY + "async", "bank", "a failover of keys loses"),
+        (STANDBY + "async", "bank", "'keys' replicates asynchronously and loses the newest keys in a failover"),
         (STANDBY + "async", "keys", None),
         (STANDBY + "semi-sync", "bank", None),
         ("postgresql, nodes: 2, replication: async, failover: none", "bank", None),
-        ("sqlite, nodes: 3", "bank", "does not keep all keys in one place"),
+        ("sqlite, nodes: 3", "bank", "doesn't keep all keys in one place"),
         ("sqlite, nodes: 1", "bank", None),
-        ("cassandra, replication: {factor: 3}, settings: {consistency: ONE}", "bank", "does not have the key"),
+        ("cassandra, replication: {factor: 3}, settings: {consistency: ONE}", "bank", "doesn't have the key"),
         ("cassandra, replication: {factor: 3}, settings: {consistency: QUORUM}", "bank", None),
-        ("redis, nodes: 1, settings: {appendonly: 'no'}", "bank", "only in memory"),
+        ("redis, nodes: 1, settings: {appendonly: 'no'}", "bank", "loses its in-memory keys"),
         ("redis, nodes: 1, settings: {appendonly: 'yes', maxmemory-policy: allkeys-lru}", "bank", "may evict"),
         ("redis, nodes: 1, settings: {appendonly: 'yes', maxmemory-policy: noeviction}", "bank", None),
     ],
@@ -375,7 +387,9 @@ datastores: {{db: {{technology: dynamodb, partition_key: {{name: tenant, zipf: {
     assert findings_on(body, "LIM170") == expected
 
 
-@pytest.mark.parametrize(("queue", "words"), [("sqs", "another copy"), ("sqs-fifo", None)])
+@pytest.mark.parametrize(
+    ("queue", "words"), [("sqs", "can redeliver a message regardless of `max_deliveries`"), ("sqs-fifo", None)]
+)
 def test_one_delivery_of_a_queue(queue, words):
     body = f"""
 services:
@@ -387,7 +401,7 @@ externals: {{bank: {{duplicates: harmful}}}}
     assert_says(warnings(body, "PRM072"), words)
 
 
-@pytest.mark.parametrize(("retries", "words"), [(1, "neither knows"), ("none", None)])
+@pytest.mark.parametrize(("retries", "words"), [(1, "neither can see the other's writes"), ("none", None)])
 def test_a_resent_request_and_two_providers(retries, words):
     text = f"""
 flows: {{pay: {{entry: web, retries: {retries}}}}}
@@ -399,7 +413,12 @@ externals: {{first: {{}}, second: {{}}}}
 
 
 @pytest.mark.parametrize(
-    ("proxy", "writes", "words"), [("nginx", "true", "only refused"), ("nginx", "false", None), ("envoy", "true", None)]
+    ("proxy", "writes", "words"),
+    [
+        ("nginx", "true", "can't limit its retries to refused connections"),
+        ("nginx", "false", None),
+        ("envoy", "true", None),
+    ],
 )
 def test_a_proxy_that_retries_connections(proxy, writes, words):
     text = f"""
@@ -440,7 +459,7 @@ brokers: {{log: {{technology: kafka, topics: {{later: {{partitions: 3, max_size:
 @pytest.mark.parametrize(
     ("promise", "fallback", "words"),
     [
-        ("99.9%", "degrade", "99.9% of full answers"),
+        ("99.9%", "degrade", "99.9% full responses"),
         ("99.9%", "{use: default, answer: full}", None),
         ("90%", "degrade", None),
     ],
@@ -480,7 +499,7 @@ brokers: {{log: {{technology: kafka, topics: {{orders: {{partitions: 2}}}}}}}}
     assert_says(warnings(body, "LAW133"), words)
 
 
-@pytest.mark.parametrize(("orders", "words"), [("orders", "only in memory"), ("keys", None)])
+@pytest.mark.parametrize(("orders", "words"), [("orders", "loses its in-memory keys"), ("keys", None)])
 def test_a_guard_before_an_outbox(orders, words):
     text = f"""
 flows: {{pay: {{entry: web, retries: 2}}}}
@@ -513,8 +532,12 @@ def serious(text, *codes):
         ("technology: redis, settings: {maxmemory-policy: volatile-lru}", "ttl: none", None),
         ("technology: redis, settings: {maxmemory-policy: noeviction}", "ttl: 1h", None),
         ("technology: redis, settings: {maxmemory-policy: allkeys-lru}", "ttl: 1h, fencing: true", None),
-        ("technology: redis, settings: {appendonly: 'no'}", "ttl: 1h", "only in memory"),
-        ("nodes: 2, replication: async, failover: {automatic: true}", "ttl: 1h", "a failover of keys"),
+        ("technology: redis, settings: {appendonly: 'no'}", "ttl: 1h", "loses its in-memory keys"),
+        (
+            "nodes: 2, replication: async, failover: {automatic: true}",
+            "ttl: 1h",
+            "'keys' replicates asynchronously and loses the newest keys in a failover",
+        ),
         ("nodes: 2, replication: sync, failover: {automatic: true}", "ttl: 1h", None),
         ("technology: etcd, nodes: 3", "ttl: 1h", None),
     ],
@@ -534,8 +557,8 @@ datastores: {{keys: {{{store}}}}}
 @pytest.mark.parametrize(
     ("topic", "consume", "publish", "key", "words"),
     [
-        ("", "", "", "message_id", "a message that relay publishes again"),
-        ("delivery: at-least-once", "", ", idempotent: true", "offset", "a message that relay publishes again"),
+        ("", "", "", "message_id", "when 'relay' republishes it"),
+        ("delivery: at-least-once", "", ", idempotent: true", "offset", "when 'relay' republishes it"),
         ("", "", "", "order_id", None),
         ("", "", ", via: transaction", "message_id", None),
         ("", "", ", via: outbox", "message_id", None),
@@ -558,7 +581,7 @@ datastores: {{db: {{}}}}
     assert_says([finding.message for finding in serious(text, "PRM072")], words)
 
 
-@pytest.mark.parametrize(("dedupe", "words"), [("{by: order_id}", None), ("{by: message_id}", "a new message_id")])
+@pytest.mark.parametrize(("dedupe", "words"), [("{by: order_id}", None), ("{by: message_id}", "a new 'message_id'")])
 def test_the_id_of_such_a_message_as_a_key(dedupe, words):
     text = f"""
 services:
@@ -575,9 +598,9 @@ externals: {{bank: {{}}}}
 @pytest.mark.parametrize(
     ("delivery", "consume", "call", "words"),
     [
-        ("at-least-once", "", "any_of: [bank, other]", "gets a message of bus/orders again"),
-        ("at-least-once", ", dedupe: {by: order_id}", "any_of: [bank, other]", "gets a message of bus/orders again"),
-        ("at-least-once", "", "any_of: [bank, other], retries: 2", "retries a write"),
+        ("at-least-once", "", "any_of: [bank, other]", "'bus/orders' redelivers a message"),
+        ("at-least-once", ", dedupe: {by: order_id}", "any_of: [bank, other]", "'bus/orders' redelivers a message"),
+        ("at-least-once", "", "any_of: [bank, other], retries: 2", "retries writes"),
         ("at-least-once", "", "any_of: [bank, other], duplicates: harmless", None),
         ("at-least-once", "", "to: bank", None),
         ("at-least-once", ", max_deliveries: 1", "any_of: [bank, other]", None),
@@ -599,8 +622,8 @@ externals: {{bank: {{}}, other: {{}}}}
 @pytest.mark.parametrize(
     ("promise", "fallback", "prices", "words"),
     [
-        (", full_answers: 99.9%", "degrade", "replicas: 2, zones: [a]", "99.9% of full answers"),
-        (", full_answers: 99.9%", "degrade", "replicas: 1, zones: [a]", "99.9% of full answers"),
+        (", full_answers: 99.9%", "degrade", "replicas: 2, zones: [a]", "99.9% full responses"),
+        (", full_answers: 99.9%", "degrade", "replicas: 1, zones: [a]", "99.9% full responses"),
         (", full_answers: 99.9%", "degrade", "replicas: 2, zones: [a, b]", None),
         (", full_answers: 99.9%", "{use: default, answer: full}", "replicas: 2, zones: [a]", None),
         ("", "degrade", "replicas: 2, zones: [a]", None),
@@ -629,7 +652,7 @@ externals: {{bank: {{}}}}
     assert_says([finding.remedy for finding in serious(text, "LAW121")], fields)
 
 
-@pytest.mark.parametrize(("policy", "words"), [("allkeys-lru", "the lock run can vanish"), ("noeviction", None)])
+@pytest.mark.parametrize(("policy", "words"), [("allkeys-lru", "the 'run' lock can be lost"), ("noeviction", None)])
 def test_a_lock_keeps_runs_apart_only_if_its_store_keeps_it(policy, words):
     body = f"""
 services: {{web: {{}}}}

@@ -36,7 +36,7 @@ def test_a_known_design_gets_no_finding(path: Path) -> None:
             "reads_from: primary              # never a replica",
             "reads_from: replicas",
             "CAP010",
-            "reads replicas that are up to 1s behind",
+            "reads from replicas of 'keys' that lag by up to 1s",
         ),
         # Posts of people with millions of followers are merged when they are read, and not copied to each follower.
         ("social-feed", "per_request: 75, parallel: 75", "per_request: 700, parallel: 75", "LAW130", "home-timelines"),
@@ -56,7 +56,7 @@ def test_a_known_design_gets_no_finding(path: Path) -> None:
             "configuration: {scope: cell, steps: [5%, 50%], bake: 10m",
             "configuration: {scope: global, steps: none",
             "SYS011",
-            "reaches all cells at once",
+            "reach all cells at once",
         ),
     ],
     ids=lambda value: value if str(value).isupper() else None,

@@ -7,7 +7,6 @@ from archlint.analysis.costs import usage
 from archlint.analysis.load.lanes import Lane
 from archlint.analysis.operations import buffers
 from archlint.checks.laws.failures import planes
-from archlint.checks.laws.failures.single_points import phrases
 from archlint.testing import lint, whole
 from tests.analysis.limits.test_limits import analyses_of
 
@@ -55,14 +54,6 @@ operations: {independence: {status_page: [monitor]}}
     expected = decisions(text, "OPS024")
     monkeypatch.setattr(Domain, "label", property(lambda domain: f"{domain.kind} '{domain.name}'"))
     assert decisions(text, "OPS024") == expected
-
-
-@pytest.mark.parametrize(("flow", "is_named"), [("web", False), ("buy", True)])
-def test_quotes_around_what_a_single_point_stops(monkeypatch, flow, is_named):
-    monkeypatch.setattr(phrases, "names_of_hits", lambda _: "'quoted'")
-    text = f"services: {{web: {{replicas: 1}}}}\nflows: {{{flow}: {{entry: web, slo: 99.9%}}}}"
-    (finding,) = lint(whole(text), select=("LAW120",)).findings
-    assert ("'quoted'" in finding.summary) is is_named
 
 
 def test_the_words_for_equally_long_outages(monkeypatch):

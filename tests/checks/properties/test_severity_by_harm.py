@@ -110,7 +110,7 @@ def test_a_harmless_write_is_not_named_beside_a_harmful_one():
 brokers: {jobs: {technology: sqs, topics: {ready: {}}}}
 externals: {courier: {}, texts: {}}"""
     (finding,) = findings(text, "PRM072")
-    assert finding.message.endswith(": courier may do the same write twice")
+    assert finding.message.endswith("so it may write to 'courier' twice")
 
 
 @pytest.mark.parametrize(("processing", "milliseconds"), [("4m", 3_600_000), ("10m", 7_200_000)])

@@ -192,7 +192,7 @@ def test_an_outage_leaves_only_the_messages_of_the_jobs_that_need_it(names):
 
 def test_in_names_only_a_topic_that_the_component_consumes():
     (finding,) = lint(jobs({"charge": "order", "thumbnail": "bus/paid"}), select=("MAN004",)).findings
-    assert "`bus/paid` is not an operation, flow or consumed topic" in finding.message
+    assert "Unknown operation, flow or consumed topic 'bus/paid'" in finding.message
 
 
 THREADS = """
@@ -210,7 +210,7 @@ datastores: {{db: {{nodes: 3, replication: quorum}}}}
 
 
 @pytest.mark.parametrize(
-    ("only", "expected"), [("", "stops the flow sign-up"), (", in: [table/mail]", "pauses the work")]
+    ("only", "expected"), [("", "takes down the 'sign-up' flow"), (", in: [table/mail]", "pauses background jobs")]
 )
 def test_no_request_waits_for_a_call_that_only_messages_make(only, expected):
     (finding,) = lint(whole(THREADS.format(only=only)), select=("LAW120",)).findings

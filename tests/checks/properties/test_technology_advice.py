@@ -77,7 +77,7 @@ def test_only_one_plan_of_upstash_can_have_larger_requests(plan, code, can_be_ra
     manifest = calling("caches", f"upstash, settings: {{plan: {plan}}}", "access: write, payload: 15MB")
     (finding,) = lint(manifest, select=LIMITS).findings
     assert (finding.code, "`limits: " in finding.remedy) == (code, can_be_raised)
-    assert "fixed-5gb allows 20MB" in finding.remedy
+    assert "fixed-5gb, which allows 20MB" in finding.remedy
 
 
 def test_no_error_rests_on_a_figure_that_only_others_quote():
@@ -101,15 +101,15 @@ def test_a_model_gets_time_to_answer(provider, call, advised, example):
 
 def test_a_default_timeout_is_that_of_the_sdk():
     (finding,) = lint(calling("externals", "bedrock, latency: {p99: 3m}"), select=LIMITS).findings
-    assert "but the SDK of Amazon Bedrock allows 1m by default" in finding.message
+    assert "but Amazon Bedrock's SDK allows 1m by default" in finding.message
 
 
 @pytest.mark.parametrize(
     ("store", "payload", "advice"),
     [
-        ("algolia, settings: {plan: free}", "14kB", "Split long records"),
-        ("pinecone", "3MB", "Put fewer records into one call"),
-        ("dynamodb", "500kB", "Put the data into object storage"),
+        ("algolia, settings: {plan: free}", "14kB", "Split large records"),
+        ("pinecone", "3MB", "Send fewer records per call"),
+        ("dynamodb", "500kB", "Put the payload in object storage"),
     ],
 )
 def test_a_search_index_gets_no_reference_in_place_of_a_record(store, payload, advice):

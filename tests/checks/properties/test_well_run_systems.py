@@ -77,7 +77,7 @@ services:
 datastores: {db: {nodes: 2, zones: [e1, e2]}, store: {nodes: 2, zones: [w1, w2]}}
 """
     (finding,) = (one for one in found("LAW122", body + FLOW) if one.component == "store")
-    assert "but web needs store in west" in finding.message
+    assert "but 'web' depends on 'store' in 'west'" in finding.message
     assert "queue the write" in finding.remedy
 
 
@@ -542,7 +542,7 @@ services: {web: {replicas: 4, zones: [us-east-1a, us-east-1b]}, ingest: {replica
 flows: {buy: {entry: web, slo: 99.9%}, collect: {entry: ingest, slo: 99.999%}}
 """
     (finding,) = found("LAW122", body)
-    assert "Run ingest and web in a second region" in finding.remedy
+    assert "Run 'ingest' and 'web' in a second region" in finding.remedy
     assert finding.path == "services.web.zones"  # where baselines know it
 
 
@@ -559,7 +559,8 @@ datastores: {{db: {{technology: {technology}, tier: critical}}, index: {{}}}}
 projections: {{search: {{from: db, to: index}}}}
 """
     (finding,) = found("LIM121", body)
-    assert (finding.severity.label, "the slot of capture without" in finding.message) == (severity, True)
+    assert finding.severity.label == severity
+    assert "unlimited WAL for the replication slot used by 'capture'" in finding.message
 
 
 @pytest.mark.parametrize(
@@ -591,7 +592,7 @@ def test_a_cache_that_hides_many_times_the_reads_of_a_database_of_unknown_capaci
     body = f"caches: {{hot: {{backed_by: db, hit_ratio: {hits}, load: {{reads: 1000/s}}}}}}\n"
     findings = found("PRM112", body + "datastores: {db: {tier: critical}}\n")
     assert [(finding.severity.label, finding.summary) for finding in findings] == [
-        ("info", f"db gets {cold} if hot is empty") for cold in expected
+        ("info", f"'db' reads reach {cold} if 'hot' is empty") for cold in expected
     ]
 
 

@@ -12,8 +12,8 @@
         capacity: {reads: 8000/s, writes: 8000/s}
         partition_key: {name: order_date, grows: each-period, hottest: FACT}
   verdicts:
-    - [100%, error, 4k/s, NOT cannot hold]
-    - [2%, warning, 4k/s, cannot hold for the writes]
+    - [100%, error, 4k/s, NOT can't apply]
+    - [2%, warning, 4k/s, can't apply to writes]
 
 - name: a key in order that begins with the time fills the last range
   check: LAW080
@@ -38,8 +38,8 @@
         capacity: {reads: 8000/s, writes: 8000/s}
         partition_key: {name: FACT, grows: each-period}
   verdicts:
-    - [bucket + day, warning, all writes have the same bucket (else state `split`)]
-    - [day + bucket, error, NOT the same bucket]
+    - [bucket + day, warning, "all writes have the same 'bucket'. If not, set `split`"]
+    - [day + bucket, error, NOT all writes have the same]
 
 - name: a share of a key that grows needs the name of the key
   check: LAW080
@@ -64,7 +64,7 @@
         capacity: {reads: 8000/s, writes: 8000/s}
         partition_key: {name: order_date, grows: each-period, hottest: 40%}
   verdicts:
-    - [4000/s, error, 1.6k/s]
+    - [4000/s, error, 1.6k reads/s]
     - [1000/s, nothing]
 
 - name: the key of an index is hot
@@ -78,7 +78,7 @@
         partition_key: {name: order, hottest: 1%}
         indexes: {keys: [{name: seller, hottest: FACT}]}
   verdicts:
-    - [40%, error, 1.6k/s, it is the key of a secondary index]
+    - [40%, error, 1.6k writes/s, This key belongs to a secondary index]
     - [1%, nothing]
 
 - name: only writes that follow a message have the hot key of its topic
@@ -94,7 +94,7 @@
         capacity: {reads: 8000/s, writes: 8000/s}
         partition_key: {name: seller, hottest: 2%}
   verdicts:
-    - ["in: [sell]", warning, the messages of log/sales, 1.6k/s]
+    - ["in: [sell]", warning, The writes come from 'log/sales', 1.6k writes/s]
     - ["in: [edit]", nothing]
     - ["every: 1s", nothing]
 
@@ -106,7 +106,7 @@
     datastores:
       orders: {shards: 8, capacity: {reads: 8000/s, writes: 8000/s}, partition_key: {name: seller, hottest: 2%}}
   verdicts:
-    - ["hottest: 40%", warning, the messages of log/sales]
+    - ["hottest: 40%", warning, The writes come from 'log/sales']
     - ["grows: each-write", nothing]
 
 - name: a hot key passes a second topic that others also fill
@@ -120,7 +120,7 @@
     datastores:
       orders: {shards: 32, capacity: {reads: 32000/s, writes: 32000/s}, partition_key: {name: seller, hottest: 2%}}
   verdicts:
-    - [4000/s, warning, 1.6k/s]
+    - [4000/s, warning, 1.6k writes/s]
     - [1000/s, nothing]
 
 - name: the lock of a row says how long a write holds it
@@ -130,7 +130,7 @@
       stock: {technology: postgresql, load: {reads: 0/s, writes: 500/s}, partition_key: {name: item, hottest: 10%}}
     locks: {item: {scope: row, store: stock, FACT}}
   verdicts:
-    - ["hold: 40ms", warning, 50/s, 25/s, "`hold` of its lock"]
+    - ["hold: 40ms", warning, 50 writes/s, 25/s, the lock's `hold`]
     - ["hold: 10ms", nothing]
     - ["hold: 40ms, rate: 1/s", nothing]
 
@@ -143,7 +143,7 @@
       books: {consumes: [{from: log/sales, instances: 12, per_instance: 1/s, max_lag: 1m}]}
     brokers: {log: {technology: kafka, topics: {sales: {partitions: 12, key: none}}}}
   verdicts:
-    - ["size: 100B", warning, 163 messages in a row, the last waits 130s]
+    - ["size: 100B", warning, 163 messages in a row, the last message waits 130s]
     - ["size: 1kB", nothing]
     - ["", nothing]
 
@@ -166,7 +166,7 @@
       books: {replicas: 2, capacity: {concurrency: 20}, consumes: [{from: queue/sales, per_instance: 200/s, FACT}]}
     brokers: {queue: {topics: {sales: {partitions: 2, ordering: per-key, partition_key: {name: shop, hottest: 30%}}}}}
   verdicts:
-    - ["processing: 100ms", error, 30/s, 10/s]
+    - ["processing: 100ms", error, 30 messages/s, 10/s]
     - ["", asks, processing.mean]
 
 # Which load counts
@@ -183,7 +183,7 @@
         capacity: {reads: 8000/s, writes: 8000/s}
         partition_key: {name: seller, hottest: 40%}
   verdicts:
-    - [4000/s, warning, 1.6k/s]
+    - [4000/s, warning, 1.6k writes/s]
     - [1000/s, nothing]
 
 - name: a stated mean below what is published does not hide slow consumers
@@ -207,7 +207,7 @@
     datastores:
       orders: {shards: 8, capacity: {reads: 8000/s, writes: 8000/s}, partition_key: {name: seller, hottest: 40%}}
   verdicts:
-    - [4000/s, error, 1.6k/s]
+    - [4000/s, error, 1.6k writes/s]
     - [1000/s, nothing]
 
 - name: the stated load of a cache does not hide the hot key behind it
@@ -219,7 +219,7 @@
     datastores:
       orders: {shards: 8, capacity: {reads: 8000/s, writes: 8000/s}, partition_key: {name: seller, hottest: 40%}}
   verdicts:
-    - [8000/s, warning, 1.6k/s]
+    - [8000/s, warning, 1.6k reads/s]
     - [1000/s, nothing]
 
 - name: a mean that is hidden passes a worker on to the next topic
@@ -245,7 +245,7 @@
     brokers: {log: {technology: kafka, capacity: {partition_throughput: 10MB/s}, topics: {sales: {partitions: 2}}}}
   verdicts:
     - ["", error, at least 15MB/s]  # 3,000/s x 10kB / 2
-    - ["rate: 1000/s, size: 10kB", error, gets 20MB/s]
+    - ["rate: 1000/s, size: 10kB", error, receives 20MB/s]
 
 # How fast consumers are
 
@@ -293,8 +293,8 @@
       books: {technology: lambda, capacity: {service_time: 100ms}, consumes: [{from: stream/sales, instances: 2, FACT}]}
     brokers: {stream: {technology: kinesis, topics: {sales: {partitions: 2, load: {peak: 50/s, mean: 50/s}}}}}
   verdicts:
-    - ["", warning, 20/s, a run of books takes one message]
-    - ["batch: 1", error, 20/s, NOT takes one message]
+    - ["", warning, 20/s, each invocation of 'books' handles one message]
+    - ["batch: 1", error, 20/s, NOT handles one message]
 
 - name: each replica reads all of a broadcast, so a lost zone slows none of the others
   check: LAW027
@@ -303,7 +303,7 @@
     services: {books: {replicas: 2, zones: [a, b], consumes: [{from: log/sales, max_lag: 1m, FACT}]}}
     brokers: {log: {technology: kafka, topics: {sales: {partitions: 12}}}}
   verdicts:
-    - ["per_instance: 100/s", info, must handle 150/s, 1 x 100/s]
+    - ["per_instance: 100/s", info, must process messages from 'log/sales' at 150/s, 1 instance x 100/s]
     - ["per_instance: 100/s, instances: 4, broadcast: true", nothing]
 
 # Documented limits
@@ -320,7 +320,7 @@
         load: {reads: 0/s, writes: FACT}
         partition_key: {name: seller, hottest: 20%}
   verdicts:
-    - [10000/s, warning, its partition gets 4k/s, raise `shards` to, NOT and so]
+    - [10000/s, warning, its partition receives 4k/s, raise `shards` to, NOT and update]
     - [5000/s, asks, capacity.writes]
 
 - name: a queue of tasks must deliver its mean
@@ -381,7 +381,7 @@
     services: {web: {FACT}}
     brokers: {bus: {technology: sqs, mode: fifo, topics: {orders: {}}}}
   verdicts:
-    - ["calls: [{to: bus/orders, access: write, rate: 400/s}]", warning, state them under `publishes`]
+    - ["calls: [{to: bus/orders, access: write, rate: 400/s}]", warning, declare that with `batch` under `publishes`]
     - ["publishes: [{to: bus/orders, rate: 400/s}]", warning, "`batch: 10` on each publish"]
 
 - name: a tier has only so many units
@@ -394,7 +394,7 @@
         settings: {tier: standard, maximumThroughputUnits: 10}
         topics: {clicks: {partitions: 100}}
   verdicts:
-    - [35000/s, error, Use a higher tier]
+    - [35000/s, error, Move to a higher tier]
     - [16000/s, error, "maximumThroughputUnits: 20"]
 
 - name: fan-out is advised only for as many readers as a stream registers
@@ -403,8 +403,8 @@
     services: {books: {replicas: FACT, consumes: [{from: stream/sales, broadcast: true}]}}
     brokers: {stream: {technology: kinesis, topics: {sales: {partitions: 1}}}}
   verdicts:
-    - [10, warning, Register the readers]
-    - [60, warning, Let one service read the stream, NOT Register the readers]
+    - [10, warning, Register the consumers]
+    - [60, warning, Read the stream from a single service, NOT Register the consumers]
 
 - name: a pattern that splits a key leaves a warning
   check: LIM001
@@ -439,8 +439,8 @@
   manifest: |  # 10% of 10M records, against 100,000; 80% of that is 0.8%
     datastores: {visits: {technology: cassandra, records: 10M, partition_key: {name: site, hottest: 10%}, FACT}}
   verdicts:
-    - ["", warning, no value has over 0.8% of the records]
-    - ["size: 1GB", warning, no value holds over 8MB]
+    - ["", warning, no key value has more than 0.8% of the records]
+    - ["size: 1GB", warning, no key value holds more than 8MB]
 
 - name: no bucket of time is short enough
   check: LIM160
@@ -453,8 +453,8 @@
         load: {reads: 0/s, writes: FACT}
         partition_key: {name: site, hottest: 50%}
   verdicts:
-    - [100/s, warning, Add a bucket of one minute]
-    - [10000/s, warning, no value holds over, NOT Add a bucket of one]
+    - [100/s, warning, Add a one-minute time bucket]
+    - [10000/s, warning, no key value holds more than, NOT time bucket]
 
 - name: a period without a length does not bound a partition
   check: LIM160
@@ -484,7 +484,7 @@
   manifest: |
     caches: {prices: {keys: 1M, zipf: 0.8, entry_size: FACT, memory: {size: 10MB}, hit_ratio: 90%}}
   verdicts:
-    - [1kB, warning, "holds 10,000 entries"]
+    - [1kB, warning, "has room for 10,000 of the 1,000,000 keys"]
     - [0B, nothing]
 
 - name: a routing key that is split can still be too large
@@ -513,7 +513,7 @@
         capacity: {reads: 8000/s, writes: 8000/s}
         partition_key: {name: seller, hottest: 44%}
   verdicts:  # 44% + 56% / 8 is 51%, and a shard takes 1,000/s
-    - [1500/s, warning, 765/s, use a finer key]
+    - [1500/s, warning, 765/s, use a more granular key]
     - [3000/s, nothing]  # it is full today, which LAW080 reports
 
 - name: a search index grows into its shards only if it states them

@@ -9,8 +9,8 @@
     services: {bill: {technology: lambda, settings: {FACT}, calls: [{to: bank, access: write, retries: none}]}}
     externals: {bank: {}}
   verdicts:
-    - ["", warning, when a failed run starts again, "`MaximumRetryAttempts` (2)"]
-    - ["MaximumRetryAttempts: 1", warning, when a failed run starts again, NOT the default of Lambda]
+    - ["", warning, When a failed run restarts, Lambda's default `MaximumRetryAttempts` of 2]
+    - ["MaximumRetryAttempts: 1", warning, When a failed run restarts, NOT Lambda's default]
     - ["MaximumRetryAttempts: 0", nothing]
 
 - name: a function that mails is told not to start again
@@ -20,7 +20,7 @@
     services: {remind: {technology: lambda, settings: {FACT}, calls: [{to: mail, access: write, retries: none}]}}
     externals: {mail: {technology: smtp}}
   verdicts:
-    - ["", info, "let no failed run start again (`settings: {MaximumRetryAttempts: 0}`)"]
+    - ["", info, "don't restart failed runs (`settings: {MaximumRetryAttempts: 0}`)"]
     - ["MaximumRetryAttempts: 0", nothing]
 
 - name: stages put a write before a retried conflict
@@ -81,7 +81,7 @@
     brokers: {bus: {topics: {orders: {delivery: at-most-once}}}}
     datastores: {db: {}}
   verdicts:
-    - ["", warning, after a crash of its relay]
+    - ["", warning, after its relay crashes]
     - ["idempotency: {key: order_id}", nothing]
 
 - name: the delivery of a topic of another system is not known
@@ -122,8 +122,8 @@
     brokers: {jobs: {mode: job-queues, topics: {all: {delivery: at-least-once}}}}
     externals: {bank: {FACT}}
   verdicts:
-    - ["technology: stripe", info, The job Bill, End the retries within 1d]
-    - ["duplicates: harmful", warning, The job Bill, NOT End the retries]
+    - ["technology: stripe", info, The 'Bill' job, Stop retrying within 1d]
+    - ["duplicates: harmful", warning, The 'Bill' job, NOT Stop retrying]
 
 # What protects it
 
@@ -148,7 +148,7 @@
     externals: {bank: {}}
   verdicts:
     - ["", warning, billing, bank]
-    - [bus/orders, warning, not only for messages]
+    - [bus/orders, warning, for requests as well as messages]
 
 - name: a harmful write on a timer runs twice while a deploy overlaps
   check: PRM070
@@ -157,7 +157,7 @@
       club: {replicas: 1, FACT, calls: [{to: bank, access: write, every: 1d, retries: none}]}
     externals: {bank: {duplicates: harmful}}
   verdicts:
-    - ["tier: critical", warning, a deploy starts the new instance before the old one stops]
+    - ["tier: critical", warning, a deploy starts the new instance before stopping the old one]
     - ["singleton: true", warning, During a deploy]
     - ["deploy: blue-green", warning, the timer fires while both instances run]
     - ["deploy: recreate", nothing]
@@ -215,7 +215,7 @@
     datastores: {db: {}}
     externals: {bank: {}}
   verdicts:
-    - ["in: [browse]", warning, nothing detects the duplicate]
+    - ["in: [browse]", warning, with no idempotency key]
     - ["per_request: 0.5", warning, only some]
     - ["in: [pay]", nothing]
 
@@ -280,7 +280,7 @@
     datastores: {db: {}}
     externals: {bank: {}}
   verdicts:
-    - ["", warning, "worker continues when db knows the key (else state `guard: true` on that call)"]
+    - ["", warning, "'worker' continues when 'db' reports a duplicate key. If it stops, set `guard: true` on that call"]
     - ["guard: false", warning, "NOT `guard: true`"]
     - ["guard: true", nothing]
 
@@ -308,7 +308,7 @@
     brokers: {bus: {topics: {orders: {delivery: at-least-once}}}}
     externals: {bank: {}}
   verdicts:
-    - [receipt_handle, warning, each try has a new receipt_handle]
+    - [receipt_handle, warning, each attempt gets a new 'receipt_handle']
     - [order_id, nothing]
 
 - name: a lock in an embedded store is one for each instance
@@ -340,7 +340,7 @@
     locks: {run: {scope: global, holders: [web], store: memory}}
     datastores: {memory: {durability: memory}, db: {}}
   verdicts:
-    - [db, warning, a crash of memory loses keys]
+    - [db, warning, "'memory' loses its in-memory keys in a crash"]
     - [memory, nothing]
 
 - name: a lock that failed does not keep two runs apart
@@ -350,7 +350,7 @@
     locks: {run: {scope: global, holders: [settle], ttl: 1h, FACT}}
     externals: {bank: {}}
   verdicts:
-    - ["failed: 2026-10-01", warning, the lock run was last seen to fail]
+    - ["failed: 2026-10-01", warning, the 'run' lock failed when last observed]
     - ["proven: 2026-10-01", nothing]
 
 - name: a notice before its record is as bad as the service is critical
@@ -361,8 +361,8 @@
     datastores: {db: {}}
     externals: {mail: {technology: ses}}
   verdicts:
-    - [critical, warning, web changes mail before it writes to db]
-    - [important, info, web changes mail before it writes to db]
+    - [critical, warning, "'web' triggers a side effect in 'mail' before writing to 'db'"]
+    - [important, info, "'web' triggers a side effect in 'mail' before writing to 'db'"]
 
 # How long the protection lasts
 
@@ -394,7 +394,7 @@
       bus: {technology: sqs, mode: fifo, topics: {paid: {}}}
     datastores: {db: {}}
   verdicts:
-    - [10m, warning, forgets the deduplication ID after 5m, relay can publish the message again]
+    - [10m, warning, expires deduplication IDs after 5m, "'relay' can republish a message"]
     - [1m, nothing]
 
 - name: the timers of the instances start further apart than a key lasts
@@ -417,7 +417,7 @@
     services: {web: {calls: [{to: stripe, access: write, timeout: 1s, retries: none, idempotency: {key: order_id}}]}}
     externals: {stripe: {technology: stripe}}
   verdicts:
-    - [18h, warning, End the retries of pay within 1d, save the key in a store of your own]
+    - [18h, warning, Stop retries in the 'pay' flow within 1d, store the idempotency key in your own datastore]
     - [11h, nothing]
 
 - name: a write waits in its fallback for longer than the provider keeps a key
@@ -438,7 +438,7 @@
     brokers: {bus: {topics: {later: {}}}}
     externals: {stripe: {technology: stripe}}
   verdicts:
-    - [2d, warning, from its fallback to bus/later, Let worker look up the result]
+    - [2d, warning, through the fallback to 'bus/later', "In 'worker', check whether a write already succeeded"]
     - [1d, nothing]
 
 - name: a function may run for as long as its lease
@@ -447,7 +447,7 @@
     services: {mailer: {technology: lambda, timeout: 1m, consumes: [{from: work/letters, lease: FACT}]}}
     brokers: {work: {technology: sqs, topics: {letters: {}}}}
   verdicts:
-    - [1m, info, mailer may run for 1m, to 6m, 6 times the timeout]
+    - [1m, info, "'mailer' may run for 1m", to 6m, 6 times the function timeout]
     - [6m, asks, processing.mean]
 
 - name: a worker of Celery on Redis needs a time limit to be judged
@@ -456,7 +456,7 @@
     services: {worker: {technology: celery, settings: {task_acks_late: true}, calls: [redis], FACT}}
     caches: {redis: {technology: redis}}
   verdicts:
-    - ["timeout: 2h", warning, may run for 2h, visibility timeout of 1h]
+    - ["timeout: 2h", warning, may run for 2h, the 1h visibility timeout]
     - ["timeout: 30m", nothing]
     - ["", asks, timeout]
 
@@ -466,8 +466,8 @@
     services: {worker: {consumes: [{from: FACT, commit: before-work, lease: 1m, processing: {mean: 2m}}]}}
     brokers: {bus: {technology: sqs, topics: {orders: {}}}}
   verdicts:
-    - [bus/orders, warning, Commit after the work, Work that takes more than 1m would run twice]
-    - [billing/bus/orders, warning, Commit after the work, NOT would run twice]
+    - [bus/orders, warning, Commit only after processing, anything that takes longer than 1m would run twice]
+    - [billing/bus/orders, warning, Commit only after processing, NOT would run twice]
 
 # A flow that requires each effect once
 
@@ -479,8 +479,8 @@
     datastores: {files: {technology: s3}}
     externals: {bank: {}}
   verdicts:
-    - ["to: bank, retries: 2", info, states no `idempotency`]
-    - ["to: bank, retries: 2, idempotency: {key: attempt_number}", error, each try has a new attempt_number]
+    - ["to: bank, retries: 2", info, doesn't set `idempotency`]
+    - ["to: bank, retries: 2, idempotency: {key: attempt_number}", error, each attempt gets a new 'attempt_number']
     - ["to: bank, retries: none", nothing]
     - ["to: files, retries: 2", nothing]
 
@@ -491,7 +491,7 @@
     services: {web: {calls: [{to: db, access: write, retries: none, idempotency: {key: order_id}}]}}
     datastores: {db: {FACT}}
   verdicts:
-    - ["replication: multi-leader", error, several nodes of db accept writes]
+    - ["replication: multi-leader", error, Several nodes of 'db' accept writes]
     - ["replication: sync", nothing]
     - ["technology: cosmos-db, settings: {enableMultipleWriteLocations: true}", error, two regions accept writes]
     - ["technology: cosmos-db", nothing]
@@ -503,7 +503,7 @@
     services: {web: {calls: [{to: bank, access: write, timeout: 1s, retries: 1, idempotency: FACT}]}}
     externals: {bank: {}}
   verdicts:
-    - [none, error, nothing detects the duplicate]
+    - [none, error, with no idempotency key]
     - ["{key: id, ttl: 1h}", nothing]
 
 - name: what a required single effect asks of a consumer
@@ -517,8 +517,8 @@
     datastores: {db: {}}
   verdicts:
     - ["", asks, delivery]
-    - ["dedupe: none", error, nothing detects the duplicates]
-    - ["dedupe: {by: receipt_handle}", error, each try has a new receipt_handle]
+    - ["dedupe: none", error, doesn't deduplicate them]
+    - ["dedupe: {by: receipt_handle}", error, each attempt gets a new 'receipt_handle']
     - ["dedupe: {by: order_id}", nothing]
 
 - name: work that can be repeated has a single effect
@@ -531,7 +531,7 @@
     brokers: {bus: {topics: {orders: {delivery: at-least-once}}}}
     datastores: {db: {}}
   verdicts:
-    - ["", warning, states no `dedupe`]
+    - ["", warning, doesn't set `dedupe`]
     - ["idempotency: natural", nothing]
 
 - name: a delivery exactly once does not cover a write outside the broker
@@ -544,7 +544,7 @@
     brokers: {bus: {topics: {orders: {delivery: exactly-once}}}}
     datastores: {db: {}}
   verdicts:
-    - ["idempotency: none", error, does not cover db]
+    - ["idempotency: none", error, doesn't cover writes to 'db']
     - ["", asks, idempotency]
     - ["idempotency: natural", nothing]
 
@@ -558,7 +558,7 @@
     brokers: {bus: {topics: {orders: {delivery: FACT}}}}
     datastores: {db: {}}
   verdicts:
-    - [at-least-once, warning, more than once]
+    - [at-least-once, warning, receives duplicate messages]
     - [at-most-once, nothing]
 
 - name: a consumer of transactions must read only what is committed
@@ -570,5 +570,5 @@
       worker: {consumes: [{from: log/orders, dedupe: natural}], settings: {isolation.level: FACT}}
     brokers: {log: {technology: kafka, topics: {orders: {delivery: exactly-once}}}}
   verdicts:
-    - [read_uncommitted, error, records of aborted transactions]
+    - [read_uncommitted, error, records from aborted transactions]
     - [read_committed, nothing]

@@ -9,8 +9,8 @@
     flows: {buy: {entry: web, slo: FACT}}
     services: {web: {replicas: 1, own: {failures: 1/year, repair: 1m}}}
   verdicts:
-    - [100%, error, web has 1 replica]
-    - [99.9%, info, web has 1 replica]  # 1m is less than 1% of the budget
+    - [100%, error, "'web' has only 1 replica"]
+    - [99.9%, info, "'web' has only 1 replica"]  # 1m is less than 1% of the budget
 
 - name: the own availability of a single instance is held against the budget
   check: LAW120
@@ -18,7 +18,7 @@
     flows: {buy: {entry: web, slo: 99.9%}}
     services: {web: {replicas: 1, own: {availability: FACT, repair: 1h}}}
   verdicts:
-    - [99.8%, error, expected downtime is 17.5h a year]  # 0.2% of 8,766h
+    - [99.8%, error, Expected downtime is 17.5h per year]  # 0.2% of 8,766h
     - [99.95%, warning, 50%]
 
 - name: a measurement without a failure bounds the downtime
@@ -27,8 +27,8 @@
     flows: {buy: {entry: web, slo: 99.999%}}
     services: {web: {replicas: 1, measured: {availability: FACT}}}
   verdicts:
-    - [99.9995%..100%, info, expected downtime is 158s a year]  # 0.0005% of 8,766h
-    - [99.9%..100%, warning, expected downtime is 14m a year]  # the default is less than this bound
+    - [99.9995%..100%, info, Expected downtime is 158s per year]  # 0.0005% of 8,766h
+    - [99.9%..100%, warning, Expected downtime is 14m per year]  # the default is less than this bound
 
 - name: a stated recovery exceeds the budget only at the default rate
   check: LAW120
@@ -37,7 +37,7 @@
     services: {web: {replicas: 2, calls: [{to: db, access: write}]}}
     datastores: {db: {nodes: 1, rto: {instance: FACT}}}
   verdicts:
-    - [30m, warning, a default failure rate (2.8 failures a year)]  # 84m
+    - [30m, warning, a default failure rate (2.8 failures per year)]  # 84m
     - [1h, error, NOT a default failure rate (]
 
 - name: a provider that was not seen to fail
@@ -47,8 +47,8 @@
     services: {web: {replicas: 2, calls: [{to: bank, fallback: none}]}}
     externals: {bank: {FACT}}
   verdicts:
-    - ["measured: {availability: 99.999%..100%}", info, it did not fail while it was measured]
-    - ["", info, Nothing replaces bank, NOT while it was measured]
+    - ["measured: {availability: 99.999%..100%}", info, "'bank' had no outages during the measurement period"]
+    - ["", info, There is no fallback for 'bank', NOT during the measurement period]
 
 # What is lost
 
@@ -64,7 +64,7 @@
         settings: {transaction.state.log.replication.factor: 1}
         topics: {orders: {replication_factor: 3}}
   verdicts:
-    - [transaction, warning, the state of its transactions]
+    - [transaction, warning, the transaction state]
     - [direct, nothing]
 
 - name: a promised completion needs the offsets of its consumers
@@ -81,8 +81,8 @@
         settings: {offsets.topic.replication.factor: 1}
         topics: {orders: {replication_factor: 3}}
   verdicts:
-    - ["slo: {completion: 1h}", warning, the offsets of its consumers]
-    - ["", info, the offsets of its consumers]
+    - ["slo: {completion: 1h}", warning, the consumer offsets]
+    - ["", info, the consumer offsets]
 
 - name: work that is sent without waiting must still complete in time
   check: LAW120
@@ -92,8 +92,8 @@
       web: {replicas: 2, calls: [{to: packer, async: true}]}
       packer: {replicas: 1}
   verdicts:
-    - [1m, warning, packer has 1 replica, 1m]
-    - [10m, info, pauses the work]
+    - [1m, warning, "'packer' has only 1 replica", 1m]
+    - [10m, info, pauses background jobs]
 
 - name: a second service of the group takes the messages over
   check: LAW120
@@ -103,7 +103,7 @@
       helper: {replicas: 2, consumes: [{from: bus/orders, group: FACT}]}
     brokers: {bus: {technology: sqs, topics: {orders: {}}}}
   verdicts:
-    - [others, warning, packer has 1 replica, 1m]
+    - [others, warning, "'packer' has only 1 replica", 1m]
     - [packers, info, NOT 1m]
 
 - name: a log deletes what a lost consumer has not read
@@ -116,8 +116,8 @@
     brokers:
       log: {technology: kafka, nodes: 3, topics: {orders: {replication_factor: 3, partitions: 2, max_size: FACT}}}
   verdicts:
-    - [5MB, warning, full after 100s]
-    - [15MB, info, pauses the work]
+    - [5MB, warning, fills up after 100s]
+    - [15MB, info, pauses background jobs]
 
 - name: a queue is held only against a loss whose length is known
   check: LAW124
@@ -132,7 +132,7 @@
         nodes: 3
         topics: {work: {replication_factor: 3, max_length: 100000, settings: {x-overflow: reject-publish}}}
   verdicts:
-    - [rack, warning, Losing rack first takes down packer]
+    - [rack, warning, "'packer' runs entirely in rack 'first'"]
     - [cluster, nothing]
 
 - name: a store behind a cache does not keep the jobs of a broker
@@ -144,7 +144,7 @@
     caches: {redis: {technology: redis, nodes: 1, backed_by: db, on_error: pass-through}}
     datastores: {db: {technology: dynamodb}}
   verdicts:
-    - ["publishes: [jobs/mails]", warning, redis also takes writes that `pass-through` cannot send to its store]
+    - ["publishes: [jobs/mails]", warning, "'redis' also takes writes that `pass-through` can't send to its backing datastore"]
     - ["calls: [{to: redis, access: read}]", info, NOT buy]
 
 - name: a copy that each write waits for is never too far behind
@@ -155,7 +155,7 @@
     datastores:
       db: {nodes: 3, failover: {automatic: true, max_lag: 10s}, replication: {mode: FACT, lag_p99: 1m}}
   verdicts:
-    - [async, warning, may find no successor]
+    - [async, warning, may have no replica that it can promote]
     - [semi-sync, nothing]
 
 - name: a service that scales from zero needs a zone to start in
@@ -164,8 +164,8 @@
     flows: {buy: {entry: web, slo: 99.9%}}
     services: {web: {FACT}}
   verdicts:
-    - ["replicas: {min: 0, max: 4}, zones: [a]", warning, Losing zone a takes down web and stops the flow buy]
-    - ["replicas: {min: 0, max: 4}, zones: [a], technology: lambda", warning, Losing zone a takes down web]
+    - ["replicas: {min: 0, max: 4}, zones: [a]", warning, "'web' runs entirely in zone 'a'. Losing that zone takes down the 'buy' flow"]
+    - ["replicas: {min: 0, max: 4}, zones: [a], technology: lambda", warning, "'web' runs entirely in zone 'a'"]
     - ["replicas: {min: 0, max: 4}, zones: [a, b]", nothing]
     - ["replicas: {min: 0, max: 1}, zones: [a, b]", nothing]
     - ["replicas: 0, zones: [a]", nothing]
@@ -176,8 +176,8 @@
     flows: {buy: {entry: web, slo: 99.9%}}
     services: {web: {replicas: 2, zones: [FACT]}}
   verdicts:
-    - [of-subnet, warning, Losing the zone of subnet]
-    - [subnet, warning, Losing zone subnet]
+    - [of-subnet, warning, runs entirely in the zone of 'subnet']
+    - [subnet, warning, runs entirely in zone 'subnet']
 
 - name: the controller of a failover is lost with the leader
   check: LAW124
@@ -188,7 +188,7 @@
       monitor: {zones: FACT}
     datastores: {db: {nodes: 2, zones: [a, b], primary: a, failover: {automatic: true, controller: monitor}}}
   verdicts:
-    - ["[a]", warning, the failover that should save it]
+    - ["[a]", warning, "'db' and the failover mechanism share zone 'a'"]
     - ["[c]", nothing]
     - ["[a, c]", nothing]
 
@@ -211,9 +211,9 @@
     datastores:
       db: {nodes: 3, zones: [a, b], replication: {mode: quorum, members: [{zone: a}, {zone: b}, FACT]}}
   verdicts:
-    - ["{zone: b}", warning, zone b]
+    - ["{zone: b}", warning, zone 'b']
     - ["{zone: c}", nothing]
-    - ["{count: 1}", warning, zone a]  # without its place, the nodes are spread over `zones`
+    - ["{count: 1}", warning, zone 'a']  # without its place, the nodes are spread over `zones`
 
 - name: fallbacks in one zone are no lost quorum
   check: LAW152
@@ -224,7 +224,7 @@
       first: {technology: etcd, nodes: 3, zones: {a: 2, b: 1}}
       second: {technology: etcd, nodes: 3, zones: {a: 2, b: 1}}
   verdicts:
-    - ["to: first", warning, zone a]
+    - ["to: first", warning, zone 'a']
     - ["any_of: [first, second]", nothing]
 
 - name: alternatives in one zone that each have an objective
@@ -237,8 +237,8 @@
       first: {replicas: 2, zones: [a], slo: 99.9%}
       second: {replicas: 2, zones: [FACT], slo: 99.9%}
   verdicts:
-    - [a, warning, are fallbacks for each other but share zone a]
-    - ["b, c", warning, Losing zone a takes down first, NOT buy]
+    - [a, warning, are fallbacks for each other but share zone 'a']
+    - ["b, c", warning, "'first' runs entirely in zone 'a'", NOT buy]
 
 - name: a store that blocks starts is left to the loss of its host
   check: LAW120
@@ -249,7 +249,7 @@
       stock: {replicas: 2, domains: {host: first}}
     datastores: {config: {nodes: 1, FACT}}
   verdicts:
-    - ["zones: [a]", warning, stops every start of web]
+    - ["zones: [a]", warning, prevents 'web' from starting]
     - ["domains: {host: first}", nothing]
 
 - name: only the flow that promises full answers suffers from reduced ones
@@ -263,7 +263,7 @@
       shop: {replicas: 2, zones: [b, c], calls: [{to: tips, fallback: {use: degrade}}]}
       tips: {replicas: 2, zones: [a]}
   verdicts:
-    - [shop, warning, takes down tips, buy, NOT browse]
+    - [shop, warning, "'tips' runs entirely in zone 'a'", buy, NOT browse]
     - [web, nothing]
 
 # Protections that end
@@ -276,7 +276,7 @@
       web: {replicas: 2, calls: [{to: prices, access: read, fallback: {use: cached, max_age: 10m}}]}
       prices: {replicas: 2, domains: {FACT: first}}
   verdicts:
-    - [rack, warning, covers only 10m of an outage of 3h]
+    - [rack, warning, covers only 10m of an outage that lasts 3h]
     - [cluster, nothing]
 
 - name: a zone that stops a flow is not reported again for its full answers
@@ -288,8 +288,8 @@
       stock: {replicas: 2, zones: [FACT]}
       tips: {replicas: 2, zones: [a]}
   verdicts:
-    - [a, warning, takes down stock, NOT full]
-    - ["b, c", warning, takes down tips, full]
+    - [a, warning, "'stock' runs entirely in zone 'a'", NOT full]
+    - ["b, c", warning, "'tips' runs entirely in zone 'a'", full]
 
 - name: reads from replicas do not wait for a failover
   check: LAW123
@@ -309,7 +309,7 @@
       edge: {kind: gateway, nodes: 2, zones: [b, c], depends_on: [{on: login, fallback: {use: cached, max_age: FACT}}]}
     services: {web: {replicas: 2, zones: [b, c]}, login: {replicas: 2, zones: [a]}}
   verdicts:
-    - [1h, warning, covers only 1h of an outage of 4h, for about 3h]
+    - [1h, warning, covers only 1h of an outage that lasts 4h, for about 3h]
     - [4h, nothing]
 
 - name: a failover outlasts a cached answer, but not a reduced one
@@ -344,7 +344,7 @@
     datastores: {db: {technology: upstash, nodes: 1, settings: {plan: FACT}}}
   verdicts:
     - [free, warning, "plan: pay-as-you-go"]
-    - [pay-as-you-go, warning, NOT Move db to a plan]
+    - [pay-as-you-go, warning, NOT to a plan with a standby]
 
 - name: a cache that writes back cannot simply be passed
   check: LAW120
@@ -364,8 +364,8 @@
     services: {web: {replicas: 2, publishes: [log/orders]}}
     brokers: {log: {technology: kafka, nodes: FACT, topics: {orders: {replication_factor: 1}}}}
   verdicts:
-    - [2, warning, Keep 3 copies, That needs 3 `nodes` of log]
-    - [3, warning, Keep 3 copies, NOT That needs]
+    - [2, warning, Keep 3 replicas, This requires 3 `nodes` in 'log']
+    - [3, warning, Keep 3 replicas, NOT This requires]
 
 # Deployment files show what is connected, but not what a request does
 
@@ -386,8 +386,8 @@
     metadata: {name: tips}
     spec: {replicas: 1, template: {spec: {containers: [{name: tips, image: shop/tips}]}}}
   verdicts:
-    - ["", info, tips has 1 replica, the files do not show which flows need that, accept this]
-    - ["tips: {singleton: true}", info, Only one tips may work at a time, NOT accept this.]
+    - ["", info, "'tips' has only 1 replica", files don't show which flows depend on it, suppress this finding]
+    - ["tips: {singleton: true}", info, "Add a leader lock to 'tips', because only one instance may be active", NOT suppress this finding]
     - ["web: {calls: [{to: tips, required: false}]}", nothing]
     - ["tips: {domains: {host: box}}", nothing]
 
@@ -405,9 +405,9 @@
     metadata: {name: web}
     spec: {replicas: 2, template: {spec: {containers: [{name: web, image: shop/web}]}}}
   verdicts:
-    - ["depends_on: [{on: nat, required: false}]", info, nat is the only NAT gateway of web]
-    - ["depends_on: [{on: nat}]", warning, Losing zone a, stops the flow buy]
-    - ["calls: [{to: bank, through: [nat]}]", warning, Losing zone a, stops the flow buy]
+    - ["depends_on: [{on: nat, required: false}]", info, "'nat' is the only NAT gateway for 'web'"]
+    - ["depends_on: [{on: nat}]", warning, runs entirely in zone 'a', takes down the 'buy' flow]
+    - ["calls: [{to: bank, through: [nat]}]", warning, runs entirely in zone 'a', takes down the 'buy' flow]
 
 - name: a NAT gateway in each zone
   check: LAW121
@@ -421,5 +421,5 @@
     metadata: {name: web}
     spec: {replicas: 2, template: {spec: {containers: [{name: web, image: shop/web}]}}}
   verdicts:
-    - ["[a]", info, nat is the only NAT gateway of web]
+    - ["[a]", info, "'nat' is the only NAT gateway for 'web'"]
     - ["[a, b]", nothing]
