@@ -160,7 +160,7 @@ def _expired_key_finding(
     return Finding(
         at=edge,
         field=field,
-        message=_expired_key_message(edge, show(window.seconds, "s"), _duration(repeats)),
+        message=_expired_key_message(edge, show(window.seconds, "s"), _duration(edge, repeats)),
         summary=fitting(_expired_key_summary(edge), "deduplication keys expire too early"),
         exposure=None if is_endless or not window.seconds else repeats.seconds / window.seconds,
         evidence=tuple(evidence),
@@ -198,14 +198,17 @@ def _expired_key_message(edge: Call | Consume | Publish, key_lifetime: str, dura
     )
 
 
-def _duration(repeats: RepeatWindow) -> str:
+def _duration(edge: Call | Consume | Publish, repeats: RepeatWindow) -> str:
     """Return how long repeats can come, as "forever" or a phrase such as "for at least 2h"."""
     if math.isinf(repeats.seconds):
         return "forever"
     time = f"for {'at least ' if repeats.missing else ''}{show(repeats.seconds, 's')}"
     if repeats.queue is not None:
         return f"{time} through the fallback to '{repeats.queue.name}'"
-    return time if repeats.flow is None else f"{time} by the '{repeats.flow.label}' flow"
+    if repeats.flow is None:
+        return time
+    flow = f"the '{repeats.flow.label}' flow"
+    return f"{time} by {flow}" if isinstance(edge, Call) else f"{time} when {flow} retries"
 
 
 def _end_repeats_sooner(

@@ -38,7 +38,7 @@ EXPIRES = Gap(
     "expires",
     Condition.DURATION,
     "it is forgotten before the last repeat",
-    "forgets the {what} after {lifetime}",
+    "so a late {repeat} is {outcome}",
 )
 TAKES_NO_KEY = Gap(
     "takes no key",
