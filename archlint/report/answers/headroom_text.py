@@ -142,7 +142,7 @@ def _doubts(headroom: Headroom, open_rows: int) -> Iterator[str]:
         subject = "It" if len(names) == 1 else "Each"
         yield f"No load is known of {listed(names, most=3)}. {subject} is full if {idle[0].condition}"
     if headroom.not_compared:
-        yield f"Not compared, and may be full first: {listed(headroom.not_compared, most=3)}"
+        yield f"Not checked, so something else may be full first: {listed(headroom.not_compared, most=3)}"
     if headroom.partly_known:
         yield f"May be full earlier, because the peak is not fully known: {listed(headroom.partly_known, most=4)}"
     if headroom.assumed_loads:
