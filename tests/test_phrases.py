@@ -1,6 +1,15 @@
 import pytest
 
-from archlint.phrases import abridged, counted, first_few, listed, with_full_stop
+from archlint.phrases import (
+    abridged,
+    as_sentence,
+    counted,
+    first_few,
+    listed,
+    listed_names,
+    upper_first,
+    with_full_stop,
+)
 
 
 @pytest.mark.parametrize(
@@ -33,3 +42,22 @@ def test_only_a_count_of_one_is_singular():
 
 def test_a_full_stop_is_added_only_to_an_open_sentence():
     assert [with_full_stop(text) for text in ("a", "a.", "a?", "a!")] == ["a.", "a.", "a?", "a!"]
+
+
+def test_names_are_quoted_but_their_count_is_not():
+    assert listed_names(["eu"]) == "'eu'"
+    assert listed_names(["eu", "us"], "or") == "'eu' or 'us'"
+    assert listed_names(["a", "b", "c", "d"], most=3) == "'a', 'b' and 2 more"
+
+
+@pytest.mark.parametrize(
+    ("clause", "capitalised", "sentence"),
+    [
+        ("no SLO is set", "No SLO is set", "No SLO is set."),
+        ("'db' is down", "'db' is down", "'db' is down."),
+        ("is it down?", "Is it down?", "Is it down?"),
+        ("", "", ""),
+    ],
+)
+def test_only_the_first_character_is_capitalised(clause, capitalised, sentence):
+    assert (upper_first(clause), as_sentence(clause)) == (capitalised, sentence)

@@ -13,8 +13,8 @@ if TYPE_CHECKING:
 
 END = """\
 1 error, 1 warning, 1 info in 1 file, 14 components
-Judged as of 2026-11-15 with 30 checks.
-Failed: errors fail this run.
+Ran 30 checks as of 2026-11-15.
+Failed.
 """
 
 

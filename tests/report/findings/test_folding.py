@@ -83,7 +83,7 @@ def test_another_risk_of_the_same_cause_is_named_and_keeps_its_fix_in_full(
         causes=(("probe",),), code="ABC009", severity=Severity.WARNING, message="no timeout", hint="Add a timeout."
     )
     report = make_report(first, second)
-    assert "  Fix: Add a probe.\n  Also warning ABC009 at shop.archlint.yaml:5: no timeout\n" in render(
+    assert "  Fix: Add a probe.\n  Also ABC009 (warning) at shop.archlint.yaml:5: no timeout\n" in render(
         report, "text", RenderOptions()
     )
     assert "Add a timeout" in render(report, "full", RenderOptions())

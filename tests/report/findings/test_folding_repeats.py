@@ -26,8 +26,8 @@ def shown(body, code, format):
 @pytest.mark.parametrize("defaults", ["", "defaults: {call: {idempotency: none}}\n"])
 def test_a_repeat_with_another_fix_has_its_own_line(format, defaults):
     text = shown(CHARGES + defaults, "PRM070", format)
-    assert re.search(r"PRM070 at `?a.yaml:\d.*instances? of dues", text)
-    assert "Also in" not in text
+    assert re.search(r"Also PRM070 (\(warning\) )?at `?a.yaml:\d.*(instances of 'dues'|'dues' instances)", text)
+    assert "Also applies to" not in text
 
 
 @pytest.mark.parametrize("format", ["full", "markdown"])
@@ -39,7 +39,7 @@ def test_longer_formats_have_its_fix(format):
 def test_findings_from_one_default_share_a_line(format):
     body = "defaults: {service: {replicas: 1}}\nservices: {a: {calls: [b]}, b: {}}\n"
     text = shown(body + "flows: {buy: {entry: a, slo: 99.9%}}", "LAW120", format)
-    assert re.findall(r"Also.*", text) == ["Also in a."]
+    assert re.findall(r"Also.*", text) == ["Also applies to 'a'."]
 
 
 def test_a_finding_that_is_not_whole_lists_its_repeats(make_finding, make_report):

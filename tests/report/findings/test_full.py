@@ -44,15 +44,15 @@ def test_a_finding_shows_its_line_its_arithmetic_and_its_remedy(
           = see: https://example.org/ABC001
 
         1 error in 1 file, 14 components
-        Judged as of 2026-11-15 with 30 checks.
-        Failed: errors fail this run.
+        Ran 30 checks as of 2026-11-15.
+        Failed.
         """)
 
 
 def test_nothing_found_still_says_what_was_looked_at(make_report: MakeReport) -> None:
     assert full(make_report()) == dedent("""\
         no findings in 1 file, 14 components
-        Judged as of 2026-11-15 with 30 checks.
+        Ran 30 checks as of 2026-11-15.
         Passed.
         """)
 
@@ -67,7 +67,7 @@ def test_values_that_clear_different_severities_say_which(make_report: MakeRepor
 def test_an_unproven_finding_names_what_is_not_stated(make_report: MakeReport, make_finding: MakeFinding) -> None:
     missing = MissingFields("shop", "checkout", ("load.peak", "latency.mean"))
     text = full(make_report(make_finding(unproven=True, missing_fields=(missing,))))
-    assert ": Can't verify 'checkout' without `latency.mean` and `load.peak`\n" in text
+    assert ": Can't verify that 'checkout' is safe without `latency.mean` and `load.peak`\n" in text
     assert "  = note: Needed by ABC001\n" in text
 
 
@@ -86,7 +86,7 @@ def test_lines_break_at_lf_crlf_and_cr_only(make_report: MakeReport, make_findin
 def test_suppressed_findings_are_counted_and_left_out(make_report: MakeReport, make_finding: MakeFinding) -> None:
     text = full(make_report(make_finding(suppressed=Suppressed("inline", "known"))))
     assert text.startswith("no findings in 1 file")
-    assert "2026-11-15 with 30 checks; 1 finding suppressed." in text
+    assert "30 checks as of 2026-11-15; 1 finding suppressed." in text
 
 
 def test_assumptions_and_faults_are_named_before_the_counts(make_report: MakeReport) -> None:
@@ -97,7 +97,7 @@ def test_assumptions_and_faults_are_named_before_the_counts(make_report: MakeRep
     assert full(make_report(assumptions=("services.a.replicas=3",), faults=faults)).startswith(
         "assumed: services.a.replicas=3\n"
         "fault: check ABC001 failed: failed on service `a`: ZeroDivisionError: division by zero\n"
-        "fault: plug-in own of archlint-own 1.2 failed: ImportError: no module\n"
+        "fault: plug-in own from archlint-own 1.2 failed: ImportError: no module\n"
         "no findings in"
     )
 

@@ -83,8 +83,7 @@ def test_a_finding_has_its_fix_in_the_open_and_its_figures_folded(
 
 def test_a_clean_report_is_two_lines(make_report: MakeReport) -> None:
     assert markdown(make_report()) == (
-        "### archlint: passed, no findings in 1 file, 14 components\n\n"
-        "<sub>Judged as of 2026-11-15 with 30 checks.</sub>\n"
+        "### archlint: passed, no findings in 1 file, 14 components\n\n<sub>Ran 30 checks as of 2026-11-15.</sub>\n"
     )
 
 
@@ -173,7 +172,7 @@ def test_findings_of_one_cause_are_one_with_all_their_ignores(
         "error shop.archlint.yaml:1 ABC001: it breaks.",
         "Also at shop.archlint.yaml:2 (checkout), shop.archlint.yaml:3 (checkout).",
         "Fix: Fix it.",
-        "To accept it, write above each of shop.archlint.yaml:1, shop.archlint.yaml:2 and shop.archlint.yaml:3: "
+        "To suppress it, add this above each of shop.archlint.yaml:1, shop.archlint.yaml:2 and shop.archlint.yaml:3: "
         "# archlint: ignore[ABC001] REASON.",
     ]
 
@@ -182,8 +181,8 @@ def test_findings_without_room_for_their_whole_form_keep_their_ignores(
     make_report: MakeReport, make_finding: MakeFinding
 ) -> None:
     text = markdown(make_report(*(stopping(make_finding, n, f"{n} " + "x" * 300) for n in range(1, 91))))
-    assert "More findings:" in text
-    assert re.findall(r"write above shop.archlint.yaml:(\d+)", text) == [str(n) for n in range(1, 91)]
+    assert "Other findings:" in text
+    assert re.findall(r"add this above shop.archlint.yaml:(\d+)", text) == [str(n) for n in range(1, 91)]
 
 
 def test_a_large_report_fits_into_a_comment_and_says_what_it_leaves_out(
@@ -194,23 +193,23 @@ def test_a_large_report_fits_into_a_comment_and_says_what_it_leaves_out(
     since = Since("main", files=files, switched_off=tuple(f"check {n} is off" for n in range(1000)))
     text = markdown(make_report(*findings, since=since, note_records=(Note("n" * 100),) * 1000))
     assert LARGEST_COMMENT * 0.8 < len(text) < LARGEST_COMMENT - 1000
-    assert f"No room for {1000 - text.count('**error**')} findings, none worse than these" in text
-    assert f"Not judged for {1000 - text.count('Not judged:')} more reasons" in text
+    assert f"\n{1000 - text.count('**error**')} findings not shown, none more severe than these" in text
+    assert f"More files were not checked, for {1000 - text.count('Not checked:')} other reasons" in text
 
 
 def test_all_files_that_are_not_judged_are_named_in_the_open(make_report: MakeReport) -> None:
     files = tuple(FileVerdict(f"{n}.bicep", "not-judged", "it has no reader", "describe it") for n in range(7))
     assert page_of(markdown(make_report(since=Since("main", files=files)))).lines == [
-        "archlint: incomplete, 7 files not judged",
-        f"Not judged: {', '.join(file.file for file in files)} (it has no reader; describe it).",
-        "Compared with main. A file that is not judged stops no change (--fail-on-not-judged changes that).",
+        "archlint: incomplete, 7 files not checked",
+        f"Not checked: {', '.join(file.file for file in files)} (it has no reader). Describe it.",
+        "Compared with main. Unchecked files don't block a change unless you pass --fail-on-not-judged.",
     ]
 
 
 def test_suppressed_findings_are_left_out_and_counted(make_report: MakeReport, make_finding: MakeFinding) -> None:
     text = markdown(make_report(make_finding(suppressed=Suppressed("inline"))))
     assert text.startswith("### archlint: passed, no findings in 1 file")
-    assert "30 checks; 1 finding suppressed" in text
+    assert "30 checks as of 2026-11-15; 1 finding suppressed" in text
     assert "ABC001" not in text
 
 

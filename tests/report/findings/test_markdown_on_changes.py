@@ -97,13 +97,14 @@ def test_the_edit_behind_a_stop_is_told_once(comment_on, edit, old_value):
     assert shown.startswith("### archlint: failed, 1 new finding")
     assert (shown.count(old_value), comment.count(old_value)) == (1, 1)
     assert (shown.count("- Fix: "), shown.count("# archlint: ignore[")) == (1, 1)
-    assert "Needs a look" not in comment
+    assert "Needs review" not in comment
 
 
 def test_another_edit_on_the_line_of_a_cause_is_not_lost(comment_on):
     comment = comment_on(("{key: order_id}", "none"), ("timeout: 2s", "timeout: 1500ms"))
-    assert r"- Cause: `idempotency` of web -&gt; stripe goes from {key: order\_id} to none." in open_lines(comment)
-    assert "- Changed: `timeout` of web -&gt; stripe goes from 2s to 1500ms" in comment.partition("<details>")[2]
+    call = "'web' -&gt; 'stripe'"
+    assert rf"- Cause: `idempotency` on {call} changes from {{key: order\_id}} to none." in open_lines(comment)
+    assert f"- Changed: `timeout` on {call} changes from 2s to 1500ms" in comment.partition("<details>")[2]
 
 
 def test_the_screen_names_the_mapping_that_becomes_none(comment_on):
@@ -113,17 +114,19 @@ def test_the_screen_names_the_mapping_that_becomes_none(comment_on):
 def test_removed_data_needs_the_first_look(comment_on):
     accepted = ("replicas: 4", "replicas: 1  # archlint: ignore[LAW120] a trial")
     lines = open_lines(comment_on(("99.9%", "99.8%"), accepted, *NO_CARTS))
-    assert lines[0].startswith("### archlint: passed, 1 accepted finding")
-    items = lines[lines.index("**Needs a look**") + 1 :][:4]
-    assert [item.partition(":")[0] for item in items] == ["- Removed", "- Accepted", "- Weakened", "- Lowered"]
-    assert "datastore carts" in items[0]
+    assert lines[0].startswith("### archlint: passed, 1 finding suppressed")
+    items = lines[lines.index("**Needs review**") + 1 :][:4]
+    assert [item.partition(":")[0] for item in items] == ["- Removed", "- Suppressed", "- Weakened", "- Lowered"]
+    assert "datastore 'carts'" in items[0]
     assert items[1].endswith("Reason: a trial")
 
 
 def test_a_pass_with_nothing_to_look_at_is_two_lines(comment_on):
     heading, line = comment_on(("timeout: 2s", "timeout: 1500ms")).strip().split("\n\n")
-    assert heading == "### archlint: passed, no new finding"
-    assert line.startswith("Changed: `timeout` of web -&gt; stripe goes from 2s to 1500ms (`archlint.yaml:11`). <sub>")
+    assert heading == "### archlint: passed, no new findings"
+    assert line.startswith(
+        "Changed: `timeout` on 'web' -&gt; 'stripe' changes from 2s to 1500ms (`archlint.yaml:11`). <sub>"
+    )
     assert not heading.startswith(QUIET_HEADINGS)
 
 
@@ -132,7 +135,7 @@ def test_the_second_line_of_a_larger_pass_unfolds(comment_on):
     comment = comment_on(("datastores:", f"{call}  search: {{replicas: 3}}\ndatastores:"))
     assert len(open_lines(comment)) == 1
     assert "<details><summary>1 service and 1 call added</summary>" in comment
-    assert "- Added: service search" in comment
+    assert "- Added: service 'search'" in comment
     assert comment.endswith("</details>\n")
 
 
@@ -163,4 +166,4 @@ def test_a_deleted_manifest_is_named_from_the_root(gate, monkeypatch):
     commit({"shop/archlint.yaml": SHOP, "shop/README.md": ""})
     monkeypatch.chdir("shop")
     Path("archlint.yaml").unlink()
-    assert "- Removed: system shop (`shop/archlint.yaml:1`)." in open_lines(gate("--allow-empty"))
+    assert "- Removed: system 'shop' (`shop/archlint.yaml:1`)." in open_lines(gate("--allow-empty"))

@@ -40,8 +40,8 @@ def test_planted_faults_stand_in_the_order_of_their_repair(tmp_path):
     expected = ["CAP010" if code in ("PRM070", "PRM072") else code for code in FAULTS]
     assert [finding.code for finding in shown] == expected
     duplicates = [finding.summary for finding in shown if finding.code == "CAP010"]
-    assert "write of checkout twice" in duplicates[0]
-    assert "process events/payments twice" in duplicates[1]
+    assert duplicates[0] == "writes to 'ledger' may be duplicated"
+    assert duplicates[1] == "'fulfilment' may process a message twice"
     assert f"error {shown[0].code}" in render(report, "text", RenderOptions()).splitlines()[0]
 
 
@@ -77,8 +77,8 @@ def test_a_call_that_hangs_does_not_repeat_its_write(attempts):
 
 def test_a_backup_in_the_same_zone_is_called_so():
     (finding,) = planted("datastores.ledger.backup.location=same-zone")
-    assert finding.summary == "ledger shares a zone with its backup"
-    assert "losing region eu-west-1" in finding.message
+    assert finding.summary == "'ledger' shares a zone with its backup"
+    assert "losing region 'eu-west-1'" in finding.message
 
 
 @pytest.mark.parametrize(("required", "severity"), [("true", "error"), ("false", "warning")])

@@ -146,8 +146,12 @@ def test_ten_questions_get_a_line_to_write_and_the_rest_is_counted(make_report):
     ("route", "value", "note"),
     [
         ("services.web.calls[db].retries.attempts", "2", "; `calls[db]` is the call to 'db'"),
-        ("services.web.consumes[bus/a].batch", "2", "; `consumes[bus/a]` is an entry in that list"),
-        ("services.web.calls[db]", "{to: db, timeout: 1s}", "; the `calls[db]` value replaces that list entry"),
+        ("services.web.consumes[bus/a].batch", "2", "; `consumes[bus/a]` is the entry that reads from 'bus/a'"),
+        (
+            "services.web.calls[db]",
+            "{to: db, timeout: 1s}",
+            "; replace the whole 'db' entry in `calls` with the value shown",
+        ),
         ("brokers.bus.topics.a.partition_key.hottest", "1%", ", one level per dot"),
         ('brokers.bus.settings["min.isr"]', "2", '; `["min.isr"]` is a single key'),
         ("flows", "{buy: {entry: shop}}", None),
@@ -195,7 +199,7 @@ def test_many_warnings_get_one_line_for_each_check_and_take_none_from_an_error(m
     assert [line for line in text(report) if line.startswith("  0")] == [
         "  01.yaml:5:5: error AAA001 db is single",
         "  02.yaml:5:5: error AAA001 db is single",
-        "  01.yaml:5:5: warning AAA002 db is single (and 38 more of this check)",
+        "  01.yaml:5:5: warning AAA002 db is single (and 38 more like this)",
     ]
 
 
@@ -230,11 +234,11 @@ def test_the_gate_says_how_to_accept_each_finding_that_is_not_whole(make_finding
 @pytest.mark.parametrize(
     ("severity", "options", "verdict"),
     [
-        (ERROR, {}, "Failed: errors fail this run."),
-        (WARNING, {}, "Passed: only errors fail (--fail-on warning changes that)."),
-        (WARNING, {"fail_on": "warning"}, "Failed: warnings and errors fail this run."),
-        (INFO, {"fail_on": "warning"}, "1 info. Passed."),
-        (ERROR, {"fail_on": "never"}, "Passed: no finding fails this run"),
+        (ERROR, {}, "Failed: 1 error."),
+        (WARNING, {}, "Passed: 1 warning. Use `--fail-on warning` to fail on warnings."),
+        (WARNING, {"fail_on": "warning"}, "Failed: 1 warning. Warnings also fail this run."),
+        (INFO, {"fail_on": "warning"}, "Passed: 1 info."),
+        (ERROR, {"fail_on": "never"}, "Passed: 1 error. Findings don't fail this run (`--fail-on never`)."),
     ],
 )
 def test_the_last_lines_say_whether_the_run_passed(make_finding, make_report, severity, options, verdict):
@@ -242,21 +246,21 @@ def test_the_last_lines_say_whether_the_run_passed(make_finding, make_report, se
 
 
 @pytest.mark.parametrize(
-    "given",
+    ("given", "shown"),
     [
-        {"assumptions": ("services.web.replicas = 2",)},
-        {"uncompared_ceilings": ("`iops` of db", "`iops` of logs", "`iops` of carts")},
-        {"without_limits": ("search (Solr)",)},
+        ({"assumptions": ("services.web.replicas = 2",)}, "services.web.replicas = 2"),
+        ({"uncompared_ceilings": ("`iops` on 'db'", "`iops` on 'logs'", "`iops` on 'carts'")}, "`iops` on 'db'"),
+        ({"without_limits": ("search (Solr)",)}, "technology limits ('search')"),
     ],
 )
-def test_a_screen_without_findings_names_what_it_rests_on_and_is_known_as_a_report(make_report, given):
+def test_a_screen_without_findings_names_what_it_rests_on_and_is_known_as_a_report(make_report, given, shown):
     screen = "\n".join(text(replace(make_report(), **given)))
-    assert next(iter(given.values()))[0] in screen
+    assert shown in screen
     assert is_report(screen, "text")
 
 
 def test_a_check_that_fails_is_no_pass(make_report):
-    assert "Failed: not all checks could run." in flat(text(make_report(faults=(Fault("check", "ABC001", "broke"),))))
+    assert "Failed: some checks couldn't run." in flat(text(make_report(faults=(Fault("check", "ABC001", "broke"),))))
 
 
 @pytest.mark.tier("ci")
@@ -285,4 +289,4 @@ def test_every_error_of_a_manifest_is_shown_with_its_own_line(tmp_path):
 
 
 def test_an_unknown_technology_is_shown_with_the_nearest_name(tmp_path):
-    assert "nearest: `postgresql`" in screen_of("datastores: {db: {technology: postgersql}}\n", tmp_path)
+    assert "did you mean `postgresql`?" in screen_of("datastores: {db: {technology: postgersql}}\n", tmp_path)

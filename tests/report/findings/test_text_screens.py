@@ -73,13 +73,16 @@ def test_each_finding_has_its_name_and_its_marked_line(name, columns):
 @pytest.mark.parametrize("format", TEXT_FORMATS)
 def test_all_text_formats_end_with_the_verdict(format, profile):
     text = render(report_of("tickets", profile), format, RenderOptions(show_unknown=True))
-    assert "Failed: errors fail this run." in text.splitlines()[-1]
+    verdict = r"Failed: \d errors?, \d warnings, \d info\." if format == "text" else r"Failed\."
+    assert re.fullmatch(verdict, text.splitlines()[-1])
     assert "pairs" not in text
     assert is_report(text, format)
 
 
 @pytest.mark.tier("ci")
-@pytest.mark.parametrize(("configuration", "outcome"), [("", "Passed: only"), ('fail-on = "warning"', "Failed: warn")])
+@pytest.mark.parametrize(
+    ("configuration", "outcome"), [("", "Passed: 4 warnings"), ('fail-on = "warning"', "Failed: 4 warnings")]
+)
 def test_the_page_for_reviews_has_the_verdict_of_the_screen(configuration, outcome, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     Path("archlint.toml").write_text(configuration)
@@ -88,7 +91,7 @@ def test_the_page_for_reviews_has_the_verdict_of_the_screen(configuration, outco
     verdict = capsys.readouterr().out.splitlines()[-1]
     assert outcome in verdict
     assert main(["report"]) == 0
-    assert verdict in capsys.readouterr().out
+    assert verdict in re.sub("</?code>", "`", capsys.readouterr().out)
 
 
 def test_a_source_and_an_assumption_have_their_own_lines_without_ids():
@@ -115,7 +118,8 @@ def test_the_marked_line_shows_no_secret():
 )
 def test_a_pass_without_a_workload_is_not_plain(text, is_plain):
     last_line = screen(lint(HEAD + text, select=("LAW120",))).splitlines()[-1]
-    assert last_line.endswith("Passed." if is_plain else "Passed, but no workload (a service or a job) was read.")
+    assert last_line.startswith("Passed: no findings")
+    assert last_line.endswith("1 component." if is_plain else "No service or job was found to check.")
 
 
 @pytest.mark.parametrize("name", NAMES)
@@ -138,7 +142,8 @@ def test_strict_shows_each_component_once_and_machine_formats_keep_each_warning(
     unproven = [finding for finding in report.findings if finding.unproven]
     for format in ("text", "concise"):
         text = render(report, format, RenderOptions())
-        owners = [kind + name for kind, name in re.findall(r"not-shown-safe\]?\s+Can't verify (\w+ )?'(\S+)'", text)]
+        named = re.findall(r"not-shown-safe\]?\s+Can't verify that (\w+ )?'(\S+)'", text)
+        owners = [kind + name for kind, name in named]
         assert len(owners) == len(set(owners)) < len(unproven)
         assert {entry.owner for finding in unproven for entry in finding.missing_fields} <= set(owners)
     assert render(report, "json", RenderOptions()).count('"unproven": true') == len(unproven)

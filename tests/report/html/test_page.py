@@ -117,7 +117,7 @@ flows: {buy: {entry: api, peak: 200/s, slo: 99%}, ask: {entry: help, peak: 1/s, 
     assert read.text("tr")[1].startswith("buyMissed overloaded at peak99%")
     assert "0.5x api capacity" in read.text("td")
     (main,) = read.text("main")
-    parts = ("Worst loss", "api is full at the stated peak", "Cost not known", "Fix first", "Failed: errors fail")
+    parts = ("Worst loss", "api is full at the stated peak", "Cost not known", "Fix first", "Failed: 1 error")
     assert sorted(parts, key=main.index) == list(parts)
 
 

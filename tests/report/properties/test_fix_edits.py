@@ -35,7 +35,7 @@ def test_set_takes_each_edit_of_the_json_report(tmp_path, capsys) -> None:
         [{"path": "services.web.calls[db].hedge", "value": "none"}],
         [{"path": "services.web.calls[db].idempotency.key", "value": "request_id"}],
     ]
-    assert finding["fixes"][1]["text"].startswith("Send a key")
+    assert finding["fixes"][1]["text"].startswith("Send the same idempotency key")
     for fix in finding["fixes"]:
         options = [f"--set={edit['path']}={edit['value']}" for edit in fix["edits"]]
         assert report_of(SHOP, tmp_path, capsys, "--format", "json", *options)["findings"] == []
