@@ -134,4 +134,5 @@ def test_a_pipeline_is_not_green_for_ever(shop: Repository) -> None:
     shop.environment["GITHUB_BASE_REF"] = "main"
     assert "LAW120" in shop.pre_commit("run", "--all-files").stdout
     shop.environment["GITHUB_BASE_REF"] = "not-fetched"
-    assert "`git fetch` gets" in shop.pre_commit("run", "--all-files").stdout  # the clone is not shallow
+    # The clone is not shallow.
+    assert "run `git fetch` to get remote branches" in shop.pre_commit("run", "--all-files").stdout

@@ -321,7 +321,7 @@ def test_the_hook_for_changes_stops_only_the_commit_that_adds_a_risk(user: User)
     adopted = shop.commit({"archlint.yaml": manifest})
     assert (adopted.returncode, outcome(adopted.stdout)) == (0, "Passed"), adopted.stdout
     unread = shop.commit({"prod.tfvars": "zones = 1\n"})
-    assert (unread.returncode, "Not judged: prod.tfvars" in unread.stdout) == (0, True), unread.stdout
+    assert (unread.returncode, "Not checked: prod.tfvars" in unread.stdout) == (0, True), unread.stdout
     stopped = shop.commit({"compose.yaml": compose.replace("4", "1")})
     assert (stopped.returncode, outcome(stopped.stdout)) == (1, "Failed"), stopped.stdout
     assert "replicas was 4" in " ".join(stopped.stdout.split())

@@ -215,7 +215,7 @@ def test_the_shell_tells_findings_from_what_was_not_judged(state: str, folder: P
     said = {
         "risky": "findings, see archlint.md",
         "safe": "no finding",
-        "no manifest": "not judged: archlint ended with 2",
+        "no manifest": "not checked: archlint exited with 2",
     }
     assert said[state] in result.stdout
     assert (folder / "archlint.md").exists() == (state != "no manifest")
@@ -475,11 +475,11 @@ def test_a_pull_request_has_one_comment(change: Path, host: Any, machine: Machin
     assert len(host.notes) == 2
     assert "### archlint: failed, 1 new finding" in host.notes[1]
     (change / "archlint.yaml").write_text(str(STATES["safe"]), encoding="utf-8")
-    assert "comment replaced" in run_job("github with a comment", change, there).log
+    assert "comment updated" in run_job("github with a comment", change, there).log
     assert "### archlint: passed, nothing to report" in host.notes[1]
     (change / "archlint.toml").write_text("broken", encoding="utf-8")
     assert run_job("github with a comment", change, there).exit_code == 2
-    assert "this change was not judged" in host.notes[1]
+    assert "this change was not checked" in host.notes[1]
     assert {path for _, path in host.asked} == {
         "/user", "/repos/shop/web/issues/7/comments", "/repos/shop/web/issues/comments/1"}  # fmt: skip
 
@@ -495,7 +495,7 @@ def test_a_fork_without_rights_fails_no_build(change: Path, host: Any, machine: 
     (change / "archlint.yaml").write_text(str(STATES["safe"]), encoding="utf-8")
     job = run_job("github with a comment", change, with_host(machine, host, tmp_path))
     assert (job.exit_code, len(host.notes)) == (0, 1)
-    assert "the job needs the right to write on pull requests" in job.log
+    assert "the job needs write permission on pull requests" in job.log
 
 
 def test_a_merge_request_has_a_comment(change: Path, host: Any, machine: Machine, tmp_path: Path) -> None:

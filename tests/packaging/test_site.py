@@ -101,4 +101,4 @@ def test_findings_lead_to_their_pages(
     assert 'href="https://docs.example.org/archlint/checks/PRM070.html"' in capsys.readouterr().out
     Path("archlint.toml").write_text('manual = "javascript:alert(1)"\n')
     assert main(["check"]) == 2
-    assert "`manual` is the address of a site" in capsys.readouterr().err
+    assert "`manual` must be a URL starting with https://" in capsys.readouterr().err

@@ -77,7 +77,7 @@ def test_a_commit(shop: Repository) -> None:
 def test_a_merge(shop: Repository) -> None:
     merged = shop.run("git", "merge", "--no-ff", "--no-edit", "harmful").stdout
     assert outcomes(merged) == ALL_FAIL | {"archlint-changes": "Passed"}
-    assert re.search(r"Not new: .*LAW020", merged), "the gate names what the other branch had before"
+    assert re.search(r"Not blocking: .*LAW020", merged), "the gate names what the other branch had before"
 
 
 def test_a_push_of_a_branch_that_is_not_checked_out(shop: Repository) -> None:
@@ -121,8 +121,8 @@ def test_a_push_of_the_whole_history_has_nothing_to_compare_with(shop: Repositor
     shop.git("init", "--bare", "--template=", "../empty")
     pushed = shop.run("git", "push", "../empty", "harmful")
     assert pushed.returncode == 0
-    assert f"Not judged: {MANIFEST}" in pushed.stdout
-    assert "Incomplete." in pushed.stdout
+    assert f"Not checked: {MANIFEST}" in pushed.stdout
+    assert "Incomplete: 1 file not checked" in pushed.stdout
 
 
 def test_the_recipe_for_fixes_works_with_the_gate(shop: Repository) -> None:

@@ -559,7 +559,7 @@ def test_defaults_settings_and_aliases_are_typed_too(project):
 
 def test_a_wrong_prefix_and_an_empty_window_are_named(project):
     assert project.run("import", "prometheus", project.url.removesuffix("/prefix")) == 2
-    assert "the address may need a prefix" in project.notes
+    assert "the URL may need a path prefix" in project.notes
     assert project.run("import", "prometheus", project.url, "--until", "2020-01-01") == 2
     assert "has no data in the window of 30d" in project.notes
 
