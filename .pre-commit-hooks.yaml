@@ -6,7 +6,7 @@
   language: python
   # Any file may decide what is deployed, and pre-commit does not count a deletion as a change.
   always_run: true
-  # pre-commit hides the output of a hook that exits with 0, and with it the files that were not judged.
+  # pre-commit hides the output of a hook that exits with 0, and with it the files that were not checked.
   verbose: true
   pass_filenames: false
   require_serial: true

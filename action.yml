@@ -42,7 +42,7 @@ runs:
         # A report that was committed is not this run's, whether it is a file, a folder or a link.
         repository=$(cd -- "$GITHUB_WORKSPACE" && pwd -P)
         if [[ "$FOLDER" != /* && "$(pwd -P)/" != "$repository/"* ]]; then
-          echo "::error::working-directory is a link that leads out of the repository"
+          echo "::error::working-directory is a symlink that points outside the repository"
           exit 2
         fi
         folder=$(cd -- "$(dirname -- "$SARIF")" 2> /dev/null && pwd -P) || folder=

@@ -7,7 +7,7 @@ docstring is its documentation, and it yields findings:
     def service_without_runbook(service: Service, analyses: Analyses) -> Iterator[Finding]:
         '''A service states no runbook. ...'''
         if "runbook" not in service.spec.tags:
-            yield Finding(at=service, field="tags", message=f"{service.name} names no runbook")
+            yield Finding(at=service, field="tags", message=f"'{service.name}' has no runbook")
 
 The decorator only attaches a frozen `Check` to the function; the engine collects the checks of the modules
 that the entry points of the group `archlint.checks` name.
@@ -317,8 +317,8 @@ class Finding:
     `assumes` names the default or estimate that the finding depends on ("the default of PostgreSQL for
     max_connections"). The finding is then at most a warning. It is only information if it has the trait
     `ASSUMED_DEFAULT`, and another of its figures is an estimate. `also_assumes` are assumptions that do not change its
-    severity ("the keys are spread evenly"). Reports print both after "Assumes:", and `source` after "Source:", so
-    `message` is one sentence.
+    severity ("keys are evenly distributed"). Reports print both after "Assumes:", and `source` after "Source:", so
+    `message` leaves them out.
     `caused_by` is the field of another element that causes the finding. Reports show one finding for all that such a
     field causes, and one for all findings at one field. `covers` means that this remedy removes the others there, so
     this finding is the one that is shown.
@@ -521,7 +521,7 @@ def check(
     the report asks for on behalf of this check. `rises` are the severities that releases have raised.
 
     With a `purpose`, the check runs in the trial of each Fix. If it finds a new risk there, that Fix gets a sentence
-    which starts with the purpose: "So that each replica can start". `{summary}` in it is that of the finding.
+    which starts with the purpose: "To stay within the budget". `{summary}` in it is that of the finding.
 
     `harm` and `when` order findings of one severity, the worst and soonest first.
     `harm`: 5 data or most requests are lost, or work is done twice, for good, 4 it does not recover automatically,

@@ -141,7 +141,7 @@ def _as_path_if_manifest(argument: str) -> str:
 )  # fmt: skip
 @click.option(
     "--fail-on-not-judged", is_flag=True,
-    help="With --new-since: exit with 1 if a changed deployment file is not judged.",
+    help="With --new-since: exit with 1 if a changed deployment file is not checked.",
 )  # fmt: skip
 @click.option("--fix", is_flag=True, help="Make certain corrections; remove unused ignores and copied values.")
 @click.option("--diff", is_flag=True, help="Show what --fix would change, and nothing else.")

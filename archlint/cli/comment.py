@@ -200,7 +200,7 @@ def _post_report(arguments: list[str], environment: Mapping[str, str]) -> str:
 
 
 def _read_report(path: str) -> str:
-    """Return the text of the report file, or a "not judged" report if the file is missing."""
+    """Return the text of the report file, or a "not checked" report if the file is missing."""
     try:
         with open(path, encoding="utf-8-sig", errors="replace") as stream:
             return stream.read()

@@ -79,8 +79,8 @@ def unproven_cut(change: Revisions | EditedField) -> Iterator[FileFinding]:
     rule or network path; a port, or the name of a queue or topic, that changes or goes at one end; another data folder
     or major version of a database; a service that `count`, `for_each` or a condition removes, or whose listener stays;
     a second instance of what may be a scheduler; a backup job that runs much less often; a pod with disks that moves to
-    another zone or node. The gate calls the file not judged, and does not fail. A lower limit that fixes a finding in
-    its file is not reported. The same cuts in the fields of a manifest are reported too.
+    another zone or node. The gate reports the file as not checked, and does not fail. A lower limit that fixes a
+    finding in its file is not reported. The same cuts in the fields of a manifest are reported too.
 
     Why it matters: the same edit is a saving in one system and an outage in another. The load, the data or the code
     decides, so a reviewer has to.

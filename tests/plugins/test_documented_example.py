@@ -23,5 +23,5 @@ def test_the_example_finds_what_it_says(tmp_path, monkeypatch):
     finally:
         sys.modules.pop("acme_example", None)
     one, three = (lint(STORE.format(nodes), select=("ACM020",), registry=registry) for nodes in (1, 3))
-    assert [finding.message for finding in one.findings] == ["orders gets 2k/s and runs on one node"]
+    assert [finding.message for finding in one.findings] == ["'orders' receives 2k/s but has only 1 node"]
     assert (three.findings, one.faults, three.faults) == ((), (), ())

@@ -83,7 +83,7 @@ def test_the_block_of_the_example_is_validated(environment: Environment, project
 def test_the_rules_of_the_example_find_and_are_explained(environment: Environment, project: Path) -> None:
     run = environment.archlint("check", "--rules", RULES, "--select", "EXM101", "--format", "json", cwd=project)
     (finding,) = report_of(run.stdout)["findings"]
-    assert finding["message"] == "reports is critical and stands in 1 of 2 zones"
+    assert finding["message"] == "'reports' is critical but runs in only 1 of 2 required zones"
     assert (finding["path"], finding["line"]) == ("services.reports.zones", 7)
     assert run.returncode == exit_codes.FINDINGS
     explained = environment.archlint("explain", "--rules", RULES, "EXM101", cwd=project)
@@ -100,7 +100,7 @@ def test_one_line_takes_the_policy_of_the_example(environment: Environment, proj
         manifest.write("brokers: {bus: {technology: kafka, topics: {files: {}}}}\n")
     run = environment.archlint("check", "--format", "json", cwd=project)
     assert {"EXM001", "EXM101"} <= codes(run.stdout)
-    assert "the gateway before the brokers refuses the message" in run.stdout
+    assert "the gateway in front of the brokers rejects the message" in run.stdout
 
 
 def test_the_fixtures_of_the_example_hold(environment: Environment, project: Path) -> None:

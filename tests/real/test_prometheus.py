@@ -561,7 +561,7 @@ def test_a_wrong_prefix_and_an_empty_window_are_named(project):
     assert project.run("import", "prometheus", project.url.removesuffix("/prefix")) == 2
     assert "the URL may need a path prefix" in project.notes
     assert project.run("import", "prometheus", project.url, "--until", "2020-01-01") == 2
-    assert "has no data in the window of 30d" in project.notes
+    assert "has no data in the 30d window" in project.notes
 
 
 def test_a_live_manifest_gets_only_what_its_files_lack(project):

@@ -97,7 +97,7 @@ def version_out_of_support(component: Service | Datastore | Cache | Broker, anal
     How to fix: try the next supported version on a copy, with the tests of the application. Then plan the upgrade.
 
     When it is wrong: you pay for longer support, or the version was upgraded and the file was not. A date that was
-    still ahead when archlint was released is "announced", and may have moved. Drafts leave out a version that something
+    still ahead when archlint was released is "scheduled", and may have moved. Drafts leave out a version that something
     else moves: `ignore_changes`, an upgrade channel, GKE's `min_master_version`, or an argument of the build that a
     pipeline sets.
 

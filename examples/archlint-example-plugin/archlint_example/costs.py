@@ -45,16 +45,16 @@ class CostOptions(Options):
 
 @check("EXM001", "requests-cost-too-much", severity=WARNING, needs=("load.mean",), options=CostOptions)
 def requests_cost_too_much(service: Service, analyses: Analyses, options: CostOptions) -> Iterator[Finding]:
-    """A service costs more for each million requests than is allowed.
+    """A service exceeds the cost limit per million requests.
 
     What it finds: services whose `x-cost.monthly`, over the requests of a month of 30.4375 days at `load.mean`, is
     above the option `highest`, 50 USD for a million requests unless configured otherwise.
 
-    Why it matters: what is provisioned for a peak that never comes is paid for in every other hour.
+    Why it matters: overprovisioned capacity costs money even while it is idle.
 
     At 3 AM: nothing; this is a check for the planning of the next quarter.
 
-    How to fix: let the number of replicas follow the load, or pay for requests instead of instances.
+    How to fix: enable autoscaling, or switch to per-request pricing.
 
     When it is wrong: the service keeps data warm for others, and its own requests are not what it is paid for.
 
@@ -84,7 +84,10 @@ def requests_cost_too_much(service: Service, analyses: Analyses, options: CostOp
     yield Finding(
         at=service,
         field="x-cost.monthly",
-        message=f"{service.name} costs {price:,.0f} USD for a million requests, {options.highest:,.0f} are allowed",
+        summary=f"'{service.name}' costs too much per request",
+        message=(
+            f"'{service.name}' costs {price:,.0f} USD per million requests, but the limit is {options.highest:,.0f} USD"
+        ),
         exposure=price / options.highest,
         evidence=(
             Evidence("cost", monthly, "USD/month"),
@@ -92,5 +95,5 @@ def requests_cost_too_much(service: Service, analyses: Analyses, options: CostOp
             Evidence("price", price, "USD"),
         ),
         formula=f"monthly / (mean x 30.4375 d / 1M) <= {show(options.highest)}",
-        remedy="Let the number of replicas follow the load, or pay for requests instead of instances.",
+        remedy="Enable autoscaling, or switch to per-request pricing.",
     )

@@ -83,23 +83,23 @@ def short_rollback_history(
     if kept is not None and kept < options.least:
         yield FileFinding(
             at=limit.origin,
-            summary=f"{workload.item.name} has a short history",
-            message=f"{workload.item.name} keeps {show(kept, 'revisions')}, so a rollback may find no good one",
+            summary=f"'{workload.item.name}' keeps too few revisions",
+            message=f"'{workload.item.name}' keeps {show(kept, 'revisions')}, so you may be unable to roll back",
             remedy=f"Set `revisionHistoryLimit` to {options.least}.",
         )
 
 
 @check("EXM003", "queue-retention-lowered", severity=WARNING)
 def queue_retention_lowered(change: Change[Resource]) -> Iterator[FileFinding]:
-    """A change lowers the time for which a queue keeps its messages.
+    """A change shortens a queue's retention period.
 
-    What it finds: an SQS queue whose retention is shorter than in the older revision.
+    What it finds: an SQS queue whose retention is shorter than in the base commit.
 
-    Why it matters: the new time also counts for the messages that wait, so older ones are deleted.
+    Why it matters: the new period also applies to messages already in the queue, so older ones are deleted.
 
     At 3 AM: a backlog is gone, and no consumer has read it. Publish its messages again.
 
-    How to fix: keep the old time until the queue is empty.
+    How to fix: keep the previous retention period until the queue is empty.
 
     When it is wrong: no message waits that long.
 
@@ -143,7 +143,7 @@ def queue_retention_lowered(change: Change[Resource]) -> Iterator[FileFinding]:
     if after < before:
         yield FileFinding(
             at=new.origin,
-            summary=f"{change.after.label} drops messages sooner",
-            message=f"{change.after.label} keeps messages for {show(after, 's')}, down from {show(before, 's')}",
-            remedy="Keep the old time until the queue is empty.",
+            summary=f"'{change.after.label}' has shorter retention",
+            message=f"'{change.after.label}' now keeps messages for {show(after, 's')}, down from {show(before, 's')}",
+            remedy="Keep the previous retention period until the queue is empty.",
         )

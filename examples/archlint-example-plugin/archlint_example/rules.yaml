@@ -6,11 +6,11 @@ rules:
     select: Service
     where: service.tier == "critical"
     condition: size(zones) >= options.least
-    message: "{{ service.name }} is critical and stands in {{ size(zones) }} of {{ options.least }} zones"
+    message: "'{{ service.name }}' is critical but runs in only {{ size(zones) }} of {{ options.least }} required zones"
     field: zones
     options: {least: 2}
-    remedy: Spread the replicas over further zones.
-    summary: A critical service stands in too few zones.
+    remedy: Spread the replicas across more zones.
+    summary: A critical service runs in too few zones.
     documentation:
       why_it_matters: The platform team takes one zone at a time out of service, on any day, without asking.
       at_3_am: The service is down and its zone is drained; ask the platform team for the zone back.

@@ -9,6 +9,6 @@ limits:
     scope: message
     kind: quota
     measure: message_size
-    breaks: the gateway before the brokers refuses the message
+    breaks: the gateway in front of the brokers rejects the message
     confidence: high
     source: {title: House rules, year: 2026, url: "https://wiki.example.org/kafka"}
