@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import shutil
 import stat
+from itertools import product
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -12,6 +13,8 @@ import pytest
 
 from archlint.cli.guard.old_reports import is_report
 from archlint.report import FORMATS
+from archlint.report.findings import progress
+from archlint.report.style import wrapped
 
 if TYPE_CHECKING:
     from tests.command_line import Run
@@ -33,6 +36,12 @@ USERS_FILES = (
     "::warning file=app.js,line=1,title=Lint::Missing semicolon\n",
     "assumed: true\nitems:\n  - a\n",
     "no findings in 1 file, 1 component. Passed.\nJudged as of 2026-11-15.\n\nNotes:\n  ask the team\n",
+    "no findings in 1 file, 1 component\nRan 1 check as of 2026-11-15.\nPassed.\n\nNotes:\n  ask the team\n",
+    "Passed: no findings in 1 file, 1 component.\n\nNotes:\n  ask the team\n",
+    "Missing information (ask the team)\n  backups\n",
+    "Release notes\nPassed: no findings in 1 file, 1 component.\n",
+    "Environment: staging\nPassed.\n",
+    "Passed: 12 tests.\n",
 )
 
 
@@ -93,7 +102,7 @@ def test_a_configured_report_replaces_no_other_file(format: str, text: str, arch
     Path("archlint.toml").write_text(f'output = ["json=second", "{format}=old"]')
     result = archlint("check")
     assert result.code == 2
-    assert f"old: `output` of the configuration names it, but it is no {format} report" in result.err
+    assert f"old (`output` in the configuration), which isn't an archlint {format} report" in result.err
     assert Path("old").read_text() == text
     assert Path("second").exists()
 
@@ -102,7 +111,16 @@ def test_a_configured_report_replaces_no_other_file(format: str, text: str, arch
 @pytest.mark.parametrize("format", FORMATS)
 @pytest.mark.parametrize(
     "options",
-    ["", "--quiet", "--statistics", "--show-unknown", "--color always", "--set services.web.replicas=1", "--from auto"],
+    [
+        "",
+        "--quiet",
+        "--statistics",
+        "--quiet --statistics",
+        "--show-unknown",
+        "--color always",
+        "--set services.web.replicas=1",
+        "--from auto",
+    ],
 )
 @pytest.mark.parametrize("flows", ["", "flows: {buy: {entry: web, slo: 99.9%}}"])
 def test_a_configured_report_replaces_that_of_the_last_run(
@@ -117,6 +135,49 @@ def test_a_configured_report_replaces_that_of_the_last_run(
 @pytest.mark.parametrize("old", sorted(OLD_REPORTS.iterdir()), ids=lambda path: path.name)
 def test_reports_of_earlier_releases_are_known(old: Path) -> None:
     assert is_report(old.read_text(encoding="utf-8"), old.name.split(".")[0])
+
+
+@pytest.mark.parametrize("text", USERS_FILES)
+def test_other_files_are_not_reports(text: str) -> None:
+    assert [format for format in FORMATS if is_report(text, format)] == []
+
+
+@pytest.mark.parametrize(
+    "first",
+    [
+        "Read environment 'eu' (not production): 2 files, 1 component.",
+        "Other questions",
+        progress.CLOSING_LINE,
+        progress.ONLY_FINDINGS_LEFT,
+        progress.AFTER_FINDINGS,
+        "Suppressed earlier, but now worse: archlint.yaml:4:3 LAW120: 'web' has only 1 replica.",
+        "Expired: archlint.yaml:9: the LAW120 waiver expired on 2026-11-01.",
+        "This change disables LAW120.",
+        "archlint.yaml:4: LAW120 is no longer checked: `replicas` was deleted.",
+        "Declared harmless: `duplicates` on 'web' is now harmless (archlint.yaml:4).",
+        "Deleted, and not covered by any check: mountPath was /tmp (web.yaml:31).",
+        "Unused, so not compared: old.yaml (nothing deploys it).",
+        "Other systems read: 'billing'.",
+        "'payments' accepted 1 risk in 'shop' (see `archlint check --show-accepted`).",
+        "If dev/compose.yaml deploys to production, list it under `roles` in the configuration.",
+        "No new findings since main.",
+        "Findings don't fail this run (`--fail-on never`).",
+    ],
+)
+def test_rare_first_and_last_lines_are_known(first: str) -> None:
+    ends = (
+        "Passed: no new findings since main; 1 file compared.",
+        "Passed: this change relaxes the checks; no new findings since main.",
+        "Incomplete: 1 file not checked; no new findings since main.",
+        "Failed: 1 finding made worse and 1 waiver extended since main (1 error).",
+        "Failed: a changed file wasn't checked (`--fail-on-not-judged`).",
+        "1 error, 2 warnings; no verdict: no files were read.",
+        "Ran 1 check as of 2026-11-15.\nIncomplete.",
+        "Ran 1 check as of 2026-11-15.\nFailed: some checks couldn't run.",
+    )
+    for end, columns in product(ends, (40, 100)):
+        lines = [line for text in f"{first}\n{end}".split("\n") for line in wrapped(text, columns, "", "  ")]
+        assert is_report("\n".join(lines), "text"), lines
 
 
 def test_a_configured_baseline_replaces_no_other_file(archlint: Run) -> None:
@@ -136,7 +197,7 @@ def test_a_report_never_takes_the_place_of_what_is_read(arguments: tuple[str, ..
     Path("shop.yaml").write_text(MANIFEST)
     result = archlint("check", *arguments)
     assert result.code == 2
-    assert result.err.startswith(f"error: cannot write {arguments[-1]}: the run reads it")
+    assert result.err.startswith(f"error: cannot write {arguments[-1]}: it is an input to this run")
     assert Path("shop.yaml").read_text() == Path("archlint.yaml").read_text() == MANIFEST
 
 
@@ -149,7 +210,7 @@ def test_a_configuration_does_not_replace_what_says_how_the_run_is_done(read: st
     before = Path(read).read_text()
     result = archlint("check")
     assert result.code == 2
-    assert f"{read}: the run reads it; name another file for the report" in result.err
+    assert f"{read}: it is an input to this run; choose another report file" in result.err
     assert Path(read).read_text() == before
 
 

@@ -27,31 +27,21 @@ _COUNTS = r"(?:[Nn]o findings|[\d,]+ (?:errors?|warnings?|info))(?:[,;.]| in )|[
 _OUTCOME = (
     r"(?:Passed(?:: (?:only|no) .+|, but no .+)?|Failed: (?:not all|a|errors|warnings|all) .+|Incomplete|No verdict)\.?"
 )
-_PASSED_CHANGE = r"(?:nothing differs from|no finding is new since|\d.* since) .+\. (?:Passed(?:: .+)?|Incomplete)\.$"
+_PASSED_CHANGE = (
+    r"(?:nothing differs from|no finding is new since|(?>\d.*? since)) (?=.*\.$).+\. (?:Passed(?:: .+)?|Incomplete)\.$"
+)
 """The last line of a change that is not stopped, and often the only one."""
-_CHANGE_COUNTS = (
-    r"no (?:new findings|changes) since |[\d,]+ (?:new finding|finding|waiver).* since |[\d,]+ files? not checked; "
-    r"|this change relaxes the checks; "
-)
-_VERDICT = (
-    rf"(?:Passed|Failed|Incomplete): (?:{_COUNTS}|{_CHANGE_COUNTS})"
-    r"|Failed: (?:some checks couldn't run|a system couldn't be checked|a file is invalid and|a changed file wasn't)"
-)
-_REMARK = (
-    r"Use `--fail-on warning`|(?:Warnings also fail|Any finding fails|Findings don't fail) this run"
-    r"|No service or job was found|`archlint check --fix` can fix"
-)
-# Patterns are only ever added to these two: a report of an earlier release must still be known.
+# These two match `--quiet` reports and the wording of earlier releases. Never remove a pattern.
 _TEXT_STARTS = (
     _FINDING,
     r"Read (?:.|\n  )+:\s+[\d,]+\s+files?,\s+[\d,]+\s+component",
     rf"{_SEVERITY} {_CODE}\[",
-    rf"(?:.+\n){{0,2}} +\S+:\d+ +{_SEVERITY} .*{_CODE}",
+    rf"(?:.+\n){{0,2}} ++\S+:\d++ ++{_SEVERITY} .*\b{_CODE}",
     rf" *[\d,]+  {_CODE}\[",
     rf"Fix first: {_CODE}|Worth stating next|not evaluated:\n  {_CODE}|fault: .+ failed: ",
     r"[\d,]+ questions? (?:is|are) left on",
     rf"Roles of files \(`roles` |assumed: (?s:.*){_DATED}",
-    rf"(?:Accepted|Not new): .+\s+{_CODE}",
+    rf"(?:Accepted|Not new): .*\S\s+{_CODE}",
     r"Not shown: [\d,]+ info \(--format",
     _COUNTS,
     rf"(?:accepted|not new): .+ {_CODE}|nothing differs from |(?:no finding is new|\d.* (?:accepted|fixed)) since ",
@@ -66,13 +56,7 @@ _TEXT_STARTS = (
     r"Good to know \(--format full shows",
     rf"(?:assumed|Not (?:checked|compared|read|judged)|Environment|Set aside|Left out as not production)[:, ]"
     rf"(?s:.*)\n(?:{_COUNTS})",
-    _VERDICT,
-    _REMARK,
-    _CHANGE_COUNTS,
-    r"For information \(`--format|Missing information \(|File roles \(override ",
-    r"(?:(?:assumed|Not \w+|Environment|Skipped|Deleted|Other systems read|This change)[:, ]"
-    rf"|{_CODE} is no longer checked|[A-Z][\w ]+:(?:.|\n  )+?:\d)"
-    rf"(?s:.*)\n(?:{_VERDICT}|{_COUNTS}|{_DATED})",
+    rf"(?:[A-Z][\w ,]+:|This change) (?s:.*)\n{_PASSED_CHANGE}",
 )
 _TEXT_ENDS = (
     _FINDING,
@@ -85,8 +69,35 @@ _TEXT_ENDS = (
     _COUNTS,
     r"nothing differs from |no finding is new since |\d.* since |[\d,]+ files? not judged; ",
     rf"{_OUTCOME}$",
-    _VERDICT,
-    rf"(?:Passed|Failed|No verdict)\.(?:$| (?:{_REMARK}))",
+    rf" *[\d,]+  {_CODE}\[",
+)
+
+# The current wording. These patterns match lines after wrapping is undone.
+_CHANGE_COUNTS = (
+    r"[Nn]o (?:new findings|changes) since |[\d,]+ (?:new finding|finding|waiver).* since |[\d,]+ files? not checked; "
+    r"|[Tt]his change relaxes the checks; "
+)
+_VERDICT = re.compile(
+    rf"(?:Passed|Failed|Incomplete): (?:{_COUNTS}|{_CHANGE_COUNTS})|No verdict: |\d[\w, ]+; no verdict: "
+    r"|Failed: (?:some checks couldn't run|a system couldn't be checked|a file is invalid and|a changed file wasn't)"
+)
+"""The last line of the `text` format."""
+_DATE_AND_STATUS = re.compile(rf"{_DATED}\n(?:Passed|Failed|Incomplete|No verdict)[.:]")
+"""The last two lines of the other text formats."""
+_FIRST_LINE = re.compile(
+    # Findings and headings
+    rf".+:\d+:\d+: {_SEVERITY} (?:{_CODE}|not-shown-safe)|.+ {_CODE}\["
+    r"|Read .+: [\d,]+ files?, |(?:For information|Missing information|File roles) \(|Other questions"
+    r"|No more questions|Questions may (?:follow once|be missing,) |The selected checks raise no "
+    # What a change suppresses, relaxes or edits
+    r"|(?:Suppressed|Suppressed earlier, but now worse|Extended|Expired|Not blocking): |This change "
+    rf"|.+:\d+: {_CODE} is no longer checked: |[A-Z][a-z ]+: .+:\d|Deleted, and not covered by any check: "
+    # The scope of the run
+    r"|(?:assumed|fault|Other systems read|Not read|Not shown|Unused, so not compared|Environment|Skipped): "
+    r"|Not checked[:, ]|'.+ accepted [\d,]+ risks? in |If .+ deploys to production, "
+    # The verdict and its remarks
+    rf"|{_VERDICT.pattern}|{_COUNTS}|{_CHANGE_COUNTS}|Use `--fail-on warning`|No service or job was found"
+    r"|(?:Warnings also fail|Any finding fails|Findings don't fail) this run|`archlint check --fix` can fix"
 )
 
 
@@ -121,6 +132,16 @@ def is_report(text: str, format: str) -> bool:
 
 def _is_text_report(text: str) -> bool:
     """Return whether the text starts and ends like a text report."""
+    return _is_current_report(text) or _is_quiet_or_earlier_report(text)
+
+
+def _is_current_report(text: str) -> bool:
+    lines = text.replace("\n  ", " ").split("\n")
+    end = _VERDICT.match(lines[-1]) or _DATE_AND_STATUS.match("\n".join(lines[-2:]))
+    return bool(end and _FIRST_LINE.match(lines[0]))
+
+
+def _is_quiet_or_earlier_report(text: str) -> bool:
     # Check all lines after the one with the date, because somebody may have added notes.
     *before, after = re.split(rf"{_DATED}\n", text)
     last_lines = after.split("\n")[0 if before else -1 :]
