@@ -54,7 +54,7 @@ def test_adopting_a_baseline(archlint: Run) -> None:
     assert '"reason": "since 2024"}\n' in Path(FILE).read_text()
     assert archlint("check", "--select", ONE, "--baseline", FILE).code == exit_codes.CLEAN
     held = archlint("baseline", "check", "--select", ONE)
-    assert (held.code, held.out) == (exit_codes.CLEAN, f"{FILE}: holds; 1 entry\n")
+    assert (held.code, held.out) == (exit_codes.CLEAN, f"{FILE}: up to date; 1 entry\n")
 
 
 @pytest.mark.parametrize(("peak", "code"), [("10350/s", exit_codes.CLEAN), ("11600/s", exit_codes.FINDINGS)])
@@ -72,9 +72,9 @@ def test_check_lists_what_differs(archlint: Run) -> None:
     outgrown = archlint("baseline", "check", "--select", ONE)
     assert outgrown.code == exit_codes.FINDINGS
     first, last = outgrown.out.splitlines()
-    assert first.startswith("outgrown: archlint.yaml:7:16: error LAW020[concurrency-below-littles-law] web has ")
+    assert first.startswith("worse: archlint.yaml:7:16: error LAW020[concurrency-below-littles-law] 'web' has ")
     assert first.endswith(" (baselined at 1.30)")
-    assert last == f"{FILE}: 1 outgrown; 1 entry"
+    assert last == f"{FILE}: 1 worse; 1 entry"
     load("1/s")
     stale = archlint("baseline", "check", "--select", ONE)
     assert stale.code == exit_codes.FINDINGS
@@ -107,11 +107,11 @@ def test_manifest_errors_are_told_and_never_written(archlint: Run) -> None:
     for action in ("write", "prune"):
         result = archlint("baseline", action, "--select", ONE)
         assert result.code == exit_codes.FINDINGS
-        assert "\n1 manifest error: no baseline accepts them" in result.out
+        assert "\n1 manifest error can't be baselined" in result.out
         assert Path(FILE).read_text() == before
     checked = archlint("baseline", "check", "--select", ONE)
     assert checked.code == exit_codes.FINDINGS
-    assert checked.out.startswith("never accepted: archlint.yaml:5:5: error MAN002")
+    assert checked.out.startswith("can't be baselined: archlint.yaml:5:5: error MAN002")
 
 
 @pytest.mark.parametrize(("kind", "code"), [("check", exit_codes.INTERNAL), ("plug-in", exit_codes.USAGE)])
@@ -130,7 +130,7 @@ def test_nothing_is_written_where_not_every_check_has_run(
     for action, done in (("write", "written"), ("prune", "pruned")):
         result = archlint("baseline", action)
         assert (result.code, result.out) == (code, "")
-        assert f"{FILE} is not {done}, because not every check has run\n" in result.err
+        assert f"{FILE} was not {done} because some checks couldn't run\n" in result.err
         assert "LAW999" in result.err
     assert archlint("baseline", "check").code == code
     assert Path(FILE).read_text() == before
@@ -139,17 +139,17 @@ def test_nothing_is_written_where_not_every_check_has_run(
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
-        (("check", "--baseline", "nowhere.json"), "nowhere.json: no such baseline"),
-        (("baseline", "check"), f"{FILE}: no such baseline; make one with `archlint baseline write`"),
-        (("baseline", "prune", "--baseline", "x.json"), "x.json: no such baseline"),
-        (("baseline", "write", "--set", "services.web.replicas=99"), "not what --set assumes; leave it out"),
-        (("baseline", "write", "--scale-load", "2x"), "not what --scale-load assumes"),
-        (("baseline", "prune", "--set", "services.web.replicas=99"), "not what --set assumes"),
+        (("check", "--baseline", "nowhere.json"), "nowhere.json: baseline not found"),
+        (("baseline", "check"), f"{FILE}: baseline not found; create one with `archlint baseline write`"),
+        (("baseline", "prune", "--baseline", "x.json"), "x.json: baseline not found"),
+        (("baseline", "write", "--set", "services.web.replicas=99"), "--set can't be used here, because a baseline"),
+        (("baseline", "write", "--scale-load", "2x"), "--scale-load can't be used here"),
+        (("baseline", "prune", "--set", "services.web.replicas=99"), "--set can't be used here"),
         (("baseline", "write", "--select", "LAW999"), "no check matches the selector `LAW999`"),
         (("baseline", "write", "nowhere"), "nowhere: no such file"),
         (("baseline", "write", "--baseline", "."), ".: cannot be read: Is a directory"),
         (("baseline", "wirte"), "wirte"),
-        (("check", "--new-since=--upload-pack=x"), "`--upload-pack=x` is no revision of git"),
+        (("check", "--new-since=--upload-pack=x"), "invalid git revision `--upload-pack=x`"),
     ],
 )
 def test_wrong_usage(archlint: Run, arguments: tuple[str, ...], message: str) -> None:
@@ -169,7 +169,7 @@ def test_a_malformed_baseline_is_neither_used_nor_written_over(archlint: Run) ->
     ):
         result = archlint(*arguments)
         assert result.code == exit_codes.USAGE
-        assert f"{FILE}:2:15: no JSON" in result.err
+        assert f"{FILE}:2:15: invalid JSON" in result.err
     assert Path(FILE).read_text() == '{"version": 1,\n "findings": [}\n'
 
 
@@ -188,7 +188,10 @@ def test_what_is_excluded_once_is_not_gone(archlint: Run) -> None:
     Path("pay.archlint.yaml").write_text(SHOP.replace("shop", "pay"))
     archlint("baseline", "write", "--select", ONE)
     held = archlint("baseline", "check", "--select", ONE, "--exclude", "pay.*")
-    assert (held.code, held.out) == (exit_codes.CLEAN, f"{FILE}: holds; 2 entries, 1 of them not judged by this run\n")
+    assert (held.code, held.out) == (
+        exit_codes.CLEAN,
+        f"{FILE}: up to date; 2 entries, 1 of them not checked in this run\n",
+    )
     Path("pay.archlint.yaml").unlink()
     assert archlint("baseline", "check", "--select", ONE).code == exit_codes.FINDINGS
     assert archlint("baseline", "check", "--select", ONE, "archlint.yaml").code == exit_codes.CLEAN

@@ -52,19 +52,21 @@ def test_the_current_folder_is_linted_by_default(archlint: Run, manifest: Path) 
     result = archlint("check", "--format", "concise", "--today", "2026-11-15")
     assert result.code == exit_codes.FINDINGS
     assert result.err == ""
-    assert result.out.startswith("archlint.yaml:5:5: error MAN002[schema-violation] `replcas` ")
-    assert "\nJudged as of 2026-11-15 with " in result.out
+    assert result.out.startswith("archlint.yaml:5:5: error MAN002[schema-violation] Unknown field `replcas` ")
+    assert " checks as of 2026-11-15.\n" in result.out
 
 
 def test_the_default_format_starts_with_a_place_that_an_editor_opens(archlint: Run, manifest: Path) -> None:
-    assert archlint("check").out.startswith("archlint.yaml:5:5: error MAN002 schema-violation\n  `replcas` is not a")
+    assert archlint("check").out.startswith(
+        "archlint.yaml:5:5: error MAN002 schema-violation\n  Unknown field `replcas`"
+    )
 
 
 def test_nothing_found_is_0(archlint: Run, manifest: Path) -> None:
     manifest.write_text(CLEAN)
     result = archlint("check")
     assert result.code == exit_codes.CLEAN
-    assert result.out.endswith(" 0 components. Passed, but no workload (a service or a job) was read.\n")
+    assert result.out.endswith("Passed: no findings in 1 file, 0 components. No service or job was found to check.\n")
 
 
 @pytest.mark.parametrize("option", [("--exit-zero",), ("--fail-on", "never")])
@@ -90,7 +92,7 @@ def test_the_environment_gives_format_and_date(archlint: Run, manifest: Path, mo
     monkeypatch.setenv("ARCHLINT_FORMAT", "json")
     monkeypatch.setenv("ARCHLINT_TODAY", "2027-02-03")
     assert json.loads(archlint("check").out)["today"] == "2027-02-03"
-    assert "Judged as of 2028-01-01 " in archlint("check", "--format", "concise", "--today", "2028-01-01").out
+    assert " checks as of 2028-01-01." in archlint("check", "--format", "concise", "--today", "2028-01-01").out
 
 
 @pytest.mark.parametrize(("name", "value"), [("ARCHLINT_FORMAT", "sarf"), ("ARCHLINT_TODAY", "15.11.2026")])
@@ -136,17 +138,17 @@ def test_color_reaches_files_only_when_always(archlint: Run, manifest: Path) -> 
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
-        (("-o", "sarf=x"), "`sarf` is no format"),
-        (("-o", "json="), "names no file"),
+        (("-o", "sarf=x"), "unknown format `sarf`"),
+        (("-o", "json="), "missing file name after `json=`"),
         (("-o", "a", "-o", "b"), "--output takes one FILE"),
-        (("-o", "json=a", "-o", "concise=./a"), "--output names one file twice"),
+        (("-o", "json=a", "-o", "concise=./a"), "--output was given the same file twice"),
         (("-o", "."), "cannot write .: Is a directory"),
-        (("--today", "tomorrow"), "`tomorrow` is no date; write one as 2026-11-15"),
+        (("--today", "tomorrow"), "expected a date such as 2026-11-15, got `tomorrow`"),
         (("--select", "LAW999"), "no check matches the selector `LAW999`"),
-        (("--stdin-filename", "x.yaml"), "--stdin-filename names what `-` reads"),
+        (("--stdin-filename", "x.yaml"), "--stdin-filename requires `-` (standard input)"),
         (("--profile", "lenient"), "'lenient' is not one of"),
         (("nowhere.yaml",), "nowhere.yaml: no such file"),
-        (("-", "archlint.yaml"), "`-` reads standard input"),
+        (("-", "archlint.yaml"), "`-` (standard input) can't be combined with other paths"),
         (("--set", "services"), "services"),
         (("--scale-load", "fast"), "fast"),
     ],
@@ -164,7 +166,7 @@ def test_wrong_usage_is_2_and_says_what_is_wrong(
 def test_no_manifest_is_2_unless_accepted(archlint: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     assert archlint("check").code == exit_codes.USAGE
-    assert "no manifest below ." in archlint("check").err
+    assert "no manifest found in ." in archlint("check").err
     result = archlint("check", "--allow-empty", "--format", "json")
     assert result.code == exit_codes.CLEAN
     assert json.loads(result.out)["findings"] == []
@@ -225,7 +227,7 @@ COMPOSE = "services:\n  web: {image: nginx, ports: ['80:80']}\n"
 
 def test_a_folder_without_a_manifest_says_what_to_type_next(archlint, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    assert archlint("check").err.splitlines()[-1].startswith("`archlint init --live` writes a short manifest")
+    assert archlint("check").err.splitlines()[-1].startswith("Run `archlint init --live` to create a short manifest")
     (tmp_path / "compose.yaml").write_text(COMPOSE)
     result = archlint("check")
     assert result.code == exit_codes.USAGE
@@ -238,4 +240,4 @@ def test_a_file_of_another_tool_says_how_to_read_it(archlint, tmp_path, monkeypa
     (tmp_path / "compose.yaml").write_text(COMPOSE)
     result = archlint("check", "compose.yaml")
     assert result.code == exit_codes.FINDINGS
-    assert result.err == "compose.yaml is no manifest; read it with `archlint check --from compose compose.yaml`\n"
+    assert result.err == "compose.yaml is not a manifest. Try `archlint check --from compose compose.yaml`\n"

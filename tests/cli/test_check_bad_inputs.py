@@ -78,7 +78,7 @@ def test_every_text_format_shows_it(archlint: Run, tmp_path: Path, name: str, fo
 def test_a_folder_without_manifests_is_wrong_usage(archlint: Run, tmp_path: Path) -> None:
     result = archlint("check", str(tmp_path))
     assert (result.code, result.out) == (exit_codes.USAGE, "")
-    assert "no manifest below" in result.err
+    assert "no manifest found in" in result.err
 
 
 @pytest.mark.skipif(os.name == "nt" or os.geteuid() == 0, reason="this user may read everything")

@@ -108,7 +108,7 @@ class TestCheckFrom:
 
         swarm = ", deploy: {placement: {constraints: [node.role == worker]}}"
         assert remedy(swarm).endswith(
-            "on different hosts. Set `deploy.replicas` to 2, without a `container_name` or a fixed host port."
+            "on different hosts. Set `deploy.replicas` to 2, and remove any `container_name` or fixed host port."
         )
         assert remedy("").endswith("or accept the risk."), "without Swarm all replicas run on one host"
 
@@ -132,7 +132,7 @@ class TestCheckFrom:
             "findings"
         ]
         (missing,) = (finding for finding in found if finding["code"] == "OPS080")
-        assert "queue with an alert, name it in `RedrivePolicy`, and set `maxRe" in missing["remedy"]
+        assert "queue with an alert, point `RedrivePolicy` at it, and set `maxRe" in missing["remedy"]
 
     def test_what_a_source_cannot_say_is_asked(self, archlint: Run, folder: Path) -> None:
         """CloudFormation has no word for how a function recognises a message that comes twice."""
@@ -160,7 +160,7 @@ class TestCheckFrom:
         (folder / "empty").mkdir()
         result = archlint("check", "--from", "threagile", "empty")
         assert result.code == exit_codes.USAGE
-        assert "nothing below empty describes a component" in result.err
+        assert "no components found in empty" in result.err
         assert archlint("check", "--from", "threagile", "empty", "--allow-empty").code == exit_codes.CLEAN
         assert archlint("check", "--from", "calm", "model.yaml").code == exit_codes.USAGE
         assert archlint("check", "--from", "threagile", "model.yaml", "--new-since", "main").code == exit_codes.USAGE
@@ -170,5 +170,5 @@ class TestCheckFrom:
         (folder / "other.yaml").write_text("a: [\n")
         result = archlint("check", "--from", "threagile", ".")
         assert result.code == exit_codes.FINDINGS
-        assert "other.yaml:2:1: error: a value was expected here" in result.err
+        assert "other.yaml:2:1: error: expected a value" in result.err
         assert "LAW120" in result.out

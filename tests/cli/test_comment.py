@@ -2,6 +2,7 @@
 
 import json
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 from threading import Event, Thread
 from urllib.parse import parse_qs, urlparse
 
@@ -12,6 +13,7 @@ from archlint.cli import comment
 pytestmark = pytest.mark.tier("ci")
 
 OLD_MARK = "<!-- archlint report -->"
+OLD_REPORT = Path(__file__).with_name("old_reports") / "markdown.failed-change.txt"
 
 
 class Api(BaseHTTPRequestHandler):
@@ -89,15 +91,15 @@ def test_comments_of_others_stay_whatever_mark_they_have(host):
     text = host.notes.pop()[1]
     others = [["ann", text], ["mirror[bot]", text], ["ann", f"{OLD_MARK}\nold"], [host.account, f"> {text}"]] * 30
     host.notes[:] = map(list, others)
-    assert host.run("### archlint: passed, nothing to report") == "nothing changed, no comment"
+    assert host.run("### archlint: passed, nothing to report") == "comment not posted: nothing to report"
     assert [host.run(text) for text in ("one", "one", "two")] == [
-        "comment written", "the comment is up to date", "comment replaced",
+        "comment written", "the comment is up to date", "comment updated",
     ]  # fmt: skip
     assert (host.notes[:-1], last_lines(host)[-1]) == (others, "two")
 
 
 def test_a_cost_alone_is_worth_a_comment(host):
-    report = "### archlint: passed, no new finding\n\nCost a month: 243 USD → 4,290 USD."
+    report = "### archlint: passed, no new findings\n\nCost a month: 243 USD → 4,290 USD."
     assert host.run(report) == "comment written"
 
 
@@ -117,33 +119,42 @@ def test_the_first_job_takes_over_the_comment_of_the_last_release(host):
     assert last_lines(host) == ["shop", "blog"]
 
 
+@pytest.mark.parametrize("report", ["### archlint: failed, 2 new findings", "### archlint: passed, nothing to report"])
+def test_a_comment_in_the_old_wording_is_updated_in_place(host, report):
+    job = "931477fb318a" if host.key == "author" else "c99c960e3de2"  # as released, for GitLab and GitHub
+    mark = f"<!-- archlint report by job {job} -->"
+    host.notes.append([host.account, f"{mark}\n{OLD_REPORT.read_text(encoding='utf-8')}"])
+    assert host.run(report) == "comment updated"
+    assert host.notes == [[host.account, f"{mark}\n{report}"]]
+
+
 @pytest.mark.parametrize("method", ["GET", "POST"])
 @pytest.mark.parametrize(
     ("answer", "said"),
     [
-        (b"", "broke off"),
-        (b"no HTTP\r\n", "broke off"),
-        (reply(200, "[", "Content-Length: 99"), "broke off"),
-        (reply(200, "<html>maintenance</html>"), "did not answer with JSON"),
-        (reply(302, header="Location: /login"), "answered 302$"),
-        (reply(502, "<html>"), "answered 502$"),
-        (reply(403), "needs the right"),
-        (reply(403, '{"message": "You have exceeded a secondary rate limit."}'), "no more requests"),
-        (reply(403, '{"message": "You have triggered an abuse detection mechanism."}'), "no more requests"),
-        (reply(403, header="X-RateLimit-Remaining: 0"), "no more requests"),
+        (b"", "cut short"),
+        (b"no HTTP\r\n", "cut short"),
+        (reply(200, "[", "Content-Length: 99"), "cut short"),
+        (reply(200, "<html>maintenance</html>"), "didn't return JSON"),
+        (reply(302, header="Location: /login"), "returned HTTP 302$"),
+        (reply(502, "<html>"), "returned HTTP 502$"),
+        (reply(403), "needs write permission"),
+        (reply(403, '{"message": "You have exceeded a secondary rate limit."}'), "(rate limited)"),
+        (reply(403, '{"message": "You have triggered an abuse detection mechanism."}'), "(rate limited)"),
+        (reply(403, header="X-RateLimit-Remaining: 0"), "(rate limited)"),
     ],
 )
 def test_a_host_that_fails_is_one_line(host, method, answer, said):
     host.fault[method] = answer
     line = host.run("one")
-    assert line.startswith("no comment: ")
+    assert line.startswith("comment not posted: ")
     assert said in f"{line}$"
     assert "/login" not in host.asked
 
 
 def test_an_answer_of_another_shape_is_no_list_of_comments(host):
     host.fault["GET"] = reply(200, '{"message": "moved"}')
-    assert host.run("one") == "no comment: the host did not answer with a list of comments"
+    assert host.run("one") == "comment not posted: the server didn't return a list of comments"
     host.fault["GET"] = reply(200, '[null, 3, {"user": null, "body": null}]')
     assert host.run("one") == "comment written"
 
@@ -151,9 +162,9 @@ def test_an_answer_of_another_shape_is_no_list_of_comments(host):
 def test_a_host_that_never_answers_is_given_up(host, monkeypatch):
     monkeypatch.setattr(comment, "SECONDS_IN_TOTAL", 0)
     host.fault["GET"] = None
-    assert host.run("one") == "no comment: the host was not done after 0s"
+    assert host.run("one") == "comment not posted: timed out after 0s"
 
 
 def test_a_report_that_is_not_there(host):
     assert "No such file" in host.run(None)
-    assert "this change was not judged" in str(host.notes)
+    assert "this change was not checked" in str(host.notes)

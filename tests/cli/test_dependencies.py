@@ -29,13 +29,15 @@ def test_the_library_and_the_reason_are_named(package: str, code: str, reason: s
     command = [sys.executable, "-m", "archlint", "check", str(BOOKSHOP)]
     run = subprocess.run(command, env=os.environ | {"PYTHONPATH": str(tmp_path)}, capture_output=True, text=True)
     assert run.returncode == 2, run.stderr
-    assert f"`{package}` does not load" in run.stderr
+    assert f"failed to import the Python package `{package}`" in run.stderr
     assert reason in run.stderr
-    assert "defect" not in run.stderr
+    assert "a bug in archlint" not in run.stderr
 
 
 def test_a_package_that_is_not_installed_is_named() -> None:
-    assert "`yaml` does not load" in str(broken_dependency(ModuleNotFoundError("No module", name="yaml.cyaml")))
+    assert "failed to import the Python package `yaml`" in str(
+        broken_dependency(ModuleNotFoundError("No module", name="yaml.cyaml"))
+    )
 
 
 @pytest.mark.parametrize("error", [ModuleNotFoundError("No module", name="archlint.gone"), KeyError("a")])

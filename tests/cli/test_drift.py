@@ -131,8 +131,8 @@ class TestDrift:
     @pytest.mark.parametrize(
         ("options", "words"),
         [
-            (("--map", "x"), "write NAME=OTHER"),
-            (("--map", "gone=booking"), "no component `gone`"),
+            (("--map", "x"), "expected NAME=OTHER"),
+            (("--map", "gone=booking"), "no component 'gone'"),
         ],
     )
     def test_wrong_usage(self, options: tuple[str, ...], words: str, archlint: Run, folder: Path) -> None:

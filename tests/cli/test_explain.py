@@ -112,26 +112,26 @@ def test_explain_into_a_file(archlint: Run, known: Check, tmp_path: Path) -> Non
 @pytest.mark.parametrize(
     ("topic", "hint"),
     [
-        ("no-ownr", "did you mean `no-owner`?"),
-        ("abc01", "did you mean `ABC001`?"),
-        ("little-law", "did you mean `littles-law`?"),
-        ("amdal", "did you mean `amdahl`?"),
-        ("kafkaa", "did you mean `kafka`?"),
-        ("kafka/partitions", "did you mean `kafka/partitions_per_cluster`?"),
-        ("kafkka/partitions_per_cluster", "did you mean `kafka/partitions_per_cluster`?"),
-        ("kafkka/size", "did you mean `kafka`?"),
-        ("shema-violation", "did you mean `schema-violation`?"),
+        ("no-ownr", "; did you mean `no-owner`?"),
+        ("abc01", "; did you mean `ABC001`?"),
+        ("little-law", "; did you mean `littles-law`?"),
+        ("amdal", "; did you mean `amdahl`?"),
+        ("kafkaa", "; did you mean `kafka`?"),
+        ("kafka/partitions", "; did you mean `kafka/partitions_per_cluster`?"),
+        ("kafkka/partitions_per_cluster", "; did you mean `kafka/partitions_per_cluster`?"),
+        ("kafkka/size", "; did you mean `kafka`?"),
+        ("shema-violation", "; did you mean `schema-violation`?"),
         (
             "xyzzy",
-            "`archlint explain manifest` shows the language; `archlint catalog` tells what kinds there are, "
-            "and `archlint catalog KIND` lists one",
+            ". Run `archlint explain manifest` for the manifest format, `archlint catalog` for the kinds of topic, "
+            "or `archlint catalog KIND` to list one kind",
         ),
     ],
 )
 def test_explain_suggests_what_was_meant(archlint: Run, known: Check, topic: str, hint: str) -> None:
     result = archlint("explain", topic)
     assert (result.code, result.out) == (exit_codes.USAGE, "")
-    assert result.err == f"error: no topic `{topic}`; {hint}\n"
+    assert result.err == f"error: unknown topic `{topic}`{hint}\n"
 
 
 @pytest.mark.parametrize("topic", ["MAN002", "schema-violation"])
@@ -156,7 +156,7 @@ def test_a_plug_in_that_does_not_load_is_named_and_the_rest_serves(
     for arguments in (("explain", "ABC001"), ("catalog", "checks"), ("catalog",)):
         result = archlint(*arguments)
         assert result.code == exit_codes.USAGE
-        assert result.err == "fault: plug-in own of archlint-own 1.2 failed: ImportError: none\n"
+        assert result.err == "fault: plug-in own from archlint-own 1.2 failed: ImportError: none\n"
         assert result.out
     assert checks.known_checks()[1] == exit_codes.USAGE
 
@@ -164,4 +164,4 @@ def test_a_plug_in_that_does_not_load_is_named_and_the_rest_serves(
 def test_explain_tells_where_the_limits_of_a_technology_stand(archlint: Run, known: Check) -> None:
     result = archlint("explain", "kafka/nonsense")
     assert (result.code, result.out) == (exit_codes.USAGE, "")
-    assert result.err == "error: no limit `nonsense` of `kafka`; `archlint explain kafka` lists them\n"
+    assert result.err == "error: unknown limit `nonsense` for `kafka`; run `archlint explain kafka` for a list\n"

@@ -254,9 +254,9 @@ def test_the_limits_of_one_technology(archlint: Run) -> None:
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
-        (("limits", "kafkaa"), "no technology `kafkaa`; did you mean `kafka`?"),
-        (("limits", "xyzzy"), "no technology `xyzzy`; `archlint catalog technologies` lists them"),
-        (("laws", "kafka"), "`kafka` is one argument too many: only `catalog limits` takes a technology"),
+        (("limits", "kafkaa"), "unknown technology `kafkaa`; did you mean `kafka`?"),
+        (("limits", "xyzzy"), "unknown technology `xyzzy`; run `archlint catalog technologies` for a list"),
+        (("laws", "kafka"), "unexpected argument `kafka`; only `catalog limits` takes a technology, and only one"),
     ],
 )
 def test_what_no_list_is_of_is_wrong_usage(archlint: Run, arguments: tuple[str, ...], message: str) -> None:
@@ -268,7 +268,7 @@ def test_a_technology_of_which_only_the_name_is_known(archlint: Run) -> None:
     assert "archlint compares no limit of Django with a manifest." in archlint("explain", "django").out
     result = archlint("catalog", "limits", "django")
     assert (result.code, result.out) == (exit_codes.USAGE, "")
-    assert result.err == "error: `django` is a technology, but none of its limits is known\n"
+    assert result.err == "error: the catalogue has no limits for `django`\n"
 
 
 def test_a_technology_tells_what_it_runs_and_how_it_behaves(archlint: Run) -> None:

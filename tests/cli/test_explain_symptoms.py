@@ -40,7 +40,7 @@ def test_words_that_errors_use_for_one_thing_are_the_same(capsys):
 
 def test_words_that_no_page_has_are_no_topic(capsys):
     code, _, err = explained("blue elephants dance", capsys)
-    assert (code, err.startswith("error: no topic")) == (2, True)
+    assert (code, err.startswith("error: unknown topic")) == (2, True)
 
 
 def test_a_common_error_leads_to_its_usual_cause_before_any_limit(capsys):

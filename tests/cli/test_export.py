@@ -146,7 +146,7 @@ def test_a_technology_of_the_team_is_named(company):
     company.write("a/archlint.yaml", BILLING.replace("postgresql@16", "abacus"))
     company.write("a/archlint.toml", 'technologies = "own"\n')
     company.write("a/own/abacus.yaml", TECHNOLOGY)
-    assert "names abacus" in company.run("a", "export").err
+    assert "uses abacus" in company.run("a", "export").err
 
 
 def test_the_manual_shows_the_manifests_of_the_example():

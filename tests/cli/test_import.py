@@ -98,16 +98,24 @@ class TestImport:
     @pytest.mark.parametrize(
         ("arguments", "code", "words"),
         [
-            (("kubernets", "model.yaml"), exit_codes.USAGE, "no source `kubernets`"),
+            (("kubernets", "model.yaml"), exit_codes.USAGE, "unknown source `kubernets`"),
             (("threagile", "gone.yaml"), exit_codes.USAGE, "gone.yaml: no such file"),
-            (("threagile", "model.yaml", "--with", "calm"), exit_codes.USAGE, "write SOURCE=PATH"),
-            (("threagile", "model.yaml", "--write"), exit_codes.USAGE, "name it with --into"),
-            (("threagile", "model.yaml", "--into", "m", "--format", "json"), exit_codes.USAGE, "leave --format and"),
-            (("threagile", "model.yaml", "--into", "m", "--output", "x"), exit_codes.USAGE, "leave --format and"),
+            (("threagile", "model.yaml", "--with", "calm"), exit_codes.USAGE, "expected SOURCE=PATH"),
+            (("threagile", "model.yaml", "--write"), exit_codes.USAGE, "--write requires --into"),
+            (
+                ("threagile", "model.yaml", "--into", "m", "--format", "json"),
+                exit_codes.USAGE,
+                "can't be used with --format",
+            ),
+            (
+                ("threagile", "model.yaml", "--into", "m", "--output", "x"),
+                exit_codes.USAGE,
+                "can't be used with --format",
+            ),
             (("calm", "model.yaml"), exit_codes.FINDINGS, "not recognised as a CALM architecture"),
             (("calm", "broken.json"), exit_codes.FINDINGS, "broken.json:1:"),
-            (("calm", "latin.json"), exit_codes.FINDINGS, "not UTF-8"),
-            (("calm", "empty.json"), exit_codes.FINDINGS, "the file holds nothing"),
+            (("calm", "latin.json"), exit_codes.FINDINGS, "not valid UTF-8"),
+            (("calm", "empty.json"), exit_codes.FINDINGS, "the file is empty"),
         ],
     )
     def test_what_cannot_be_read(
@@ -127,7 +135,7 @@ class TestImport:
         result = archlint("import", "threagile", ".")
         assert result.code == exit_codes.CLEAN
         assert "tsconfig.json:2:" in result.err
-        assert "note: not JSON" in result.err
+        assert "note: invalid JSON" in result.err
 
     @pytest.mark.parametrize("source", ["threagile", "compose", "kubernetes", "auto"])
     @pytest.mark.needs("mkfifo")
@@ -144,7 +152,7 @@ class TestImport:
         before = manifest.read_bytes()
         shown = archlint("import", "threagile", "model.yaml", "--into", "archlint.yaml")
         assert "+    calls:\n" in shown.out
-        assert "nothing is written" in shown.err
+        assert "dry run; use --write" in shown.err
         assert manifest.read_bytes() == before
         archlint("import", "threagile", "model.yaml", "--into", "archlint.yaml", "--write")
         text = manifest.read_text()

@@ -60,7 +60,7 @@ class TestInit:
         monkeypatch.setattr(os, "scandir", refusing)
         result = archlint("import", "auto", ".")
         assert result.code == exit_codes.FINDINGS
-        assert result.err == "closed: error: the folder cannot be read: Permission denied\n"
+        assert result.err == "closed: error: can't read the folder: Permission denied\n"
         assert "booking" in result.out
         assert archlint("init").code == exit_codes.CLEAN
 

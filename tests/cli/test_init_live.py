@@ -208,11 +208,11 @@ def test_the_zones_of_a_draft_are_not_asked_on_the_screen(run):
 @pytest.mark.parametrize(
     ("fields", "fix"),
     [
-        ("calls: [main]", r"`terraform` \(terraform/main.tf:1\).* `externals`.* `deployed: NAME`"),
+        ("calls: [main]", r"`terraform` \(terraform/main.tf:1\).* \(`externals`.* `deployed: NAME`"),
         ("publishes: [bus/sales]", "`topics`"),
-        ("calls: [{to: terraform, in: [sell]}]", "(?i)add this operation or flow"),
+        ("calls: [{to: terraform, in: [sell]}]", "Declare this operation or flow"),
         ("calls: [{to: terraform, pool: {size: unlimited}}]", "bounded: false"),
-        ("replicas: {min: 2, max: unlimited}", "Leave `max` out"),
+        ("replicas: {min: 2, max: unlimited}", "Omit `max`"),
         ("calls: [{to: terraform, pool: unlimited}]", "bounded: false"),
     ],
 )
@@ -227,8 +227,8 @@ def test_a_mistake_names_its_way_out(run, fields, fix):
     ("policy", "cache", "summaries"),
     [
         ("noeviction", "", []),
-        ("allkeys-lru", "", ["redis deletes data when memory is full"]),
-        ("noeviction", "hit_ratio: 90%", ["redis can fill the memory of jobs"]),
+        ("allkeys-lru", "", ["'redis' loses data when memory is full"]),
+        ("noeviction", "hit_ratio: 90%", ["'redis' can use up the memory 'jobs' needs"]),
     ],
 )
 def test_a_queue_runs_on_a_drafted_redis(run, policy, cache, summaries):
@@ -253,12 +253,12 @@ def test_the_recipe_for_ordered_queues_keeps_the_order(run):
 @pytest.mark.parametrize(
     ("services", "words"),
     [
-        ("desk: {replicas: 2, capacity: {per_replica: 400/s}}", "which is all that 2 replicas can serve"),
+        ("desk: {replicas: 2, capacity: {per_replica: 400/s}}", "which is the full capacity of its 2 replicas"),
         (
             "desk: {replicas: 1, capacity: {concurrency: 1}, calls: [{to: a, timeout: 9s, required: false}]}, a: {}",
-            "the only slot",
+            "the only worker",
         ),
-        ("desk: {}, idle: {}", "1 warning, 1 info. Passed"),
+        ("desk: {}, idle: {}", "Passed: 1 warning, 1 info."),
     ],
 )
 def test_figures_do_not_read_as_a_contradiction(run, services, words):

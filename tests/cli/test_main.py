@@ -96,7 +96,7 @@ def test_no_command_is_wrong_usage(archlint: Run) -> None:
 def test_an_unknown_command_suggests_a_known_one(archlint: Run) -> None:
     result = archlint("chek", ".")
     assert result.code == exit_codes.USAGE
-    assert "no command `chek`; did you mean `check`?" in result.err
+    assert "unknown command `chek`; did you mean `check`?" in result.err
     assert result.out == ""
 
 
@@ -114,7 +114,9 @@ def test_an_unexpected_exception_gives_a_report_to_paste(archlint: Run, monkeypa
     result = archlint("check", "a b")
     assert result.code == exit_codes.INTERNAL
     assert result.out == ""
-    assert result.err.startswith("error: archlint failed; this is a defect of archlint, not of a manifest\n")
+    assert result.err.startswith(
+        "error: archlint crashed; this is a bug in archlint, not a problem with your manifest\n"
+    )
     assert f"```text\narchlint {VERSION}, Python " in result.err
     assert "\ncommand: archlint check 'a b'\n" in result.err
     assert result.err.endswith("ZeroDivisionError: division by zero\n```\n")

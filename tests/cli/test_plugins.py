@@ -49,7 +49,7 @@ def test_plug_ins_are_listed_with_what_they_bring(archlint: Run, installed: None
         "archlint-zed 1.5",
         "  ZED001 zed-name",
         "  x-cost",
-        "fault: plug-in own of archlint-bad 1.5 failed: ZeroDivisionError: division by zero",
+        "fault: plug-in own from archlint-bad 1.5 failed: ZeroDivisionError: division by zero",
     ]
     assert result.code == exit_codes.USAGE
 
@@ -86,4 +86,4 @@ def test_without_plug_ins_there_is_archlint(archlint: Run) -> None:
 def test_a_selector_of_a_plug_in_that_does_not_load_names_it(archlint: Run, installed: None) -> None:
     result = archlint("check", "--select", "BAD001")
     assert result.code == exit_codes.USAGE
-    assert "plug-in own of archlint-bad 1.5 failed: ZeroDivisionError" in result.err
+    assert "plugin own from archlint-bad 1.5 failed: ZeroDivisionError" in result.err

@@ -131,12 +131,12 @@ def test_output_lies_beside_the_configuration(archlint: Run, monkeypatch: pytest
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ('output = "jsn=x"', "archlint.toml:1:10: `jsn` is no format"),
-        ('output = ["a", "json="]', "archlint.toml:1:16: `json=` names no file"),
-        ('output = ["a", "b"]', "--output takes one FILE; write further ones as FORMAT=FILE"),
-        ('technologies = ["nowhere"]', "archlint.toml:1:17: `nowhere` is no folder"),
+        ('output = "jsn=x"', "archlint.toml:1:10: unknown format `jsn`"),
+        ('output = ["a", "json="]', "archlint.toml:1:16: missing file name after `json=`"),
+        ('output = ["a", "b"]', "--output takes one FILE; pass any others as FORMAT=FILE"),
+        ('technologies = ["nowhere"]', "archlint.toml:1:17: `nowhere` is not a folder"),
         ('baseline = "nowhere.json"', "nowhere.json"),
-        ('require-plugins = ["acme-checks"]', "archlint.toml:1:20: the plug-in `acme-checks` is not installed"),
+        ('require-plugins = ["acme-checks"]', "archlint.toml:1:20: the plugin `acme-checks` is not installed"),
     ],
 )
 def test_values_of_a_run_that_will_not_do(archlint: Run, text: str, message: str) -> None:
@@ -153,7 +153,7 @@ def test_each_manifest_has_the_nearest_configuration_and_the_run_that_of_the_cur
     write(SHOP.replace("shop", "b"), "b/archlint.yaml")
     write('select = ["PRM070"]\nfail-on = "never"')
     write('select = ["LAW121"]\nfail-on = "info"', "b/archlint.toml")
-    note = "note: this run leaves out `fail-on` of b/archlint.toml: run in that project's folder\n"
+    note = "note: this run ignores `fail-on` in b/archlint.toml; run archlint from that project's folder instead\n"
     assert codes(archlint, notes=note) == [("a/archlint.yaml", "PRM070")]
     assert archlint("check", "b").code == 0
     write('select = ["PRM070"]\nseverity.PRM = "error"', "b/archlint.toml")
@@ -255,7 +255,7 @@ def test_show_settings_says_where_each_value_came_from(archlint: Run) -> None:
     result = archlint("check", "--show-settings", "--ignore", "MAN", "--fail-on", "warning")
     assert (result.code, result.err) == (0, "")
     run, a, b = result.out.split("\n\n")
-    assert run.startswith("# the run\n")
+    assert run.startswith("# run settings\n")
     assert 'fail-on = "warning"  # command line\n' in run
     assert a.startswith('# a/archlint.yaml\nselect = []  # default\nignore = ["MAN"]  # command line\nprofile = ')
     assert b == (
@@ -379,4 +379,4 @@ def test_an_invisible_character_is_named(archlint: Run, text: str, column: int) 
     write(SHOP, "archlint.yaml")
     write(text)
     result = archlint("check")
-    assert f"archlint.toml:1:{column}: an invisible character, U+" in result.err
+    assert f"archlint.toml:1:{column}: invisible character U+" in result.err

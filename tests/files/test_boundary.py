@@ -49,13 +49,13 @@ def test_all_that_a_person_has_is_no_repository(here: str, folder: Path, monkeyp
         ("a", None),
         ("a/../new/file", None),
         (".", None),
-        ("..", "lies outside of ROOT"),
-        ("../repository", "lies outside of ROOT"),
-        ("/etc/passwd", "lies outside of ROOT"),
-        (".git", "lies in `.git`, which is for git alone"),
-        ("module/.git/config", "lies in `.git`, which is for git alone"),
-        ("a/../.GIT/config", "lies in `.git`, which is for git alone"),
-        ("a\0b", "is no path"),
+        ("..", "is outside ROOT"),
+        ("../repository", "is outside ROOT"),
+        ("/etc/passwd", "is outside ROOT"),
+        (".git", "is inside `.git`, which is reserved for git"),
+        ("module/.git/config", "is inside `.git`, which is reserved for git"),
+        ("a/../.GIT/config", "is inside `.git`, which is reserved for git"),
+        ("a\0b", "is not a valid path"),
     ],
 )
 def test_what_a_file_of_a_repository_may_name(path: str, reason: str | None, folder: Path) -> None:
@@ -68,10 +68,10 @@ def test_what_a_file_of_a_repository_may_name(path: str, reason: str | None, fol
     [
         ("in", None),
         ("in/b", None),
-        ("out", "is a link that leads outside of ROOT"),
-        ("out/new/file", "is a link that leads outside of ROOT"),
-        ("hooks", "lies in `.git`, which is for git alone"),
-        ("pipe", "is neither a file nor a folder"),
+        ("out", "is a symlink that points outside ROOT"),
+        ("out/new/file", "is a symlink that points outside ROOT"),
+        ("hooks", "is inside `.git`, which is reserved for git"),
+        ("pipe", "is not a regular file or folder"),
     ],
 )
 @pytest.mark.needs("symlinks", "mkfifo")
@@ -88,10 +88,10 @@ def test_which_links_and_pipes_it_may_name(path: str, reason: str | None, folder
 def test_a_link_of_a_repository_is_not_followed_out_of_it(folder: Path) -> None:
     Path("a/out").symlink_to(folder / "elsewhere")
     for path in ("a/out", "a/out/x", "a/out/../elsewhere/x", str(folder / "repo/a/out/x"), "../repo/a/out"):
-        with pytest.raises(UsageError, match=r"a link that leads outside of .*/repo;"):
+        with pytest.raises(UsageError, match=r"a symlink that points outside .*/repo;"):
             refuse_link_out(path)
     Path("module/up").symlink_to("../a")
-    with pytest.raises(UsageError, match=r"^module/up: is a link that leads outside of .*/repo/module;"):
+    with pytest.raises(UsageError, match=r"^module/up: is a symlink that points outside .*/repo/module;"):
         refuse_link_out("module/up")
 
 

@@ -169,4 +169,4 @@ def test_links_that_double_at_each_level_end(archlint, monkeypatch):
         Path(f"levels/{level}").mkdir()
         for name in "ab":
             Path(f"levels/{level}/{name}").symlink_to(f"../{level + 1}")
-    assert set(unread(audit(archlint)).values()) == {"too many links lead to it"}
+    assert set(unread(audit(archlint)).values()) == {"the repository has too many symlinked folders"}

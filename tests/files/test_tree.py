@@ -110,4 +110,4 @@ def test_a_draft_of_a_revision_reads_nothing_of_the_disk() -> None:
     after = import_sources(asked, tree=revision_of("HEAD", ["."]).tree)
     assert "nginx" in before.text()
     assert (after.text(), after.inventory, after.left_out) == (before.text(), before.inventory, before.left_out)
-    assert "is a link that leads outside" in after.left_out[0]
+    assert "is a symlink that points outside" in after.left_out[0]

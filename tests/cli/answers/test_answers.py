@@ -91,7 +91,7 @@ def test_the_ranking_names_flows_and_budgets(shop: str) -> None:
 
 @pytest.mark.parametrize("arguments", [("--down", "card"), ("--zone", "a"), ("--of", "web", "--slow", "web")])
 def test_names_that_nothing_has(shop: str, arguments: tuple[str, ...]) -> None:
-    with pytest.raises(Exception, match=r"no .* is named|use one of"):
+    with pytest.raises(Exception, match=r"unknown .* '(card|a)'|use only one of"):
         ask("impact", *arguments, shop)
 
 
@@ -206,7 +206,7 @@ def test_headroom_of_a_shop(shop: str) -> None:
     text = ask("headroom", shop).stdout
     assert "1.3x     web capacity" in text
     assert "No load up to 1.2x of today" in ask("headroom", "--to", "1.2x", shop).stdout
-    with pytest.raises(Exception, match="no multiple above 1"):
+    with pytest.raises(Exception, match="expected a multiplier above 1"):
         ask("headroom", "--to", "0.5x", shop)
 
 
@@ -222,9 +222,9 @@ def test_graphs(shop: str, tmp_path: Path) -> None:
     picture = ask("impact", "--down", "cards", "--format", "svg", shop).stdout
     assert 'class="down"' in picture
     assert "33% fail" in picture  # 100/s of 300/s buy
-    with pytest.raises(Exception, match="no component is named"):
+    with pytest.raises(Exception, match="unknown component 'nope'"):
         ask("graph", "--around", "nope", shop)
-    with pytest.raises(Exception, match="a picture shows one failure"):
+    with pytest.raises(Exception, match="--format svg shows a single failure"):
         ask("impact", "--format", "svg", shop)
 
 

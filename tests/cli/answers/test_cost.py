@@ -165,8 +165,8 @@ datastores:
     ("text", "said"),
     [
         ("prices:\n  - {provider: aws, pays: instance, item: a, usd: -1, per: hour}\n", "ours.yaml:2"),
-        ("prices:\n  - {provider: aws, pays: hours, item: a, usd: 1, per: hour}\n", "`hours` is not a pays"),
-        ("price: []\n", "`price` is not known here"),
+        ("prices:\n  - {provider: aws, pays: hours, item: a, usd: 1, per: hour}\n", "invalid value `hours` for `pays`"),
+        ("price: []\n", "unknown field `price`"),
         ("x-note: nothing\n", "neither `prices` nor `capacities`"),
     ],
 )

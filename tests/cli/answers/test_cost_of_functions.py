@@ -104,11 +104,11 @@ def test_a_design_costs_what_was_worked_out(ask, manifest):
 @pytest.mark.parametrize(
     ("words", "without", "stated"),
     [
-        ("front: an HTTP API", "api-gateway}", "api-gateway, settings: {tier: http}}"),
-        ("front: an HTTP API", "api-gateway}", "api-gateway, settings: {tier: rest}}"),
-        ("ledger: paid on demand", "dynamodb,", "dynamodb, mode: on-demand,"),
-        ("ledger: reads of at most 4KiB", "access: read}", "access: read, response: 1KiB}"),
-        ("each request of take publishes 1 message", "size: 100KiB", "size: 100KiB, share: 50%"),
+        ("'front' is based on an HTTP API", "api-gateway}", "api-gateway, settings: {tier: http}}"),
+        ("'front' is based on an HTTP API", "api-gateway}", "api-gateway, settings: {tier: rest}}"),
+        ("'ledger' is based on the on-demand price", "dynamodb,", "dynamodb, mode: on-demand,"),
+        ("'ledger' is based on reads of at most 4KiB", "access: read}", "access: read, response: 1KiB}"),
+        ("'take' publishes 1 message per request", "size: 100KiB", "size: 100KiB, share: 50%"),
     ],
 )
 def test_a_choice_is_named_until_the_manifest_makes_it(ask, words, without, stated):
@@ -119,7 +119,7 @@ def test_a_choice_is_named_until_the_manifest_makes_it(ask, words, without, stat
 def test_the_budget_is_judged_on_the_same_sum(ask):
     (finding,) = (finding for finding in ask(COUPONS, "check")["findings"] if finding["code"] == "DEC004")
     assert finding["exposure"] == pytest.approx(sum(BILLS["coupons"].values()) / 3000, rel=1e-3)
-    assert "each request of take publishes 1 message" in str(finding)
+    assert "'take' publishes 1 message per request" in str(finding)
 
 
 def test_an_assumed_load_does_not_prove_that_the_budget_suffices(ask):

@@ -236,7 +236,7 @@ def test_another_manifest_does_not_replace_the_alerts_of_the_first(archlint):
     archlint("runbook", "archlint.yaml", "-o", "out")
     before = files()
     result = archlint("runbook", "other/blog.yaml", "-o", "out")
-    assert (result.code, "has the files of archlint.yaml" in result.err, files()) == (2, True, before)
+    assert (result.code, "has files generated from archlint.yaml" in result.err, files()) == (2, True, before)
     assert archlint("runbook", "archlint.yaml", "other/blog.yaml", "-o", "out").code == 0
     Path("other/blog.yaml").unlink()
     assert archlint("runbook", "-o", "out").code == 0
@@ -302,11 +302,14 @@ def test_streams_that_are_full_or_closed(command, code):
 def test_a_log_that_is_open_keeps_its_lines(archlint):
     with open("notes.md", "a") as log:
         archlint("check", "-o", f"/dev/fd/{log.fileno()}")
-    assert files()["notes.md"].startswith("# Notes\nGood to know")
+    assert files()["notes.md"].startswith("# Notes\nFor information")
 
 
 def test_a_name_that_has_no_page_is_said(archlint):
-    assert archlint("runbook", "--of", "db", "--of", "wbe").err == "error: no component wbe; there are db, web\n"
+    assert (
+        archlint("runbook", "--of", "db", "--of", "wbe").err
+        == "error: unknown component 'wbe'; expected one of db, web\n"
+    )
     Path("archlint.yaml").write_text("archlint: 1\nsystem: {name: shop}\n")
     assert "has no component" in archlint("runbook").err
 

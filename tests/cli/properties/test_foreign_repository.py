@@ -130,7 +130,7 @@ def test_no_key_of_a_configuration_leads_out(key: str, clone: Path, safely: Call
         result = safely("check")
         if names in ("path", "report"):
             assert result.code == 2
-            assert f"`{key}` names `{text}`" in result.err
+            assert f"`{key}` refers to `{text}`" in result.err
             assert result.err.startswith("error: archlint.toml:1:")
 
 
@@ -229,7 +229,7 @@ def test_no_input_is_read_through_a_link(command: str, safely: Callable[..., Any
     for name in ("link-canary.yaml", "link/canary.json"):
         result = safely(*command.split(), name)
         assert result.code == 2
-        assert "is a link that leads outside of" in result.err
+        assert "is a symlink that points outside" in result.err
 
 
 WRITERS = (
@@ -262,7 +262,7 @@ def test_nothing_is_written_through_a_link(command: str, clone: Path, safely: Ca
     for target in ("link-canary", "link/new/file", "hook", "dangling"):
         result = safely(*words, *([last + target] if last.endswith("=") else [last, target]))
         assert result.code == 2
-        assert "is a link that leads outside of" in result.err or "which is for git alone" in result.err
+        assert "is a symlink that points outside" in result.err or "which is reserved for git" in result.err
 
 
 def test_results_of_experiments_lead_nowhere_else(clone: Path, safely: Callable[..., Any]) -> None:
@@ -276,7 +276,7 @@ def test_results_of_experiments_lead_nowhere_else(clone: Path, safely: Callable[
         result = safely("obligations", "--record", "summary.json", "--apply")
         assert result.code == 2
         is_outside = text[0] != "~"  # which no shell has expanded
-        assert result.err.startswith(f"error: summary.json names `{text}`, which ") is is_outside
+        assert result.err.startswith(f"error: summary.json refers to `{text}`, which ") is is_outside
 
 
 @pytest.mark.parametrize("clone", ["no git"], indirect=True)
@@ -302,7 +302,7 @@ def test_a_configuration_of_ones_own_may_name_any_place(
     (clone / "out.json").symlink_to("../home/canary.json")
     result = archlint("check")
     assert (result.code, result.out) == (2, "")
-    assert "out.json: is a link that leads outside of" in result.err
+    assert "out.json: is a symlink that points outside" in result.err
 
 
 def test_a_configuration_of_the_clone_is_not_ones_own_by_being_named(clone: Path, archlint: Run) -> None:
@@ -311,7 +311,7 @@ def test_a_configuration_of_the_clone_is_not_ones_own_by_being_named(clone: Path
         os.chdir(folder)
         result = archlint("check", "--config", str(clone / "ci.toml"), *arguments)
         assert result.code == 2
-        assert "`output` names `../home/new`, which lies outside of" in result.err
+        assert "`output` refers to `../home/new`, which is outside" in result.err
 
 
 def test_a_search_tells_what_it_leaves_out(clone: Path, archlint: Run) -> None:
@@ -319,8 +319,8 @@ def test_a_search_tells_what_it_leaves_out(clone: Path, archlint: Run) -> None:
     (clone / "odd.archlint.yaml").symlink_to("inner/.env")
     (clone / "inner/.env").write_text(f"TOKEN={SECRET}")
     lines = [
-        "odd.archlint.yaml is a link to what is no YAML file; left out",
-        f"old.archlint.yaml is a link that leads outside of {clone}; left out",
+        "odd.archlint.yaml is a symlink to a non-YAML file; skipped",
+        f"old.archlint.yaml is a symlink that points outside {clone}; skipped",
     ]
     result = archlint("check", "--format", "json")
     assert result.err.splitlines() == [f"note: {line}" for line in lines]
@@ -330,7 +330,7 @@ def test_a_search_tells_what_it_leaves_out(clone: Path, archlint: Run) -> None:
     assert result.err.splitlines()[1] in archlint("drift", "archlint.yaml", "--against", "kubernetes", ".").err
     assert result.err.splitlines()[1] in archlint("check", "--from", "kubernetes", ".").err
     (clone / "archlint.yaml").unlink()
-    assert archlint("check").err.startswith(f"error: no manifest below .: {'; '.join(lines)} (--allow-empty ")
+    assert archlint("check").err.startswith(f"error: no manifest found in .: {'; '.join(lines)} (pass --allow-empty ")
 
 
 def test_a_file_that_is_extended_is_not_quoted_unless_it_is_named_as_a_configuration(
@@ -352,8 +352,8 @@ def test_a_pyproject_that_leads_out_is_left_out_and_other_configurations_are_ref
     (clone / "pyproject.toml").symlink_to("../home/canary.toml")
     result = archlint("check")
     assert result.code == 0
-    assert result.err == f"note: pyproject.toml is a link that leads outside of {clone}; left out\n"
+    assert result.err == f"note: pyproject.toml is a symlink that points outside {clone}; skipped\n"
     (clone / "archlint.toml").symlink_to("../home/canary.toml")
     result = archlint("check")
     assert result.code == 2
-    assert result.err.startswith(f"error: archlint.toml: is a link that leads outside of {clone}; ")
+    assert result.err.startswith(f"error: archlint.toml: is a symlink that points outside {clone}; ")

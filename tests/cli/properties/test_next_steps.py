@@ -28,7 +28,7 @@ def test_a_baseline_of_sources_is_used_with_these_sources(archlint):
     Path("compose.yaml").write_text('services:\n  web: {build: ., ports: ["80:80"]}\n')
     written = archlint("baseline", "write", "--from", "compose", "--objective", "99.9%")
     checked = archlint(*written.out.partition("next: archlint")[2].split())
-    assert "; 2 suppressed. Passed." in checked.out
+    assert "Passed: no findings in 1 file, 1 component; 2 suppressed." in checked.out
 
 
 def test_terraform_code_leads_to_the_command_that_reads_it(archlint):

@@ -30,16 +30,18 @@ def test_env_chooses_what_a_live_manifest_reads_and_keeps_its_load(archlint, fro
 
 def test_the_report_names_the_option_for_another_production(archlint):
     write(REGIONS | {"archlint.yaml": LIVE})
-    assert "Not judged: the production prod-us (--env prod-us)." in archlint("check", *OVERLOAD[:2]).out
+    assert (
+        "Not checked: production environment 'prod-us' (use `--env prod-us`)." in archlint("check", *OVERLOAD[:2]).out
+    )
 
 
 @pytest.mark.parametrize(
     ("manifest", "options", "message"),
     [
-        (LIVE, ("--set", "from.env=prod-us"), "`from` cannot be assumed; choose an environment with --env NAME"),
-        (LIVE, ("--set", "shop:from=helm"), "`from` cannot be assumed"),
+        (LIVE, ("--set", "from.env=prod-us"), "`from` can't be overridden; choose an environment with --env NAME"),
+        (LIVE, ("--set", "shop:from=helm"), "`from` can't be overridden"),
         (LIVE, ("--env", "a,b"), "--env takes one name"),
-        (PLAIN, ("--env", "prod-us"), "--env goes with --from or a live manifest"),
+        (PLAIN, ("--env", "prod-us"), "--env requires --from, or a manifest that reads deployment files"),
     ],
 )
 def test_a_choice_that_would_have_no_effect_is_refused(archlint, manifest, options, message):
@@ -60,13 +62,13 @@ def test_a_setting_of_a_project_that_the_run_leaves_out_is_named(archlint, monke
     commit(
         {"pay/archlint.yaml": PLAIN, "pay/archlint.toml": setting, "pay/known.json": '{"version": 1, "findings": []}'}
     )
-    note = f"this run leaves out `{setting.split()[0]}` of pay/archlint.toml"
+    note = f"this run ignores `{setting.split()[0]}` in pay/archlint.toml"
     for arguments in (("pay",), ("--new-since", "HEAD")):
         assert note in archlint("check", *arguments).err
     write({"archlint.toml": same})
-    assert "leaves out" not in archlint("check").err
+    assert "this run ignores" not in archlint("check").err
     monkeypatch.chdir("pay")
-    assert "leaves out" not in archlint("check").err
+    assert "this run ignores" not in archlint("check").err
 
 
 def commit_of(name):
@@ -114,5 +116,5 @@ def test_a_git_that_is_too_old_is_named(archlint, monkeypatch):
         return run_git(folder, arguments, *rest, **named)
 
     monkeypatch.setattr(git_module, "_run_git", old_git)
-    assert "archlint needs git 2.18 or later; this is 2.17" in archlint("check", "--new-since", "HEAD").err
+    assert "archlint requires git 2.18 or later, found 2.17" in archlint("check", "--new-since", "HEAD").err
     assert "git 2.18" in (Path(__file__).parents[3] / "docs/gate.md").read_text("utf-8")

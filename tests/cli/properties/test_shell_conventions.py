@@ -46,7 +46,7 @@ def test_a_pattern_in_quotes_means_its_files(pattern: str, systems: Path, capsys
 
 def test_a_pattern_without_a_match_is_said(systems: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["check", "service/*"]) == 2
-    assert "service/*: no file or folder matches" in capsys.readouterr().err
+    assert "service/*: no matching file or folder" in capsys.readouterr().err
 
 
 def test_a_file_may_be_named_like_a_pattern(systems: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -61,14 +61,15 @@ def test_quiet_prints_findings_only(format: str, systems: Path, capsys: pytest.C
     assert main(["check", "-q", "--format", format, "services/risky"]) == 1
     said = capsys.readouterr().out
     assert "PRM070" in said
-    assert "could be judged" not in said
+    assert "Not checked" not in said
+    assert "Failed" not in said
     assert "Missing information" not in said
     assert "--show-unknown" not in said
 
 
 def test_an_output_that_is_a_format_is_asked_about(systems: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["check", "-o", "sarif"]) == 2
-    assert "write `-o sarif=FILE` for a file, or `--format sarif`" in " ".join(capsys.readouterr().err.split())
+    assert "use `--format sarif` or `-o sarif=FILE`" in " ".join(capsys.readouterr().err.split())
     assert not (systems / "sarif").exists()
 
 
