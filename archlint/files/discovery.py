@@ -139,7 +139,7 @@ def _manifests_below(folder: Path, exclusion: Exclusion | None, note: NoteCallba
             if is_folder:
                 subfolders.append((path, location))
             elif reason := _why_left_out(path, top, tree):
-                note(f"{display_name(Path(path))} {reason}; skipped")
+                note(f"skipped {display_name(Path(path))} because it {reason}")
             elif not tree.is_folder(path):
                 yield Path(path)
         waiting += reversed(subfolders)

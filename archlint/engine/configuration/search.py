@@ -176,7 +176,7 @@ class Configurations:
         if reason is None or os.path.basename(path) != PYPROJECT:
             return False
         # This is no error, because most such files do not configure archlint.
-        self.left_out.append(f"{shown_path(path)} {reason}; skipped")
+        self.left_out.append(f"skipped {shown_path(path)} because it {reason}")
         return True
 
     def _with_extended_files(self, file: ConfigurationFile) -> Configuration:

@@ -319,8 +319,8 @@ def test_a_search_tells_what_it_leaves_out(clone: Path, archlint: Run) -> None:
     (clone / "odd.archlint.yaml").symlink_to("inner/.env")
     (clone / "inner/.env").write_text(f"TOKEN={SECRET}")
     lines = [
-        "odd.archlint.yaml is a symlink to a non-YAML file; skipped",
-        f"old.archlint.yaml is a symlink that points outside {clone}; skipped",
+        "skipped odd.archlint.yaml because it is a symlink to a non-YAML file",
+        f"skipped old.archlint.yaml because it is a symlink that points outside {clone}",
     ]
     result = archlint("check", "--format", "json")
     assert result.err.splitlines() == [f"note: {line}" for line in lines]
@@ -352,8 +352,8 @@ def test_a_pyproject_that_leads_out_is_left_out_and_other_configurations_are_ref
     (clone / "pyproject.toml").symlink_to("../home/canary.toml")
     result = archlint("check")
     assert result.code == 0
-    assert result.err == f"note: pyproject.toml is a symlink that points outside {clone}; skipped\n"
+    assert result.err == f"note: skipped pyproject.toml because it is a symlink that points outside {clone}\n"
     (clone / "archlint.toml").symlink_to("../home/canary.toml")
     result = archlint("check")
     assert result.code == 2
-    assert result.err.startswith(f"error: archlint.toml: is a symlink that points outside {clone}; ")
+    assert result.err.startswith(f"error: archlint.toml is a symlink that points outside {clone}; ")
