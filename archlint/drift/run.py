@@ -152,7 +152,7 @@ def contradictions(stated: Loaded, imported: Imported) -> Iterator[str]:
     for drift in _compare_with_draft(stated, imported, _draft_for(stated, imported), {}):
         if drift.kind == "differs":
             where = f"{stated.document.name}:{drift.place.line}"
-            yield f"{where}: note: {drift.message} ({drift.origin}); what stands in the manifest is kept"
+            yield f"{where}: note: {drift.message} ({drift.origin}); kept the manifest's value"
 
 
 def _is_partial(imported: Imported) -> bool:

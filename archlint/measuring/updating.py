@@ -62,7 +62,7 @@ def updated(manifest: Loaded, monitoring: Monitoring, request: Request | None = 
             notes.append(reason)
         else:
             to_write.append(figure)
-    notes += [f"{drift.message}; what stands in the manifest is kept" for drift in differences(system, unwritten)]
+    notes += [f"{drift.message}; kept the manifest's value" for drift in differences(system, unwritten)]
     values = dict(_path_and_value(figure, system) for figure in to_write)
     with_figures = edited_under(with_calls.manifest, system.document, values)
     origins = {

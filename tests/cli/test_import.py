@@ -176,7 +176,7 @@ class TestImport:
         result = archlint("import", "threagile", "model.yaml", "--into", "link.yaml", "--write")
         assert result.err == (
             "link.yaml:3: note: `services.booking.replicas` is 3, the source says 1 (model.yaml:8); "
-            "what stands in the manifest is kept\n"
+            "kept the manifest's value\n"
         )
         written = manifest.read_bytes()
         assert written.startswith(b"\xef\xbb\xbfarchlint: 1\n")

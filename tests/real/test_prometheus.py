@@ -213,7 +213,7 @@ def test_figures_are_added_to_a_draft_from_files(project):
     draft = json.loads(project.output)["manifest"]
     assert list(draft["services"]) == ["web"]
     assert parse_rate(draft["flows"]["use-web"]["peak"]) == near(60.08)
-    assert "`services.web.replicas` is 3, measured 2; what stands in the manifest is kept" in project.notes
+    assert "`services.web.replicas` is 3, measured 2; kept the manifest's value" in project.notes
     assert "the requests of `orders` match no component" in project.notes
 
 
@@ -542,7 +542,7 @@ def test_only_measured_figures_are_refreshed(project):
         "capacity": {"service_time": "20ms"},
     }
     assert moved["origins"]["load.mean"].startswith("measured 30/s on 2026-11-01 over 59m")
-    assert "`services.moved.load.peak` is 200/s, measured 30/s; what stands in the manifest is kept" in project.notes
+    assert "`services.moved.load.peak` is 200/s, measured 30/s; kept the manifest's value" in project.notes
 
 
 def test_defaults_settings_and_aliases_are_typed_too(project):
