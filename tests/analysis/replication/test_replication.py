@@ -126,15 +126,15 @@ def test_a_factor_that_follows_from_nodes_and_shards_changes_no_answer(
 def test_one_copy_is_one_copy_for_check_and_cost(store):
     store += ", size: 1TB, backup: none"
     messages = {finding.code: finding.message for finding in lint(whole(shop(store))).findings}
-    assert "keeps one copy" in messages["LAW120"]
-    assert "replicas" not in messages["OPS010"]
+    assert "over 3 nodes without replication" in messages["LAW120"]
+    assert "replicas" not in messages["OPS010"].lower()
     assert answers(store)[2] == 1e12
 
 
 def test_the_advised_number_of_nodes_removes_the_single_point_of_failure():
     store = "shards: 3, replication: {mode: async}, failover: {automatic: true}"
     (finding,) = lint(whole(shop(f"nodes: 3, {store}")), select=("LAW120",)).findings
-    assert (finding.path, finding.remedy[:20]) == ("datastores.db.nodes", "Run 6 or more nodes ")
+    assert (finding.path, finding.remedy[:21]) == ("datastores.db.nodes", "Run at least 6 nodes ")
     assert not lint(whole(shop(f"nodes: 6, {store}")), select=("LAW120",)).findings
 
 

@@ -129,7 +129,7 @@ def test_the_part_of_a_flow_is_a_fact_if_it_passes_alone_and_else_a_named_defaul
         assert assumed_load(Load(system.workspace)).writes(system.datastores["db"]).value == pytest.approx(writes)
         (finding,) = lint(f"archlint: 1\nsystem: {{name: shop}}\n{text}", select=("LAW130",)).findings
         assert finding.severity == severity
-        assert ("proportional part" in finding.assumes) is (severity == WARNING)
+        assert ("split proportionally" in finding.assumes) is (severity == WARNING)
 
 
 GUARDED = """
@@ -174,5 +174,5 @@ brokers: {{q: {{topics: {{out: {{}}}}}}}}
 def test_the_call_after_a_batch_has_both_readings_for_what_one_flow_does_behind_it():
     (finding,) = lint(AFTER_A_BATCH.format(flow="traces"), select=("LAW130",)).findings
     assert finding.severity == WARNING
-    assert "sender calls gateway for each message (410/s), not once for each batch (4.1/s)" in finding.assumes
+    assert "'sender' calls 'gateway' once per message (410/s), not once per batch (4.1/s)" in finding.assumes
     assert not lint(AFTER_A_BATCH.format(flow="logs"), select=("LAW130",)).findings

@@ -203,7 +203,7 @@ def test_a_second_instance_of_anything_else_is_a_fix(archlint, case):
 
 def test_the_advice_for_what_may_be_a_scheduler_asks_for_a_lock_first(archlint):
     write_files(objects(scaled(name="scheduler", count="1")))
-    assert "take a lock first" in " ".join(archlint("check", *FILES, "--select", "LAW120").out.split())
+    assert "add a lock first" in " ".join(archlint("check", *FILES, "--select", "LAW120").out.split())
 
 
 def shop(dashboard: str, catalog: str = "1") -> dict[str, str]:

@@ -45,7 +45,8 @@ def test_defaults_and_values_decide_whether_a_store_is_replaced(gate):
     expected = sorted(f"{type}.{label}" for label, (type, _) in cases.items())
     cases |= {f"kept{at}": case for at, case in enumerate(KEPT)}
     change(terraform(*(resource(*case, label=label) for label, case in cases.items())))
-    assert sorted(finding["message"].partition(" by an")[0].split()[-1] for finding in gate(*STORES)) == expected
+    messages = [finding["message"] for finding in gate(*STORES)]
+    assert sorted(message.partition("' and recreates it")[0].split("'")[-1] for message in messages) == expected
 
 
 def test_rules_for_values_are_about_stores():
@@ -75,7 +76,7 @@ def test_an_update_that_the_cluster_refuses_is_stopped(gate, document, stops):
 
 def severities(gate) -> dict[str, str]:
     gate(*STORES)
-    return {finding["message"].split(".")[1].split()[0]: finding["severity"] for finding in gate.report["findings"]}
+    return {finding["message"].split(".")[1].split("'")[0]: finding["severity"] for finding in gate.report["findings"]}
 
 
 def test_short_logs_are_information(gate):
@@ -121,7 +122,7 @@ Resources:
 """
     change({"template.yaml": template})
     (finding,) = gate(*STORES)
-    assert "It was used by" in finding["message"]
+    assert "This resource was used by 'Order'" in finding["message"]
     assert "flow" not in finding["message"]
 
 
@@ -151,4 +152,4 @@ def test_a_backup_is_mentioned_only_if_it_is_enabled(gate, days):
     body = f'engine = "postgres"\nbackup_retention_period = {days}\n<|storage_encrypted = true>'
     change(terraform(resource("aws_db_instance", body)))
     (finding,) = gate(*STORES)
-    assert ("It has a backup" in finding["message"]) == bool(days)
+    assert ("A backup is declared" in finding["message"]) == bool(days)

@@ -235,7 +235,7 @@ MODULES = {f"{name}/queues/main.tf": resource("aws_sqs_queue") for name in ("sta
 def test_production_that_takes_a_file_of_staging_is_not_passed(archlint, files, is_named):
     change(files)
     screen = archlint(*GATE).out
-    assert ("production now takes" in screen) == is_named
+    assert ("now points production at" in screen) == is_named
     assert ("Passed" in screen) != is_named
 
 
@@ -260,7 +260,7 @@ def test_a_deleted_value_that_no_check_judges_is_named_and_stops_nothing(gate, f
 def test_three_deleted_values_are_named_at_most(archlint):
     change(cluster(*(workload(f"web{number}", pod="<dnsPolicy: Default|>") for number in range(5))))
     screen = " ".join(archlint(*GATE).out.split())
-    assert screen.count("dnsPolicy was there") == 3
+    assert screen.count("dnsPolicy was removed") == 3
     assert "and 2 more" in screen
     assert "Passed" in screen
 

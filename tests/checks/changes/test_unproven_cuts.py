@@ -61,36 +61,36 @@ AFFINITY = (
     "[{matchExpressions: [{key: %s, operator: In, values: [<a|b>]}]}]}}}"
 )
 CUTS = {
-    "`schedule` of CronJob mail": dump("0 2 <*|1> * *"),
+    "`schedule` on CronJob 'mail'": dump("0 2 <*|1> * *"),
     "remaining backups": dump("0 2 * * *", "<pg_dump|vacuumdb>"),
-    "its disks can follow": objects(worker(pod=f"{CLAIM}, {ZONE}")),
-    "stay in their zone": objects(worker(pod=f"{CLAIM}, {AFFINITY % 'kubernetes.io/hostname'}")),
-    "conf.save` of ConfigMap mail": settings("<save 900 1\\nsave 60 100|save ''>\\n"),
-    "`replicas` of Deployment mail goes from 3 to 0": objects(worker("replicas: <3|0>")),
-    "more than its minimum": objects(worker(""), scaler("minReplicas: 4").replace("9", "<9|4>")),
-    "HorizontalPodAutoscaler mail is deleted": objects(worker(), f"<{scaler('minReplicas: 3')}|>"),
+    "its volumes can move too": objects(worker(pod=f"{CLAIM}, {ZONE}")),
+    "tied to a zone or node": objects(worker(pod=f"{CLAIM}, {AFFINITY % 'kubernetes.io/hostname'}")),
+    "conf.save` on ConfigMap 'mail'": settings("<save 900 1\\nsave 60 100|save ''>\\n"),
+    "`replicas` on Deployment 'mail' changes from 3 to 0": objects(worker("replicas: <3|0>")),
+    "scale above its minimum": objects(worker(""), scaler("minReplicas: 4").replace("9", "<9|4>")),
+    "HorizontalPodAutoscaler 'mail' is deleted": objects(worker(), f"<{scaler('minReplicas: 3')}|>"),
     "from 2 items to 1 item": objects(worker(), item("PrometheusRule", RULES, "monitoring.coreos.com/v1")),
-    "restart all pods": objects(worker(container=PROBES % "/ready")),
-    "has no more memory": objects(worker(container=HEAP % "2gb")),
-    "DB_POOL` of Deployment mail is now 1": objects(worker(container="env: [<|{name: DB_POOL, value: '1'}>]")),
-    "lost at a restart": objects(worker(container="<|args: [--save, '']>")),
-    "another log keeps it": compose("command: redis-server --save <60 1|''>", image="redis:7"),
+    "restarts all pods": objects(worker(container=PROBES % "/ready")),
+    "hit the container's memory limit": objects(worker(container=HEAP % "2gb")),
+    "DB_POOL` on Deployment 'mail' is now 1": objects(worker(container="env: [<|{name: DB_POOL, value: '1'}>]")),
+    "lose it on restart": objects(worker(container="<|args: [--save, '']>")),
+    "also persisted in a log": compose("command: redis-server --save <60 1|''>", image="redis:7"),
     "to /files": objects(worker(pod=CLAIM, container=MOUNT)),
     "from 2m to 5s": settings("proxy_read_timeout <2m|5s>;"),
-    "max_connections` of service db is now 10": compose("command: postgres <|-c max_connections=10>"),
-    "the data is at the new path": compose("environment: [A=b<|, PGDATA=/srv>]"),
+    "max_connections` on service 'db' is now 10": compose("command: postgres <|-c max_connections=10>"),
+    "the new path is on a volume and already holds the data": compose("environment: [A=b<|, PGDATA=/srv>]"),
     "from 300s to 2s": compose("volumes: ['./a.conf:/a.conf']", image="nginx:1")
     | {"a.conf": "send_timeout <300|2>s;\n"},
     "from /up to /down": compose("volumes: ['data:/<up|down>']\nvolumes: {data: {}}", image="shop/api:1"),
-    "outlast a restart": objects(worker(pod=CLAIM, container="<volumeMounts: [{name: data}]|>")),
-    "order of its steps": terraform(resource("aws_instance", "<lifecycle { create_before_destroy = true }|>")),
-    "aws_db_instance.copy is deleted": terraform(resource("aws_db_instance"), f"<{REPLICA}|>"),
+    "survive a restart": objects(worker(pod=CLAIM, container="<volumeMounts: [{name: data}]|>")),
+    "steps can run in any order": terraform(resource("aws_instance", "<lifecycle { create_before_destroy = true }|>")),
+    "'aws_db_instance.copy' is deleted": terraform(resource("aws_db_instance"), f"<{REPLICA}|>"),
     "from 2gb to 256mb": fly('[[vm]]\nmemory = "<2gb|256mb>"'),
     "the other end": fly("[http_service]\ninternal_port = <8080|8000>"),
     "from 60 to 3 (the default)": terraform(resource("aws_lambda_function", "<timeout = 60|>")),
-    "older data may be deleted": terraform(BUCKET, f"<|{lifecycle('')}>"),
+    "afford to lose all the older data": terraform(BUCKET, f"<|{lifecycle('')}>"),
     "recent and complete": terraform(resource("azurerm_mssql_database", "<long_term_retention_policy { a = 1 }|>")),
-    "nothing needs its work": terraform(FUNCTION, f"<{TRIGGER}|>"),
+    "nothing depends on it": terraform(FUNCTION, f"<{TRIGGER}|>"),
 }
 HARMLESS = {
     "a dump at another hour": dump("0 <2|3> * * *"),
@@ -114,11 +114,11 @@ def test_a_cut_is_not_judged(archlint, words):
     change(CUTS[words])
     result = archlint(*GATE, "--select", "CHG008")
     assert words in " ".join(result.out.split())
-    assert (result.code, "1 file not judged" in result.out, "Passed" in result.out) == (0, True, False)
+    assert (result.code, "1 file not checked" in result.out, "Passed" in result.out) == (0, True, False)
 
 
 def test_the_edit_shows_an_old_value_that_the_finding_quotes(archlint):
-    change(CUTS["restart all pods"])
+    change(CUTS["restarts all pods"])
     (finding,) = json.loads(archlint(*GATE, "--select", "CHG008", "--format", "json").out)["findings"]
     assert [(edit["name"], edit["before"]) for edit in finding["edits"]] == [("path", "/ping")]
 
@@ -205,7 +205,7 @@ def test_a_team_can_stop_cuts(gate):
 def test_a_cut_that_repairs_passes(archlint):
     change(compose("mem_limit: 1g\n    command: java -Xmx<4g|512m> -jar a.jar", image="shop/api:1"))
     screen = archlint(*GATE).out
-    assert "1 fixed" in screen
+    assert "1 finding fixed" in screen
     assert "Passed" in screen
 
 

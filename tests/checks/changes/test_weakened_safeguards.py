@@ -80,12 +80,15 @@ WRAPPER = CHART | {
 }
 
 WEAKER = {
-    "a count": (objects(worker("replicas: <3|1>")), "`replicas` of Deployment mail goes from 3 to 1"),
+    "a count": (objects(worker("replicas: <3|1>")), "`replicas` on Deployment 'mail' changes from 3 to 1"),
     "a deleted count": (objects(worker("<replicas: 3|>")), "from 3 to 1 (the default)"),
-    "a minimum": (objects(worker(""), scaler("minReplicas: <4|1>")), "`minReplicas` of Deployment mail"),
+    "a minimum": (objects(worker(""), scaler("minReplicas: <4|1>")), "`minReplicas` on Deployment 'mail'"),
     "a new autoscaler": (objects(worker("<replicas: 3|>"), f"<|{scaler('minReplicas: 1')}>"), "from 3 to 1"),
     "a deleted autoscaler": (objects(worker(""), f"<{scaler('minReplicas: 2')}|>"), "from 2 to 1"),
-    "a deleted budget": (objects(worker(), f"<{BUDGET}|>"), "is deleted, but not Deployment mail"),
+    "a deleted budget": (
+        objects(worker(), f"<{BUDGET}|>"),
+        "deletes PodDisruptionBudget 'mail' but keeps Deployment 'mail'",
+    ),
     "a deleted probe": (objects(worker(container="<readinessProbe: {tcpSocket: {port: 1}}|>")), "is removed"),
     "a budget for all": (objects(worker(), BUDGET.replace("minAvailable: 1", "maxUnavailable: <1|3>")), "all pods"),
     "a claim": (objects(worker(pod="volumes: [{name: a, <persistentVolumeClaim|emptyDir>: {a: b}}]")), "its data"),
@@ -93,29 +96,29 @@ WEAKER = {
     "an item of a list": (objects(worker(), item("NodePool", MACHINES, "karpenter.sh/v1")), "on-demand to spot"),
     "a suspended backup": (
         objects(worker(), item("CronJob", "suspend: <false|true>", "batch/v1").replace("mail", "db-backup")),
-        "no longer be restored",
+        "lose the ability to restore",
     ),
-    "machines of Fly.io": (fly("[http_service]\nmin_machines_running = <4|1>"), "of mail goes from 4 to 1"),
-    "a deleted alarm": (terraform(resource("aws_instance"), f"<{ALARM}|>"), "but not aws_instance.it"),
+    "machines of Fly.io": (fly("[http_service]\nmin_machines_running = <4|1>"), "on 'mail' changes from 4 to 1"),
+    "a deleted alarm": (terraform(resource("aws_instance"), f"<{ALARM}|>"), "but keeps 'aws_instance.it'"),
     "a twin": ({"a/mail.yaml": worker(), "a/post.yaml": worker("replicas: <3|1>")}, "from 3 to 1"),
     "an item of a custom resource": (
         objects(worker(), item("Post", "pools: [<|{name: a, replicas: 1}, >{name: b, replicas: <2|1>}]", "a.org/v1")),
-        "`pools.replicas` of Post mail",
+        "`pools.replicas` on Post 'mail'",
     ),
-    "a remote chart": (release("{index: {persistence: {enabled: <yes|no>}}}"), "judged by the name of the key"),
+    "a remote chart": (release("{index: {persistence: {enabled: <yes|no>}}}"), "inferred from the key name"),
     "an absent dependency": (
         WRAPPER | {"chart/values.yaml": "image: a\nreplicaCount: 2\npost: {backup: {enabled: <true|false>}}"},
-        "`backup.enabled` of shop/post",
+        "`backup.enabled` on 'shop/post'",
     ),
     "an unfetched module": (
         terraform('variable "safe" { default = false }', f'module "it" {{\n{REMOTE}\nzone_redundant = var.safe\n}}')
         | {"prod.tfvars": "<safe = true|>"},
-        "`zone_redundant` of module.it goes from true to false",
+        "`zone_redundant` on 'module.it' changes from true to false",
     ),
     "a unit of Terragrunt": (
         {"prod/db/terragrunt.hcl": f"terraform {{ {REMOTE} }}\ninputs = {{ multi_az = <true|false> }}"}
         | objects(worker()),
-        "`multi_az` of prod/db",
+        "`multi_az` on 'prod/db'",
     ),
     "another provider": (terraform(resource("digitalocean_database_cluster", "node_count = <2|1>")), "`node_count`"),
     "a deleted block": (
@@ -127,10 +130,10 @@ WEAKER = {
         terraform(resource("aws_db_instance", "multi_az = <true|false>", 'lifecycle { ignore_changes = [tags["a"]] }')),
         "`multi_az`",
     ),
-    "a deleted resource": (terraform(resource("aws_s3_bucket"), f"<{VERSIONING}|>"), "but not aws_s3_bucket.it"),
-    "a restart in Compose": (compose("<restart: always|>"), "`restart` of service db goes from always"),
+    "a deleted resource": (terraform(resource("aws_s3_bucket"), f"<{VERSIONING}|>"), "but keeps 'aws_s3_bucket.it'"),
+    "a restart in Compose": (compose("<restart: always|>"), "`restart` on service 'db' changes from always"),
     "a setting of a command": (compose("command: postgres <|-c fsync=off>"), "`command.fsync`"),
-    "a volume of Compose": (compose("<volumes: ['data:/data']|>\nvolumes: {data: {}}"), "volume at /data"),
+    "a volume of Compose": (compose("<volumes: ['data:/data']|>\nvolumes: {data: {}}"), "volume at `/data`"),
     "an alarm": (terraform(resource("aws_cloudwatch_metric_alarm", '<alarm_actions = ["a"]|>')), "notifies"),
     "a deleted selection": (
         terraform(
@@ -140,11 +143,11 @@ WEAKER = {
             resource("aws_backup_selection", "plan_id = aws_backup_plan.it.id", "resources = [aws_s3_bucket.it.arn]"),
             "|>",
         ),
-        "but not aws_s3_bucket.it: lost data",
+        "but keeps 'aws_s3_bucket.it', so you lose the ability to restore data",
     ),
     "a template": (
         {"template.yaml": "Resources: {It: {Type: 'AWS::RDS::DBInstance', Properties: {Port: 1, <MultiAZ: true|>}}}"},
-        "`MultiAZ` of It",
+        "`MultiAZ` on 'It'",
     ),
 }
 HARMLESS = {

@@ -37,10 +37,11 @@ def room_of(request):
 @pytest.mark.parametrize(
     ("terraform", "named"),
     [
-        ('resource "google_spanner_instance" "db" { processing_units = 100 }', ("`processing_units` of db",)),
-        ('resource "azurerm_mssql_database" "db" { sku_name = "S0" }', ("`sku_name` of db",)),
-        (HIDDEN_UNITS, ("`WriteCapacityUnits` of db",)),
-        (CONTAINERS % 400, ("the smallest container of db (full above 8% of the load)",)),  # 400 / (1,000 x 5)
+        ('resource "google_spanner_instance" "db" { processing_units = 100 }', ("`processing_units` on 'db'",)),
+        ('resource "azurerm_mssql_database" "db" { sku_name = "S0" }', ("`sku_name` on 'db'",)),
+        (HIDDEN_UNITS, ("`WriteCapacityUnits` on 'db'",)),
+        # 400 / (1,000 x 5)
+        (CONTAINERS % 400, ("whether the smallest container of 'db' exceeds its limit (8% of the load)",)),
         (CONTAINERS % 10_000, ()),
     ],
 )
@@ -55,12 +56,12 @@ def test_reports_name_an_estimate(tmp_path, capsys):
     manifest = tmp_path / "archlint.yaml"
     manifest.write_text(whole(WRITES + "datastores: {db: {technology: rds, settings: {iops: 1000}}}"))
     main(["check", str(manifest), "--select", "LIM002"])
-    assert "`iops` of db" in capsys.readouterr().out.partition("Not checked: ")[2]
+    assert "`iops` on 'db'" in capsys.readouterr().out.partition("Not checked: ")[2]
     for options in (["--show-unknown"], ["--format", "markdown"]):
         main(["check", str(manifest), "--select", "LIM002", *options])
-        assert "Not compared with the load" in capsys.readouterr().out
+        assert "Not checked against the load" in capsys.readouterr().out
     main(["check", str(manifest), "--select", "LIM002", "--format", "json"])
-    assert json.loads(capsys.readouterr().out)["uncompared_ceilings"] == ["`iops` of db"]
+    assert json.loads(capsys.readouterr().out)["uncompared_ceilings"] == ["`iops` on 'db'"]
 
 
 def test_a_stated_capacity_replaces_an_estimate():
@@ -70,7 +71,10 @@ def test_a_stated_capacity_replaces_an_estimate():
 
 @pytest.mark.parametrize(
     ("broker", "assumption"),
-    [("technology: sqs, depends_on: [news]", "each message of news"), ("technology: dynamodb", "each write of db")],
+    [
+        ("technology: sqs, depends_on: [news]", "every message from 'news/news'"),
+        ("technology: dynamodb", "every write from 'db'"),
+    ],
 )
 def test_load_reaches_a_topic_that_its_provider_fills(broker, assumption):
     text = """

@@ -145,4 +145,4 @@ def test_terraform_states_the_partitions(tmp_path, monkeypatch, capsys, partitio
     (tmp_path / "archlint.yaml").write_text(HEAD + "from: terraform\ndatastores: {find: {size: 900GB}}\n", "utf-8")
     monkeypatch.chdir(tmp_path)
     main(["check", "--select", "LIM", "--format", "json"])
-    assert ("find holds 900GB" in capsys.readouterr().out) == is_full
+    assert ("'find' holds 900GB" in capsys.readouterr().out) == is_full

@@ -32,6 +32,7 @@ def walls(text):
     return [(wall.component, wall.note) for wall in found if wall.resource == "connections"]
 
 
+SIX_CALLERS = "The total comes from 6 'web' instances x 5 connections"
 CONNECTIONS = ("LAW022", "LIM001", "LIM002", "LIM003")
 
 
@@ -62,11 +63,11 @@ WAYS_TO_STATE_27 = [
 @pytest.mark.parametrize("store", WAYS_TO_STATE_27)
 def test_a_limit_on_connections(store):
     stores = f"datastores: {{db: {{{store}}}}}\n"
-    held = "At full scale the pools of all callers hold 30 connections to db (web 6 x 5); it accepts 27"
+    held = f"At full scale, connection pools can open 30 connections to 'db', but it accepts only 27. {SIX_CALLERS}"
     assert findings(callers(6) + stores, *CONNECTIONS) == [("LAW022", "error", held)]
     assert findings(callers(4) + stores, *CONNECTIONS) == []
     assert walls(callers(4) + stores) == [("db", "The 27 connections of db are enough for 5 replicas of web")]
-    unpooled = "At full scale the callers can open 30 connections to db (web 6 x 5); it accepts 27"
+    unpooled = f"At full scale, callers can open 30 connections to 'db', but it accepts only 27. {SIX_CALLERS}"
     assert findings(callers(6, "none") + stores, *CONNECTIONS) == [("LAW022", "warning", unpooled)]
 
 
@@ -74,7 +75,7 @@ def test_a_reserve_that_nobody_stated_makes_only_a_warning():
     stores = "datastores: {db: {technology: postgresql, connections: {max: 30}}}\n"
     ((code, severity, message),) = findings(callers(6) + stores, *CONNECTIONS)
     assert (code, severity) == ("LAW022", "warning")
-    assert message.endswith("it accepts 27 (30 less 3 reserved by default)")
+    assert message.endswith(f"it accepts only 27 (30 minus 3 reserved by default). {SIX_CALLERS}")
 
 
 def test_callers_without_a_pool_count_against_the_default_of_the_technology():
@@ -128,7 +129,7 @@ def test_a_store_on_the_storage_of_another_technology_is_no_logical_store():
 def test_a_logical_store_may_have_a_limit_of_its_own():
     stores = "datastores: {db: {connections: {max: 500}}, orders: {runs_on: [db], connections: {max: 20}}}\n"
     ((_, _, message),) = findings(callers(6, to="orders") + stores, *CONNECTIONS)
-    assert message.endswith("30 connections to orders (web 6 x 5); it accepts 20")
+    assert message.endswith(f"30 connections to 'orders', but it accepts only 20. {SIX_CALLERS}")
 
 
 @pytest.mark.tier("ci")
@@ -145,8 +146,18 @@ def test_a_logical_store_may_have_a_limit_of_its_own():
     ("opens", "accepts", "ending"),
     [
         (10, 100, None),
-        (30, 100, "60 connections to db (pooler 2 x 30); it accepts 50"),
-        (10, 40, "100 connections to pooler (web 10 x 10); it accepts 80 on its 2 nodes"),
+        (
+            30,
+            100,
+            "60 connections to 'db', but it accepts only 50. "
+            "The total comes from 2 'pooler' instances x 30 connections",
+        ),
+        (
+            10,
+            40,
+            "100 connections to 'pooler', but it accepts only 80 on its 2 nodes. "
+            "The total comes from 10 'web' instances x 10 connections",
+        ),
     ],
 )
 def test_a_pooler_opens_and_accepts_different_numbers(pooler, opens, accepts, ending):
@@ -155,7 +166,7 @@ def test_a_pooler_opens_and_accepts_different_numbers(pooler, opens, accepts, en
         "services: {web: {replicas: 10, calls: [{to: db, through: [pooler], pool: {size: 10}}]}}\n"
         f"networks: {{pooler: {{nodes: 2, {pooler}}}}}\ndatastores: {{db: {{connections: {{max: 50}}}}}}\n"
     )
-    held = [("LAW022", "error", f"At full scale the pools of all callers hold {ending}")]
+    held = [("LAW022", "error", f"At full scale, connection pools can open {ending}")]
     assert findings(text, *CONNECTIONS) == (held if ending else [])
 
 
@@ -207,7 +218,7 @@ def test_a_rate_limit_for_all_for_each_instance_or_for_each_client(where, limit,
 def test_growth_reaches_a_ceiling_of_your_own_as_it_does_a_documented_limit(component, month):
     head = "archlint: 1\nas_of: 2026-12-01\nsystem: {name: shop, growth: 10%/month}\n"
     found = findings(f"{head}datastores: {{db: {{{component}}}}}\n", "LIM005", "LIM007")
-    assert [message.partition(", and in ")[2][:7] for _, _, message in found] == ([month] if month else [])
+    assert [f"will reach the limit in {month}" in message for _, _, message in found] == ([True] if month else [])
 
 
 @pytest.mark.parametrize(("settings", "codes"), [("{}", []), ("{server.tomcat.threads.max: 200}", ["LIM002"])])

@@ -94,9 +94,9 @@ def test_what_decides_a_quota_is_asked(provider, call, path):
 @pytest.mark.parametrize(
     ("provider", "call", "web", "words"),
     [
-        ("openai", "", "", "waits 10m for each of 3 tries: if vendor hangs, each request waits 30m"),
-        ("anthropic", "retries: none", "", "waits 10m: if vendor hangs, each request waits 10m"),
-        ("stripe", "", "technology: lambda, timeout: 30s", "web reaches its time limit of 30s first"),
+        ("openai", "", "", "waits 10m on each of 3 attempts. If 'vendor' hangs, each request waits 30m"),
+        ("anthropic", "retries: none", "", "waits 10m. If 'vendor' hangs, each request waits 10m"),
+        ("stripe", "", "technology: lambda, timeout: 30s", "'web' hits its own 30s time limit first"),
         ("stripe", "", "", None),
         ("openai", "timeout: 60s", "", None),
         ("openai, settings: {timeout: 20}", "", "", None),

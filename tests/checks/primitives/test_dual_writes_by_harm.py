@@ -103,28 +103,28 @@ def test_a_store_without_transactions_gets_no_outbox(store, calls, reconciles):
 @pytest.mark.parametrize(
     ("store", "place"),
     [
-        ("", "in an outbox table of posts"),
-        ("technology: postgresql", "in an outbox table of posts"),
-        ("technology: postgresql, model: document", "in an outbox table of posts"),
-        ("technology: keyspaces, model: wide-column", "in an outbox table of posts"),
-        ("technology: cassandra", "in the same partition of posts"),
-        ("technology: azure-table-storage", "in the same partition of posts"),
-        ("technology: redis", "in a list or stream of posts, in the same `MULTI`"),
-        ("technology: dragonfly", "in a list or stream of posts, in the same `MULTI`"),
-        ("technology: valkey, mode: cluster", "in a list or stream of posts with the hash tag"),
-        ("technology: elasticache, shards: 3", "in a list or stream of posts with the hash tag"),
-        ("technology: mongodb", "in posts, in the same transaction"),
-        ("technology: neo4j", "in posts, in the same transaction"),
-        ("model: relational", "in an outbox table of posts"),
-        ("model: wide-column", "in the same partition of posts"),
-        ("model: key-value", "inside the record in posts"),
-        ("model: document", "inside the record in posts"),
-        ("model: graph", "in posts, in the same transaction"),
+        ("", "in an outbox table in 'posts'"),
+        ("technology: postgresql", "in an outbox table in 'posts'"),
+        ("technology: postgresql, model: document", "in an outbox table in 'posts'"),
+        ("technology: keyspaces, model: wide-column", "in an outbox table in 'posts'"),
+        ("technology: cassandra", "in the same partition of 'posts'"),
+        ("technology: azure-table-storage", "in the same partition of 'posts'"),
+        ("technology: redis", "in a list or stream in 'posts', in the same `MULTI`"),
+        ("technology: dragonfly", "in a list or stream in 'posts', in the same `MULTI`"),
+        ("technology: valkey, mode: cluster", "in a list or stream in 'posts' with the record's hash tag"),
+        ("technology: elasticache, shards: 3", "in a list or stream in 'posts' with the record's hash tag"),
+        ("technology: mongodb", "in 'posts', in the same transaction"),
+        ("technology: neo4j", "in 'posts', in the same transaction"),
+        ("model: relational", "in an outbox table in 'posts'"),
+        ("model: wide-column", "in the same partition of 'posts'"),
+        ("model: key-value", "inside the record in 'posts'"),
+        ("model: document", "inside the record in 'posts'"),
+        ("model: graph", "in 'posts', in the same transaction"),
     ],
 )
 def test_an_outbox_is_where_the_store_can_commit_it(store, place):
     (finding,) = findings(forum("", store=store))
-    assert f"Save the message {place}" in finding.remedy
+    assert f"Store the message {place}" in finding.remedy
 
 
 @pytest.mark.parametrize(
@@ -136,7 +136,7 @@ def test_a_change_log_is_certain_only_where_it_is_known(technology, is_advised, 
     text = forum("", store=f"technology: {technology}").replace(write, write + ", {to: stock, access: write}")
     of_write, of_publish = findings(text)
     for finding in (of_write, of_publish):
-        assert ("the change log of posts" in finding.remedy) == is_advised
+        assert ("the change log of 'posts'" in finding.remedy) == is_advised
         assert ("if it has one" in finding.remedy) == is_doubted
 
 
@@ -147,7 +147,7 @@ def test_redis_has_no_change_log_to_publish_from():
 
 def test_an_event_store_needs_no_outbox():
     (finding,) = findings(forum("", store="technology: eventstoredb"))
-    assert finding.remedy == "Publish from a subscription to the events of posts (`via: cdc`)."
+    assert finding.remedy == "Publish from a subscription to the events in 'posts' (`via: cdc`)."
 
 
 @pytest.mark.parametrize(("technology", "has_outbox"), [("postgresql", True), ("clickhouse", False)])

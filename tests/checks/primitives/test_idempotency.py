@@ -134,8 +134,8 @@ def test_each_row_of_a_page_gives_its_severity(code):
     ],
 )
 def test_saved_ids_protect_only_what_commits_with_them(calls, dedupe, named):
-    consequences = [finding.message.rpartition(": ")[2] for finding in findings(consumer(calls, dedupe), "PRM072")]
-    assert consequences == ([f"{named} may do the same write twice"] if named else [])
+    found = findings(consumer(calls, dedupe), "PRM072")
+    assert [f"may write to '{named}' twice" in finding.message for finding in found] == ([True] if named else [])
 
 
 @pytest.mark.parametrize(
@@ -155,7 +155,8 @@ def test_the_fix_fits_the_targets_and_ends_the_finding(targets, keyed, saves_ids
         return consumer(", ".join(calls), consume)
 
     (finding,) = findings(system([], ""), "PRM072")
-    assert (f"to {' and '.join(keyed)} as an idempotency key" in finding.remedy) == bool(keyed)
+    names = " and ".join(f"'{target}'" for target in keyed)
+    assert (f"{names} as an idempotency key" in finding.remedy) == bool(keyed)
     assert (SAVED_IDS in finding.remedy) == saves_ids
     assert severities(system(keyed, SAVED_IDS if saves_ids else ""), "PRM072") == []
 
@@ -163,12 +164,12 @@ def test_the_fix_fits_the_targets_and_ends_the_finding(targets, keyed, saves_ids
 @pytest.mark.parametrize(
     ("risky", "advice", "repaired"),
     [
-        ("to: db, retries: 2", "let db refuse that ID", "to: db, retries: 2, idempotency: {key: request_id}"),
+        ("to: db, retries: 2", "Reject repeats in 'db'", "to: db, retries: 2, idempotency: {key: request_id}"),
         ("to: bank, retries: 2", "`retries: {on: [connect]}`", "to: bank, retries: {on: [connect]}"),
         ("to: bank, hedge: {after: 1s}", "`hedge: none`", "to: bank, hedge: none"),
         (
             f"to: bank, {KEY}, fallback: {{use: alternate, to: other}}",
-            "`any_of: [bank, other]` with `retries: {on: [connect]}`",
+            "`any_of: [bank, other]` and `retries: {on: [connect]}`",
             f"any_of: [bank, other], {KEY}, retries: {{on: [connect]}}",
         ),
         (
@@ -226,7 +227,7 @@ def test_each_broker_of_the_catalogue_is_known_to_deliver_again(slug):
 )
 def test_a_broker_gives_only_the_delivery_that_it_has(broker, delivery, is_believed):
     text = consumer("", "dedupe: none", f"delivery: {delivery}", f"technology: {broker}")
-    refuted = [f"cannot give `delivery: {delivery}`" in finding.message for finding in findings(text, "PRM072")]
+    refuted = [f"can't provide `delivery: {delivery}`" in finding.message for finding in findings(text, "PRM072")]
     assert refuted == ([] if is_believed else [True])
 
 
@@ -273,7 +274,7 @@ def test_celery_has_a_lease_only_while_it_has_not_acknowledged(service, consume,
 def test_the_fix_of_a_lease_names_the_visibility_timeout_and_is_tried():
     consume = "commit: after-work, lease: 5m, processing: {mean: 1m, p99: 24m}"  # 3 x 24m is 72m
     (finding,) = findings(consumer("", consume, broker="technology: redis", service="technology: celery"), "PRM074")
-    assert finding.remedy.startswith("Set `lease` (the visibility timeout) to 90m,")
+    assert finding.remedy.startswith("Set `lease` (the visibility timeout) to 90m to allow")
     assert [(advised.path, advised.value) for advised in finding.advised] == [(finding.path, "90m")]
 
 

@@ -31,7 +31,7 @@ def test_an_upload_has_a_true_answer_that_adds_no_finding():
 @pytest.mark.parametrize(("technology", "has_transactions"), [("s3", False), ("clickhouse", False), ("mysql", True)])
 def test_only_a_store_with_transactions_is_told_to_save_an_id_with_the_write(technology, has_transactions):
     [retry] = found("PRM070", retried(technology, "idempotency: none"))
-    assert ("in the same write" in retry.remedy) is has_transactions
+    assert ("atomically with the data" in retry.remedy) is has_transactions
     assert not found("PRM070", retried(technology, f"idempotency: {retry.advised[0].value}"))
     [message] = found("PRM072", consumed(technology, "none"))
     assert ("in the same transaction" in message.remedy) is has_transactions

@@ -20,7 +20,7 @@ externals: {{cards: {{technology: stripe}}}}
 def test_the_default_raises_a_warning_that_names_it(technology):
     (finding,) = duplicates(f"runs_on: [db], {technology}")
     assert finding.severity == WARNING
-    assert "at least once" in finding.assumes
+    assert "at-least-once delivery" in finding.assumes
 
 
 @pytest.mark.parametrize("change", [{"broker": ""}, {"store": "redis"}, {"topic": "delivery: at-most-once"}])

@@ -24,14 +24,14 @@ brokers: {{work: {{technology: sqs, topics: {{tasks: {{}}}}}}}}
     ("service", "end"),
     [
         (CALL, "waits forever"),
-        (f"technology: lambda, settings: {{Timeout: 20}}, {CALL}", "until web reaches its time limit of 20s"),
-        (f"technology: lambda, timeout: 20s, {CALL}", "until web reaches its time limit of 20s"),
-        (f"technology: cloud-run, timeout: 20s, {CALL}", "until web reaches its time limit of 20s"),
-        (f"technology: azure-functions, timeout: 20s, {CALL}", "until web reaches its time limit of 20s"),
-        (f"technology: lambda, {CALL}", "until web reaches its default time limit of 3s"),
-        (f"technology: lambda, timeout: 20s, {FALLBACK}", "until web reaches its time limit of 20s"),
-        (f"timeout: 20s, {FALLBACK}", "until web reaches its time limit of 20s"),
-        (f"timeout: 20s, {PUBLISH}", "until web reaches its time limit of 20s"),
+        (f"technology: lambda, settings: {{Timeout: 20}}, {CALL}", "until 'web' reaches its time limit of 20s"),
+        (f"technology: lambda, timeout: 20s, {CALL}", "until 'web' reaches its time limit of 20s"),
+        (f"technology: cloud-run, timeout: 20s, {CALL}", "until 'web' reaches its time limit of 20s"),
+        (f"technology: azure-functions, timeout: 20s, {CALL}", "until 'web' reaches its time limit of 20s"),
+        (f"technology: lambda, {CALL}", "until 'web' reaches its default time limit of 3s"),
+        (f"technology: lambda, timeout: 20s, {FALLBACK}", "until 'web' reaches its time limit of 20s"),
+        (f"timeout: 20s, {FALLBACK}", "until 'web' reaches its time limit of 20s"),
+        (f"timeout: 20s, {PUBLISH}", "until 'web' reaches its time limit of 20s"),
     ],
 )
 def test_a_wait_without_a_timeout_names_the_limit_that_ends_it(service, end):
@@ -43,9 +43,9 @@ def test_a_wait_without_a_timeout_names_the_limit_that_ends_it(service, end):
 @pytest.mark.parametrize(("lease", "count"), [("30s", 1), ("5m", 0)])
 def test_a_function_outlasts_its_lease_however_its_limit_is_stated(limit, lease, count):
     found = messages("PRM074", f"technology: lambda, {limit}, consumes: [{{from: work/tasks, lease: {lease}}}]")
-    assert [message.startswith("web may work for 45s") for message in found] == [True] * count
+    assert [message.startswith("'web' may spend 45s processing") for message in found] == [True] * count
 
 
 def test_a_timeout_of_the_most_that_lambda_allows_is_stated_too():
     function = "technology: lambda, settings: {Timeout: 900}, consumes: [{from: work/tasks, lease: 30s}]"
-    assert "may work for 15m" in str(messages("PRM074", function))
+    assert "may spend 15m processing" in str(messages("PRM074", function))

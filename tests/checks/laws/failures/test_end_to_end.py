@@ -131,7 +131,7 @@ def test_one_finding_a_dependency_names_all_flows() -> None:
     report = lint(f"{HEAD}{services}externals: {{bank: {{measured: {{availability: 99.5%}}}}}}\n{flows}{CHANGES}")
     found = [finding for finding in report.findings if finding.code == "LAW102"]
     assert len(found) == 1
-    assert "return promises 99.99%" in found[0].message
+    assert "'return' has a 99.99% SLO" in found[0].message
     assert len(found[0].related) == 2
 
 

@@ -85,8 +85,8 @@ def test_a_few_failures_may_be_chance(failures, requests, is_open):
 @pytest.mark.parametrize(
     ("call", "origin", "severity", "fix"),
     [
-        ({}, "measured 10/s on 2026-11-01 over 30d", "info", "only 20% of them arrive"),
-        ({"share": "80%"}, "measured 10/s on 2026-11-01 over 30d", "warning", "only 25% of them arrive"),
+        ({}, "measured 10/s on 2026-11-01 over 30d", "info", "only 20% of what they would send"),
+        ({"share": "80%"}, "measured 10/s on 2026-11-01 over 30d", "warning", "only 25% of what they would send"),
         ({}, "read notes.txt:1", "warning", "Measure the peak"),
     ],
 )

@@ -146,8 +146,10 @@ def test_a_quorum_replaces_no_leader_unless_its_members_elect_one(technology, ex
 def test_a_failover_needs_the_quorum_of_its_controller(scope):
     failover = f"{{automatic: true, controller: dcs{scope}}}"
     (finding,) = warnings_of(PATRONI.format(technology="postgresql", failover=failover, zones="{a: 2, b: 1}"), "LAW124")
-    assert finding.message.startswith("Losing zone a takes down db and the failover that should save it, and stops buy")
-    assert finding.remedy.startswith("Spread the members of dcs evenly over 3 or more zones")
+    assert finding.message.startswith(
+        "'db' and the failover mechanism share zone 'a'. Losing that zone takes down 'buy'"
+    )
+    assert finding.remedy.startswith("Spread the 'dcs' members evenly across at least 3 zones")
     assert not warnings_of(PATRONI.format(technology="postgresql", failover=failover, zones="[a, b, c]"), "LAW124")
 
 
@@ -164,7 +166,8 @@ datastores: {{db: {{technology: postgresql, nodes: 2, replication: sync, failove
 def test_a_failover_counts_for_the_time_that_it_outlasts_a_cached_answer():
     """99.9% of 30d allows 43.2m. 60m - 10m is more, and 50m - 10m is less."""
     (finding,) = warnings_of(BEHIND_A_CACHED_ANSWER.format(age="10m", time="1h"), "LAW123")
-    assert "requests fail after 10m without it; one failover costs 50m of the 43.2m" in finding.message
+    assert "requests start failing after 10m" in finding.message
+    assert "costs 50m of downtime, and the 99.9% target allows 43.2m" in finding.message
     assert finding.exposure == pytest.approx(50 / 43.2)
     assert not warnings_of(BEHIND_A_CACHED_ANSWER.format(age="10m", time="50m"), "LAW123")
     assert not warnings_of(BEHIND_A_CACHED_ANSWER.format(age="2h", time="1h"), "LAW123")

@@ -8,7 +8,7 @@ def test_an_rpo_for_other_failures_is_not_called_missing():
   db: {nodes: 2, replication: {mode: sync}, rpo: 5s, failover: {to: standby, scope: region}}
   standby: {replica_of: db, replication: {mode: async, lag_p99: 40s}}
 """
-    assert "its RPO (what it may lose) is stated only for other failures" in reports("LAW013", text)[0].message
+    assert "Its RPO (acceptable data loss) is set only for other kinds of failure" in reports("LAW013", text)[0].message
 
 
 def test_a_failed_failover_is_not_called_untested():

@@ -91,5 +91,6 @@ def test_a_hundred_that_wait_for_one_control_plane_make_one_finding() -> None:
     services["web"] = {"calls": [{"to": name} for name in names]}
     (finding,) = report_of({}, services=services).findings
     assert finding.message.startswith(
-        "s000, s001 and 98 more cannot serve without settings (control plane); losing it stops the flow buy"
+        "'s000', 's001' and 98 more can't serve requests without 'settings' (control plane), "
+        "so an outage there takes down the 'buy' flow"
     )

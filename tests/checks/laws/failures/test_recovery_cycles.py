@@ -96,7 +96,7 @@ def test_a_hundred_that_are_changed_through_what_needs_them_make_one_finding() -
     services["plane"] = {"calls": [{"to": name} for name in names]}
     report = report_of(services)
     assert found(report) == [("LAW127", "error")]
-    assert report.findings[0].message.endswith("; also affected: 99 more components")
+    assert report.findings[0].message.endswith(". This also affects 99 more components")
 
 
 def test_calls_towards_a_control_plane_say_who_is_changed_through_whom() -> None:

@@ -101,7 +101,8 @@ flows:
   close: {entry: batch, peak: 1/s, slo: {availability: 99.9%, window: 30d}}
 """
     (single,) = found(lint(text), "LAW120")
-    assert (single.component, single.summary) == ("front", "one failure in front stops the flow buy")
+    assert (single.component, single.summary) == ("front", "'front' has only 1 node")
+    assert "takes down the 'buy' flow" in single.message
 
 
 @pytest.mark.parametrize(
@@ -193,7 +194,7 @@ def test_accepting_the_single_zone_leaves_the_single_host() -> None:
 def test_a_finding_that_stands_without_a_guess_says_only_what_holds_then() -> None:
     web = {"replicas": 3, "calls": [{"to": "db"}], "origins": {"calls[db].to": "estimated"}}
     [finding] = found(report_of({"web": web}, datastores={"db": ONE_NODE}))
-    assert finding.message == "db has 1 node; losing it stops all requests to it"
+    assert finding.message == "'db' has only 1 node. Each failure takes 'db' offline"
 
 
 def test_a_guess_of_one_flow_lowers_only_the_finding_of_that_flow() -> None:

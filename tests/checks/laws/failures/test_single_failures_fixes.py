@@ -21,7 +21,7 @@ def report_of(text, *codes):
 
 def fields_in(remedy):
     """Return the fields that a Fix tells to write, with the count of its nodes."""
-    fields = {"nodes": int(re.search(r"Run (\d) or more", remedy)[1])}
+    fields = {"nodes": int(re.search(r"Run at least (\d)", remedy)[1])}
     for quoted in re.findall(r"`([^`]+: [^`]+)`", remedy):
         fields |= yaml.safe_load(f"{{{quoted}}}")
     return fields
@@ -49,8 +49,8 @@ def assert_survives(text):
         ("datastores", "postgresql", "standby"),
         ("datastores", "mysql", "standby"),
         ("datastores", "our-own-store", "standby"),
-        ("datastores", "rds", "provider fails over"),
-        ("datastores", "aurora", "provider fails over"),
+        ("datastores", "rds", "provider can fail over"),
+        ("datastores", "aurora", "provider can fail over"),
         ("datastores", "mongodb", "one cluster"),
         ("datastores", "etcd", "one cluster"),
         ("datastores", "cassandra", "one cluster"),
@@ -58,7 +58,7 @@ def assert_survives(text):
         ("datastores", "cockroachdb", "one cluster"),
         ("datastores", "redis", "Sentinel"),
         ("caches", "valkey", "Sentinel"),
-        ("caches", "elasticache", "provider fails over"),
+        ("caches", "elasticache", "provider can fail over"),
         ("caches", "memorystore", "standby"),
     ],
 )
@@ -109,9 +109,9 @@ datastores:
 def test_the_fix_of_a_zone_changes_all_that_it_takes_down_in_one_round():
     (finding,) = report_of(FLOW + ZONE % {"two": "[a]", "three": "[a]", "scope": ""}, "LAW121").findings
     assert finding.remedy == (
-        "Spread api, s1, s2, s3, s4 and db over 2 or more zones (`zones: [a, b]`). "
-        "Let db fail over to another zone (`failover.scope: zone`), and test that (`failover.proven`). "
-        "Spread locks evenly over 3 zones (`zones: [a, b, c]`), so that none holds half of the members."
+        "Spread 'api', 's1', 's2', 's3', 's4' and 'db' across at least 2 zones (`zones: [a, b]`). "
+        "Enable cross-zone failover for 'db' (`failover.scope: zone`), and test it (`failover.proven`). "
+        "Spread 'locks' evenly across 3 zones (`zones: [a, b, c]`), so no zone holds half of the members."
     )
     followed = ZONE % {"two": "[a, b]", "three": "[a, b, c]", "scope": ", scope: zone"}
     report = report_of(FLOW + followed, "LAW120", "LAW121", "LAW152")
@@ -148,5 +148,5 @@ datastores: {{index: {{technology: {technology}, FIELDS}}}}
 """
     (finding,) = reports("LAW120", text.replace("FIELDS", "nodes: 1"))
     assert "standby" not in finding.remedy
-    assert "`nodes: 3` and `replication: {mode: quorum, factor: 3}`" in finding.remedy
+    assert "`nodes: 3`, `replication: {mode: quorum, factor: 3}`" in finding.remedy
     passes("LAW120", text.replace("FIELDS", "nodes: 3, replication: {mode: quorum, factor: 3}"))

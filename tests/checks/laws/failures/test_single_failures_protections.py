@@ -64,14 +64,18 @@ PAIRS = {
         BUY
         + web("calls: [{to: first, through: [out], fallback: VALUE}]")
         + "externals: {first: {}, second: {}}\nnetworks: {out: {kind: nat, nodes: 1}}",
-        ("{use: alternate, to: second}", "default", "the fallback to second needs out too"),
+        ("{use: alternate, to: second}", "default", "The fallback to 'second' also depends on 'out'"),
     ),
     "a replica behind the same pooler": (
         "LAW120",
         BUY
         + web("calls: [{to: db, through: [pooler], fallback: {use: alternate, to: copy}}, VALUE]")
         + "datastores: {db: {technology: dynamodb}, copy: {technology: dynamodb}}\nnetworks: {pooler: {nodes: 1}}",
-        ("{to: copy, required: false, through: [pooler]}", "{to: copy, required: false}", "copy needs pooler too"),
+        (
+            "{to: copy, required: false, through: [pooler]}",
+            "{to: copy, required: false}",
+            "'copy' also depends on 'pooler'",
+        ),
     ),
     "`none` as the last fallback": (
         "LAW120",
@@ -80,7 +84,7 @@ PAIRS = {
             "calls: [{to: api, fallback: {use: alternate, to: old, then: [VALUE]}}]",
             "api: {replicas: 1}, old: {replicas: 2, calls: [api]}",
         ),
-        ("none", "default", "the fallback to old needs api too"),
+        ("none", "default", "The fallback to 'old' also depends on 'api'"),
     ),
     # 100 writes a second fill 30,000 places in the 5m of a recovery.
     "a queue that fills": (
@@ -89,7 +93,7 @@ PAIRS = {
         + web("calls: [{to: db, access: write, fallback: {use: queue, to: log/orders}}]")
         + ONE_NODE
         + "brokers: {log: {technology: sqs, topics: {orders: {max_length: VALUE}}}}",
-        ("6000", "30000", "covers only 1m of an outage of 5m"),
+        ("6000", "30000", "covers only 1m of an outage that lasts 5m"),
     ),
     "two cached answers in a row": (
         "LAW120",
@@ -99,48 +103,48 @@ PAIRS = {
             "api: {replicas: 2, calls: [{to: db, fallback: {use: cached, max_age: 1m}}]}",
         )
         + ONE_NODE,
-        ("2m", "5m", "stops the flow buy after 2m"),
+        ("2m", "5m", "After a delay of 2m, each failure takes down the 'buy' flow"),
     ),
     "scaling from zero to one": (
         "LAW120",
         BUY + "services: {web: {replicas: {min: 0, max: VALUE}}}",
-        ("1", "2", "web has 1 replica"),
+        ("1", "2", "'web' has only 1 replica"),
     ),
     "a write that needs each replica": (
         "LAW120",
         BUY
         + web("calls: [jobs]")
         + "caches: {jobs: {technology: elasticache, nodes: VALUE, settings: {min-replicas-to-write: 1}}}",
-        ("2", "3", "needs 2 of its 2 members"),
+        ("2", "3", "has 2 members and needs 2"),
     ),
     "a cached answer for a lost host": (
         "LAW124",
         BUY
         + web("calls: [{to: api, fallback: {use: cached, max_age: VALUE}}]", "api: {replicas: 2, domains: {host: h}}"),
-        ("1h", "5h", "covers only 1h of an outage of 5h"),
+        ("1h", "5h", "covers only 1h of an outage that lasts 5h"),
     ),
     "workers in one zone": (
         "LAW121",
         BUY + web("publishes: [log/orders]", "packer: {replicas: 2, zones: VALUE, consumes: [log/orders]}") + SQS,
-        ("[a]", "[a, b]", "messages wait for 4h (a default), and `slo.completion` allows 1h"),
+        ("[a]", "[a, b]", "Messages wait for 4h (assumed), but `slo.completion` allows only 1h"),
     ),
     # 99.9% of 30 days leave 43.2m.
     "a failover that takes the budget of a month": (
         "LAW123",
         BUY + web("calls: [db]") + TWO_NODES.replace("VALUE", "scope: zone, proven: 2026-09-01, time: VALUE"),
-        ("44m", "43m", "one failover costs 44m of the 43.2m error budget"),
+        ("44m", "43m", "costs 44m of downtime, and the 99.9% target allows 43.2m"),
     ),
     "a failed failover of a critical service": (
         "LAW123",
         "system: {name: shop, tier: critical}\n" + web("calls: [db]") + TWO_NODES.replace("VALUE", "VALUE: 2026-09-01"),
-        ("failed", "proven", "that failover failed on 2026-09-01"),
+        ("failed", "proven", "That failover failed on 2026-09-01"),
     ),
     **{
         f"a publish with {risky}": (
             "MAN031",
             web("publishes: [{to: log/orders, VALUE}]")
             + "brokers: {log: {topics: {orders: {delivery: at-least-once}}}}",
-            (risky, f"{risky}, reconciliation: 1h", "but the topic states `delivery: at-least-once`"),
+            (risky, f"{risky}, reconciliation: 1h", "but the topic declares `delivery: at-least-once`"),
         )
         for risky in ("acks: none", "on_failure: drop")
     },
@@ -148,7 +152,7 @@ PAIRS = {
         "PRM022",
         web("calls: [{to: db, access: read, max_staleness: 1s}]")
         + "datastores: {db: {replication: {factor: 3, write_quorum: 2, read_quorum: VALUE, lag_p99: 20s}}}",
-        ("1", "2", "up to 20s behind"),
+        ("1", "2", "lag by up to 20s"),
     ),
 }
 

@@ -22,7 +22,7 @@ from tests.checks.properties.test_severity_by_harm import worst
 def test_without_an_objective_only_a_critical_tier_makes_a_warning(name: str, severity: str) -> None:
     path = SYSTEMS / f"{name}.archlint.yaml"
     findings = found(lint(path.read_bytes(), name=path.name), "LAW120", "LAW121", "LAW124", "LAW126")
-    findings = [finding for finding in findings if "pauses the work" not in finding.message]  # which can wait
+    findings = [finding for finding in findings if "pauses background jobs" not in finding.message]  # which can wait
     assert findings
     assert {finding.severity.label for finding in findings} == {severity}
 
@@ -69,7 +69,7 @@ def test_a_guessed_call_is_never_the_only_reason_for_a_warning(origin: str, seve
     web = {"replicas": 3, "calls": [{"to": "pdf"}, {"to": "db"}], "origins": origins}
     findings = found(report_of({"web": web, "pdf": {"replicas": 1}}, datastores={"db": ONE_NODE}))
     assert [(one.component, one.severity.label) for one in findings] == [("pdf", severity), ("db", "warning")]
-    assert ("web needs pdf, which is a guess" in findings[0].assumptions) == (severity == "info")
+    assert ("'web' depends on 'pdf' (inferred, not declared)" in findings[0].assumptions) == (severity == "info")
 
 
 @pytest.mark.parametrize("kind", ["provider", "account"])
@@ -135,14 +135,14 @@ def flow(fields):
         (
             flow("slo: 99.999%") + ONE % "",
             "warning",
-            "a default failure rate and recovery time (2.8 failures a year, 5m",
+            "a default failure rate and recovery time (2.8 failures per year, 5m",
         ),
         (flow("tier: best-effort") + ONE % "", "info", ""),
-        (ONE % "", "info", "information only because no `slo`"),
+        (ONE % "", "info", "info only because no `slo`"),
         (FLOW + ONE % PROBE, "info", ""),
-        (flow("slo: 99%") + ONE % "", "info", "a usual recovery time of 5m"),  # 14m of 88h
-        (flow("slo: 99%") + DB % "", "warning", "a usual recovery time of 5m"),
-        (FLOW + ONE % "", "warning", "a usual recovery time of 5m"),
+        (flow("slo: 99%") + ONE % "", "info", "a typical recovery time of 5m"),  # 14m of 88h
+        (flow("slo: 99%") + DB % "", "warning", "a typical recovery time of 5m"),
+        (FLOW + ONE % "", "warning", "a typical recovery time of 5m"),
         (flow("tier: critical") + ONE % "", "warning", ""),
     ],
 )

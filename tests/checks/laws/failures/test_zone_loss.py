@@ -41,7 +41,7 @@ def test_the_gap_is_printed_where_it_is_known() -> None:
     known = ZONES.format(fields=scaled.format(more=", reaction: 60s, startup: 30s"))
     (finding,) = found("LAW125", known)
     assert finding.message.endswith(
-        "the other one serves 60/s of 100/s at peak until autoscaling adds replicas, 90s later"
+        "Peak load is 100/s, but the remaining one can serve only 60/s until autoscaling adds replicas 90s later"
     )
     assert finding.severity.label == "warning"
     (finding,) = found("LAW125", ZONES.format(fields=scaled.format(more="")))

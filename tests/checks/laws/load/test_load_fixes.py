@@ -80,11 +80,16 @@ brokers:
     ("replicas", "technology", "topic", "advice"),
     [
         # 400/s at 80% of 50/s each
-        ("4", "rabbitmq", "{}", "Run 10 replicas of worker."),
-        ("{min: 2, max: 4}", "sqs", "{}", "Raise `replicas.max` of worker to 10."),
-        ("4", "kafka", "{}", "Run 10 replicas of worker, with a partition for each consumer."),
-        ("4", "kafka", "{partitions: 4}", "Run 10 replicas of worker, and raise `partitions` of bus/scans to 10."),
-        ("18", "kafka", "{partitions: 4}", "Raise `partitions` of bus/scans to 18, so that each consumer has one."),
+        ("4", "rabbitmq", "{}", "Run 10 replicas of 'worker'."),
+        ("{min: 2, max: 4}", "sqs", "{}", "Raise `replicas.max` on 'worker' to 10."),
+        ("4", "kafka", "{}", "Run 10 replicas of 'worker', with one partition per consumer."),
+        ("4", "kafka", "{partitions: 4}", "Run 10 replicas of 'worker', and raise `partitions` on 'bus/scans' to 10."),
+        (
+            "18",
+            "kafka",
+            "{partitions: 4}",
+            "Raise `partitions` on 'bus/scans' to 18, so each consumer gets a partition.",
+        ),
     ],
 )
 def test_consumers_are_sized_for_the_peak_and_never_cut(replicas, technology, topic, advice) -> None:
@@ -128,11 +133,11 @@ externals:
 @pytest.mark.parametrize(
     ("code", "timeout", "latency", "advice"),
     [
-        ("PRM092", "none", "", "Set `timeout` to 5s. Use more"),
+        ("PRM092", "none", "", "Set `timeout` to 5s. Raise it if"),
         ("PRM092", "none", "latency: {p50: 300ms, p99: 2s}", "Set `timeout` to 3s."),
         ("LAW065", "500ms", "latency: {p50: 300ms, p99: 2s}", "Set `timeout` to 3s."),
-        ("LIM180", "30s", "latency: {p50: 1s, p99: 5s}", "Set `timeout` of pay -> bank to 8s"),
-        ("LIM180", "30s", "latency: {p50: 1s, p99: 8s}", "Make bank faster: answers of bank take up to 8s"),
+        ("LIM180", "30s", "latency: {p50: 1s, p99: 5s}", "Set `timeout` to 8s for 'pay' -> 'bank'"),
+        ("LIM180", "30s", "latency: {p50: 1s, p99: 8s}", "Speed up 'bank', because it takes up to 8s"),
     ],
 )
 def test_a_timeout_is_well_above_the_p99_of_its_target(code, timeout, latency, advice) -> None:
@@ -150,9 +155,9 @@ def test_a_first_timeout_comes_with_a_bulkhead_where_slots_are_shared() -> None:
 @pytest.mark.parametrize(
     ("processes", "how"),
     [
-        (1, "wait for cards, and reject"),
-        (2, "each process make only 2 calls"),
-        (8, "one counter for all its processes"),
+        (1, "calls to 'cards' at 4 of each instance's 8 workers and rejects"),
+        (2, "allows 2 concurrent calls to 'cards' per process"),
+        (8, "counted across all its processes"),
     ],
 )
 def test_a_bulkhead_counts_over_all_processes(processes: int, how: str) -> None:

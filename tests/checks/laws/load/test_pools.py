@@ -35,7 +35,9 @@ def test_pools_of_unnumbered_callers_are_unknown() -> None:
 
 def test_pools_are_shown_with_the_finding() -> None:
     (finding,) = found("LAW022", POOLS.format(pool=", pool: {size: 5}", store="connections: {max: 40}"))
-    assert [place.message for place in finding.related] == ["a: 5 connections x 10"]
+    assert [place.message for place in finding.related] == [
+        "'a' opens up to 5 connections per process and runs 10 processes"
+    ]
 
 
 def test_a_job_holds_a_pool_too() -> None:

@@ -31,19 +31,22 @@ def remedies(text: str, *codes: str) -> list[str]:
 THREADS = "replicas: 20, capacity: {concurrency: %d}"
 SCALED = "replicas: {min: 2, max: 50}, load: {peak: %s}, capacity: {concurrency: 10, per_replica: 100/s}"
 CASES = {
-    "room above the threads": (system(THREADS % 4, "{size: 10}"), r"^Lower `pool.size` of web -> db to 5\. Or put"),
+    "room above the threads": (
+        system(THREADS % 4, "{size: 10}"),
+        r"^Lower `pool.size` to 5 on the call from 'web' to 'db'\. Or put",
+    ),
     "none above the threads": (system(THREADS % 6, "{size: 10}"), rf"^{POOLER}.* Or raise `connections.max` to 200"),
-    "threads of a process": (system(f"{THREADS % 4}, processes: 2", "{size: 10}"), r"^Lower `pool.size` .* to 2\."),
-    "pool of one": (system("replicas: {max: 1000}", "{size: 1}"), rf"^{POOLER}.* `replicas.max` of web to 100,"),
+    "threads of a process": (system(f"{THREADS % 4}, processes: 2", "{size: 10}"), r"^Lower `pool.size` to 2 on "),
+    "pool of one": (system("replicas: {max: 1000}", "{size: 1}"), rf"^{POOLER}.* `replicas.max` on 'web' to 100,"),
     # 1,000/s x 90ms are 90 connections in use: 100 leave no headroom.
     "needed by the load": (system("replicas: 20, load: {peak: 1k/s}", "{size: 10, hold: 90ms}"), f"^{POOLER}"),
-    "fewer replicas serve the peak": (system(SCALED % "700/s", "{size: 10}"), "`replicas.max` of web to 10,"),
+    "fewer replicas serve the peak": (system(SCALED % "700/s", "{size: 10}"), "`replicas.max` on 'web' to 10,"),
     "fewer replicas are too few": (system(SCALED % "900/s", "{size: 10}"), "Or raise `connections.max` to 500"),
     "no pooler for it": (
         system(THREADS % 6, "{size: 10}", "technology: mongodb"),
         r"^Raise `connections.max` [^.]*\.$",
     ),
-    "no pool": (system(f"{THREADS % 6}, load: {{peak: 10/s}}", "none"), "^Give each caller a `pool.size`"),
+    "no pool": (system(f"{THREADS % 6}, load: {{peak: 10/s}}", "none"), "^Set a `pool.size` on each caller"),
 }
 
 
@@ -67,8 +70,8 @@ def test_more_replicas_name_the_pool_though_another_fix_adds_shards() -> None:
     more_replicas, more_shards = remedies(system(web, "{size: 20}", store), "LAW130", "LAW041")
     # 600/s at 70% of 100/s need 9 replicas, and 100 connections give each 11.
     assert more_replicas == (
-        "Run 9 replicas of web. To stay within the connection limit, also lower `pool.size` of web -> db to 11 "
-        "(LAW022)."
+        "Run 9 replicas of 'web'. To stay within the connection limit, also lower `pool.size` to 11 "
+        "on the call from 'web' to 'db' (LAW022)."
     )
     assert "`shards`" in more_shards
 

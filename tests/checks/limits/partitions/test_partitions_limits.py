@@ -179,7 +179,7 @@ def test_the_hottest_key_is_compared_with_its_consumer_also_where_its_load_is_as
     (finding,) = findings_of(PACKER % share)
     assert finding.severity.label == severity
     assert finding.exposure == pytest.approx(72 / 50)
-    assert re.search(r"gets 72/s .* one consumer of packer .* 50/s", finding.message)
+    assert re.search(r"receives 72 messages/s .* one 'packer' consumer .* 50/s", finding.message)
 
 
 def test_a_queue_without_partitions_is_not_told_to_add_some():

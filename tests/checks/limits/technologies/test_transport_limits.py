@@ -35,9 +35,9 @@ def test_a_message_that_is_nearly_too_large_is_left_to_the_general_check() -> No
 def test_every_limit_of_the_way_is_named() -> None:
     (finding,) = [f for f in lint(published(", size: 200MiB")).findings if f.code == "LIM195"]
     assert "kafka/producer_request_size" in finding.full_message
-    assert "`message.max.bytes` allows 1MiB by default" in finding.message
-    assert "`socket.request.max.bytes` allows 100MiB by default" in finding.message
-    assert "{message.max.bytes: 250MiB, socket.request.max.bytes: 250MiB}` on e" in finding.remedy
+    assert "`message.max.bytes` allows at most 1MiB by default" in finding.message
+    assert "`socket.request.max.bytes` allows at most 100MiB by default" in finding.message
+    assert "{message.max.bytes: 250MiB, socket.request.max.bytes: 250MiB}` on 'e'" in finding.remedy
 
 
 def test_other_limits_of_the_same_element_stand() -> None:
