@@ -153,7 +153,7 @@ def test_annotations_stand_at_the_changed_line(archlint):
     assert archlint(*options, "github").out.count("file=archlint.yaml,line=6,") == 1
     issues = json.loads(archlint(*options, "gitlab").out)
     assert {"path": "archlint.yaml", "lines": {"begin": 6, "end": 6}} in [issue["location"] for issue in issues]
-    assert "goes from 800/s to 2000/s (`archlint.yaml:6`)." in archlint(*options, "markdown").out
+    assert "changes from 800/s to 2000/s (`archlint.yaml:6`)." in archlint(*options, "markdown").out
 
 
 def test_an_old_value_that_may_be_a_secret_is_not_shown(archlint):
@@ -169,7 +169,9 @@ def test_no_difference_is_said(archlint):
     commit(replicas(1))
     result = archlint(*GATE, *FILES, "--format", "markdown")
     assert result.code == 0
-    assert result.out.startswith("### archlint: passed, nothing to report\n\nNo file differs. <sub>Compared with HEAD.")
+    assert result.out.startswith(
+        "### archlint: passed, nothing to report\n\nNo files changed. <sub>Compared with HEAD."
+    )
 
 
 # What is not new
@@ -356,7 +358,7 @@ def test_stores_of_one_module_are_named_by_their_addresses(gate):
     logs = {"modules/db/main.tf": 'variable "environment" {}\nresource "aws_cloudwatch_log_group" "all" {}\n'}
     change(calls("prod", "prod") | logs, {"main.tf": SOUND})
     (finding,) = gate(*FILES, "--select", "CHG001")
-    assert finding["message"].endswith("Also in module.m1.aws_cloudwatch_log_group.all")
+    assert finding["message"].endswith("Also applies to 'module.m1.aws_cloudwatch_log_group.all'")
 
 
 def test_what_git_ignores_is_new_where_it_is_named(gate):
@@ -378,7 +380,7 @@ def test_both_sides_are_read_for_the_same_environment(gate):
     write({"envs/production/main.tf": DATABASE})
     assert gate(*FILES) == []
     assert not_judged(gate.report) == ["envs/production/main.tf"]
-    assert any(note.startswith("staging is compared") for note in gate.report["notes"])
+    assert any(note.startswith("comparing environment 'staging'") for note in gate.report["notes"])
 
 
 def test_a_second_region_is_not_compared_with_the_first(gate):
@@ -428,11 +430,16 @@ MODULES = {
 @pytest.mark.parametrize(
     ("file", "old", "new", "reason"),
     [
-        ("main.tf", "= local.days", '= "${local.day}"', "`local.day` in main.tf is not declared"),
-        ("db/main.tf", "= var.days", "= max(var.days, var.least)", "`var.least` in main.tf is not declared"),
-        ("db/main.tf", "= var.days", "= var.days\n  kms_key_id = aws_kms_key.db.arn", "`aws_kms_key.db` in main.tf"),
-        ("db/main.tf", "{}", '{}\nvariable "size" {}', "`db` needs the input `size`"),
-        ("main.tf", "  days =", "  size = 1\n  days =", "`db` has no input `size`"),
+        ("main.tf", "= local.days", '= "${local.day}"', "`local.day` is used in main.tf but not declared"),
+        ("db/main.tf", "= var.days", "= max(var.days, var.least)", "`var.least` is used in main.tf but not declared"),
+        (
+            "db/main.tf",
+            "= var.days",
+            "= var.days\n  kms_key_id = aws_kms_key.db.arn",
+            "`aws_kms_key.db` is used in main.tf",
+        ),
+        ("db/main.tf", "{}", '{}\nvariable "size" {}', "`db` is missing the required input `size`"),
+        ("main.tf", "  days =", "  size = 1\n  days =", "`db` has no input named `size`"),
         ("db/main.tf", "{}", '{}\nvariable "size" { default = null }', ""),
         ("db/main.tf", "= var.days", '= var.days # var.old\n  tags = { note = "see local.old" }', ""),
         ("db/main.tf", "= var.days", "= var.days\n  tags = { for module in [{ a = 1 }] : 1 => module.a }", ""),
@@ -620,7 +627,7 @@ def test_the_demo_ends_with_the_edit_and_the_arithmetic():
     script = Path(__file__).parents[3] / "tools" / "demo_gate.sh"
     shown = subprocess.check_output(["sh", script, Path(sys.executable).with_name("archlint")], text=True)
     assert "maxReplicas was 20 (chart/values-production.yaml:4)" in shown
-    assert "can serve 600/s with 12 replicas" in shown
+    assert "can serve only 600/s with 12 replicas" in shown
 
 
 # Baselines
@@ -671,9 +678,7 @@ def test_a_flow_that_loses_a_host_does_not_look_better_in_the_comment(archlint):
     commit({"stock.yaml": workload("stock") + service % ("stock", "", "stock")})
     Path("stock.yaml").unlink()
     comment = archlint("check", *FILES, "--new-since", "HEAD", "--format", "markdown").out
-    assert "→ calls a host that is gone" in next(
-        line for line in comment.splitlines() if line.startswith("| use-front")
-    )
+    assert "→ calls a removed host" in next(line for line in comment.splitlines() if line.startswith("| use-front"))
 
 
 def test_a_baseline_holds_beside_a_component_that_is_named_like_a_key(archlint):
@@ -785,7 +790,7 @@ MOVED_KEY = 'moved {\n  from = aws_kms_key.old\n  to = aws_kms_key.main\n}\nreso
         ("main.tf", ENCRYPTED, {"aws_kms_key.old.arn": "var.key"}, None),
         ("main.tf", SOUND, {SOUND: ENCRYPTED}, "`kms_key_id` changes"),
         ("main.tf", KEYS + SOUND, {KEYS + SOUND: ENCRYPTED}, None),  # the state may have that key already
-        ("main.tf", IN_IRELAND, {"eu-west-1": "eu-west-2"}, "from the region `eu-west-1` to `eu-west-2`"),
+        ("main.tf", IN_IRELAND, {"eu-west-1": "eu-west-2"}, "from region 'eu-west-1' to 'eu-west-2'"),
         ("main.tf", IN_IRELAND, {"eu-west-1": "eu-west-2", "  engine": '  region = "eu-west-1"\n  engine'}, None),
         ("template.yaml", SIMPLE_TABLE, {"Name: id": "Name: cart"}, "`KeySchema` changes"),
         ("template.yaml", SIMPLE_TABLE, {SIMPLE_TABLE: FULL_TABLE}, None),
@@ -796,9 +801,9 @@ MOVED_KEY = 'moved {\n  from = aws_kms_key.old\n  to = aws_kms_key.main\n}\nreso
         ("main.tf", IN_PROJECT, {'"shop"': "var.project"}, None),
         ("template.yaml", NAMED_TABLE, {"-carts-": "-baskets-"}, "`TableName` changes"),
         ("template.yaml", NAMED_TABLE, {"${AWS::Region}": "eu-${Zone}"}, None),
-        ("serverless.yml", SERVERLESS, {"shop": "store"}, "from the stack `shop` to `store`"),
+        ("serverless.yml", SERVERLESS, {"shop": "store"}, "from stack 'shop' to 'store'"),
         ("serverless.yml", SERVERLESS, {"shop": "store", "aws}": "aws, stackName: 'shop-${sls:stage}'}"}, None),
-        ("compose.yaml", COMPOSE, {"[data:": "[./data:"}, "a folder of the host"),
+        ("compose.yaml", COMPOSE, {"[data:": "[./data:"}, "a bind mount replaces the named volume"),
         ("compose.yaml", COMPOSE, {"db:": "orders:", "data:": "rows:"}, "`*_data` to `*_rows`"),
         ("compose.yaml", COMPOSE.replace("[data:", "[./a:"), {"./a": "./b"}, None),
     ],
@@ -940,7 +945,7 @@ def test_a_manifest_and_its_system_get_other_names_at_once(gate):
     ("name", "old", "new", "said"),
     [
         ("archlint.yaml", "    load:", "    deployed: none\n    load:", "CHG091"),
-        ("chart/values.yaml", "Count: 2", "Count: ${COUNT}", "LAW130 is no longer judged"),
+        ("chart/values.yaml", "Count: 2", "Count: ${COUNT}", "LAW130 is no longer checked"),
     ],
 )
 def test_what_is_hidden_is_told_and_not_fixed(archlint, name, old, new, said):

@@ -86,7 +86,7 @@ def test_a_broken_configuration_stops_its_change_and_the_repair_passes(archlint,
     write({"archlint.toml": 'ignore = ["OPS010"]'})
     repaired = archlint(*GATE, *FILES)
     assert repaired.code == 0
-    assert "does not load" in repaired.out + repaired.err
+    assert "fails to load" in repaired.out + repaired.err
     write({"main.tf": DATABASE})
     assert "OPS010" in codes(gate(*FILES))
 

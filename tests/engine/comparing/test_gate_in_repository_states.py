@@ -194,7 +194,7 @@ def test_a_writer_who_checks_out_only_the_pages_can_commit(archlint, form, is_pa
     assert verdict(archlint) == PASSED
     result = archlint(*GATE)
     assert result.out.endswith("Passed.\n")
-    assert "is not now" not in result.err
+    assert "is no longer checked" not in result.err
     assert form.text is MANIFEST or verdict(archlint, "--from", "auto") == PASSED
 
 

@@ -95,7 +95,7 @@ def test_a_configuration_that_the_change_brings_decides_nothing(key: str, file: 
     result = archlint(*options)
     assert (result.code, is_found(result)) == (1, True)
     assert notes(result).startswith(f"{file} changed since main (")
-    assert notes(result).endswith("), whose version decides what is ignored")
+    assert notes(result).endswith("), but the base version still decides what is suppressed")
 
 
 def test_a_configuration_that_the_change_loosens_or_deletes_decides_as_it_was(archlint: Run) -> None:
@@ -143,7 +143,7 @@ def test_ignores_and_waivers_that_the_change_adds_do_not_count(text: str, label:
     assert (result.code, is_found(result)) == (1, True)
     (finding,) = [finding for finding in json.loads(result.out)["findings"] if finding["code"] == CODE]
     assert finding["evidence"][-1]["name"] == label
-    assert "does not count" in finding["evidence"][-1]["text"]
+    assert "can't suppress its own findings" in finding["evidence"][-1]["text"]
     assert archlint("check", "--select", CODE, "--today", "2026-11-15").code == 0
 
 
@@ -169,7 +169,7 @@ def test_a_manifest_that_is_hidden_is_noted(archlint: Run) -> None:
     git("mv", "old/archlint.yaml", "old/moved.archlint.yaml")
     line = notes(archlint(*OPTIONS))
     assert line.startswith("pay/archlint.yaml was checked at main (")
-    assert line.endswith("), and is not now")
+    assert line.endswith(") but is no longer checked")
     assert notes(archlint(*OPTIONS, "old")) == ""
 
 
@@ -196,7 +196,7 @@ def test_a_configuration_that_was_broken_stops_no_repair(archlint: Run) -> None:
     write({"archlint.toml": ""})
     result = archlint(*OPTIONS)
     assert result.code == 0
-    assert "the configuration at main does not load" in result.err
+    assert "the configuration at main fails to load" in result.err
 
 
 def test_annotations_say_it_too(archlint: Run) -> None:

@@ -74,7 +74,9 @@ def test_the_finding_names_only_the_edit_behind_it_and_a_fix_in_my_hands(company
     company.edit(*MORE_LOAD)
     (finding,) = company.gate("shop")
     assert [edit["name"] for edit in finding["edits"]] == ["share"]
-    assert finding["remedy"].startswith("Keep `share` at 50%. Or ask payments to change billing first: run 8 replicas")
+    assert finding["remedy"].startswith(
+        "Revert `share` to 50%. Or ask the owner (payments) to change 'billing' first: run 8 replicas"
+    )
     assert finding["related"][0]["file"] == "../company/billing.archlint.yaml"
     assert [fix["edits"] for fix in finding["fixes"]] == [[], []]
     assert "OPS010" not in json.dumps(company.report["findings"])
@@ -94,7 +96,7 @@ def test_a_provider_with_a_live_manifest_is_stopped_where_it_renames(company):
     company.edit("shop/archlint.yaml", "  web:", "  front:")
     company.edit("shop/archlint.yaml", "entry: web", "entry: front")
     (finding,) = company.gate("shop", "--select", "LAW130")
-    assert finding["message"].startswith("app/ui uses shop/web, which this change removes or renames")
+    assert finding["message"].startswith("'app/ui' uses 'shop/web', which this change removes or renames")
     assert finding["file"] in ("archlint.yaml", "compose.yaml")
 
 
@@ -110,7 +112,7 @@ def test_a_lower_objective_names_the_team_whose_flow_suffers(company):
     reader = "archlint: 1\nsystem: {name: audit, owner: risk}\nservices: {reader: {calls: [billing/ledger]}}\n"
     company.set_up(files={"company/audit.archlint.yaml": reader}).edit(*HARMFUL["objective"][:3])
     (finding,) = company.gate("billing", "--select", "LAW102")
-    assert "ask storefront to change shop first" in finding["remedy"]
+    assert "ask the owner (storefront) to change 'shop' first" in finding["remedy"]
 
 
 def test_a_deleted_manifest_is_stopped_at_its_file(company):
@@ -200,7 +202,7 @@ def test_a_path_counts_in_the_change_that_adds_or_drops_it(company, before, afte
     ("text", "reason"),
     [
         (None, "was not read"),
-        (BILLING.replace("archlint: 1", "archlint: 2"), "is for a newer archlint"),
+        (BILLING.replace("archlint: 1", "archlint: 2"), "needs a newer archlint"),
         (BILLING.replace("replicas: 6", "warm_pool: 6"), "is invalid"),
         ("{[", "is invalid"),
     ],
@@ -242,7 +244,7 @@ def test_a_pass_names_an_old_copy_and_an_unknown_technology(company):
     company.edit("company/stock.archlint.yaml", "nodes: 3", "nodes: 3\n    technology: acme-db")
     company.edit("company/stock.archlint.yaml", "x-exported: 2026-11-20", "x-exported: 2026-10-21")
     text = " ".join(company.gate_text("shop").out.split())
-    assert "read: billing (exported on 2026-10-20) and stock (no limits are known here for acme-db)." in text
+    assert "read: 'billing' (exported on 2026-10-20) and 'stock' (no known limits for acme-db)." in text
 
 
 def test_copies_without_a_link_are_not_parsed(company, monkeypatch):

@@ -209,7 +209,8 @@ def test_every_format_names_the_file_and_none_says_passed(archlint):
         text = Path(f"../{format}.out").read_text(encoding="utf-8")
         assert "azure/main.bicep" in text, format
         assert "Passed" not in text, format
-    assert Path("../markdown.out").read_text(encoding="utf-8").startswith("### archlint: incomplete, 1 file not judged")
+    comment = Path("../markdown.out").read_text(encoding="utf-8")
+    assert comment.startswith("### archlint: incomplete, 1 file not checked")
 
 
 @pytest.mark.usefixtures("unread_change")
@@ -236,7 +237,7 @@ def test_a_pass_is_one_line_whatever_else_is_unread(archlint):
     commit(CHART | REPOSITORIES["bicep"] | REPOSITORIES["custom"] | {"main.tf": DATABASE})
     edit("chart/values.yaml", "web:1", "web:2")
     result = archlint(*GATE)
-    assert (result.out, result.err) == ("no finding is new since HEAD; 1 file compared. Passed.\n", "")
+    assert (result.out, result.err) == ("Passed: no new findings since HEAD; 1 file compared.\n", "")
 
 
 @pytest.mark.tier("ci", one_in=3)
@@ -264,7 +265,7 @@ def test_ignored_output_is_neither_old_nor_new(archlint):
     write({"generate.sh": "days=0", "out/main.tf": DATABASE})
     assert statuses(archlint) == {"out/main.tf": "not-judged"}
     findings = json.loads(archlint(*GATE, "--format", "json").out)["findings"]
-    assert {finding["suppressed"]["reason"][:10] for finding in findings} == {"not judged"}
+    assert {finding["suppressed"]["reason"].partition(":")[0] for finding in findings} == {"not checked"}
 
 
 def test_a_fetched_chart_does_not_stand_in_for_its_older_version(archlint):
@@ -284,7 +285,7 @@ def test_a_file_under_a_filter_is_not_compared(archlint):
     commit(CHART | {".gitattributes": "main.tf filter=turn\n", "main.tf": SOUND})
     write({"main.tf": DATABASE})
     result = archlint(*GATE)
-    assert result.out.startswith("Not judged: main.tf (git keeps it under the filter turn")
+    assert result.out.startswith("Not checked: main.tf (git stores it through the 'turn' filter")
     assert (result.code, "Not new" in result.out) == (0, False)
 
 

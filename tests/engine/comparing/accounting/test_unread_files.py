@@ -141,9 +141,19 @@ def edit(name, old, new):
     Path(name).write_text(text.replace(old, new))
 
 
+def verdict_of(screen):
+    (verdict,) = re.findall(r"\b(Passed|Failed|Incomplete):", screen)
+    return verdict
+
+
+def passes(result):
+    code, screen = result
+    return code == 0 and verdict_of(screen) == "Passed"
+
+
 def is_stopped_or_named(result, name):
     code, screen = result
-    return "Passed" not in screen and (code == 1 or (code == 0 and f"Not judged: {name}" in screen))
+    return "Passed" not in screen and (code == 1 or (code == 0 and f"Not checked: {name}" in screen))
 
 
 @pytest.mark.parametrize("set_up", SET_UPS)
@@ -164,16 +174,14 @@ def test_harmless_edits_pass(gate, set_up):
     commit(FILES | manifests)
     for name, old, new in HARMLESS:
         edit(name, old, new)
-    code, screen = gate(*options)
-    assert code == 0
-    assert screen.endswith("Passed.")
+    assert passes(gate(*options))
 
 
 @pytest.mark.parametrize("manifest", ["archlint.yaml", "design/archlint.yaml"])
 def test_the_printed_line_has_the_file_read(gate, manifest):
     commit(FILES | {manifest: PLAIN})
     edit("terraform/main.tf", "period = 7", "period = 0")
-    line, file = re.search(r"write `(from: .*?)` in (\S+);", gate()[1]).groups()
+    line, file = re.search(r"write `(from: .*?)` in (\S+)\. ", gate()[1]).groups()
     commit({"terraform/main.tf": DATABASE, file: f"{MANIFEST}{line}\n"})
     edit("terraform/main.tf", "period = 7", "period = 0")
     code, screen = gate()
@@ -192,17 +200,17 @@ def test_the_other_printed_line_ends_it_for_good(gate, set_up, change):
     manifests, options = SET_UPS[set_up]
     commit(FILES | manifests)
     edit(*change)
-    line, file = re.search(r"write `(exclude = .*?)` in ([^)]+)", gate(*options)[1]).groups()
+    line, file = re.search(r"write `(exclude = .*?)` in ([\w./]+\w)", gate(*options)[1]).groups()
     commit(FILES | manifests | {file: line})
     edit(*change)
-    assert gate(*options)[1].endswith("Passed.")
+    assert passes(gate(*options))
 
 
 def test_an_unread_file_fails_only_on_request_and_is_in_the_comment(gate):
     commit(FILES | {"archlint.yaml": PLAIN})
     Path("terraform/main.tf").unlink()
     assert gate()[0] == 0
-    assert gate()[1].endswith("Incomplete.")
+    assert verdict_of(gate()[1]) == "Incomplete"
     assert gate("--fail-on-not-judged")[0] == 1
     comment = gate("--format=markdown")[1].replace("\\", "")
     assert all(text in comment for text in ("terraform/main.tf", "from: auto", "from: none"))
@@ -243,13 +251,13 @@ def test_other_formats_are_named(gate, name, text):
 def test_a_new_image_or_a_file_for_development_is_not_named(gate, name, text):
     commit({"archlint.yaml": PLAIN, name: text})
     edit(name, "3", "1")
-    assert gate()[1].endswith("Passed.")
+    assert passes(gate())
 
 
 def test_a_run_for_one_folder_names_no_file_of_another(gate):
     commit({"pay/archlint.yaml": PLAIN, "pay/web.yaml": WEB, "search/web.yaml": WEB})
     edit("search/web.yaml", "replicas: 3", "replicas: 1")
-    assert gate("pay")[1].endswith("Passed.")
+    assert passes(gate("pay"))
     edit("pay/web.yaml", "replicas: 3", "replicas: 1")
     assert is_stopped_or_named(gate("pay/archlint.yaml"), "pay/web.yaml")
 
@@ -257,10 +265,6 @@ def test_a_run_for_one_folder_names_no_file_of_another(gate):
 NONE = PLAIN + "from: none\n"
 HELM_ONLY = MANIFEST + "from: {helm: chart}\n"
 STRICT = "--fail-on-not-judged"
-
-
-def passes(result):
-    return result[0] == 0 and result[1].endswith("Passed.")
 
 
 def test_pasting_from_none_passes_this_change_and_later_ones(gate):
@@ -273,7 +277,7 @@ def test_pasting_from_none_passes_this_change_and_later_ones(gate):
     Path("archlint.yaml").write_text(f"{PLAIN}{lines[1]}\n")
     assert passes(gate(STRICT))
     for output in (gate()[1], gate("--format=markdown")[1]):
-        assert "`from` of the system is now none" in output
+        assert "`from` on the system is now none" in output
         assert "write `from" not in output
     assert [item["path"] for item in json.loads(gate("--format=json")[1])["since"]["edits"]] == ["from"]
     commit(FILES)
@@ -298,20 +302,20 @@ def test_switching_to_none_is_like_removing_from(gate, source, change):
     for text in (PLAIN, NONE):
         Path("archlint.yaml").write_text(text)
         code, screen = gate()
-        assert "`from` of the system" in screen
-        results.append((code, screen.split()[-1], re.findall(r"CHG\d+|Not judged: \S+", screen)))
+        assert "`from` on the system" in screen
+        results.append((code, verdict_of(screen), re.findall(r"CHG\d+|Not checked: \S+\.\w+", screen)))
     assert results[0] == results[1]
     assert "Passed" not in screen
     assert "write `from: none`" not in screen
 
 
-@pytest.mark.parametrize(("text", "verdict"), [(PLAIN, "Incomplete."), (MANIFEST + "from: auto\n", "Failed")])
+@pytest.mark.parametrize(("text", "verdict"), [(PLAIN, "Incomplete"), (MANIFEST + "from: auto\n", "Failed")])
 def test_leaving_none_applies_at_once(gate, text, verdict):
     commit({"archlint.yaml": NONE, "terraform/main.tf": DATABASE})
     Path("archlint.yaml").write_text(text)
     assert passes(gate())
     edit(*HARMFUL[3])
-    assert verdict in gate()[1]
+    assert verdict_of(gate()[1]) == verdict
 
 
 @pytest.mark.parametrize(
@@ -333,7 +337,7 @@ def test_from_none_skips_no_file_of_another_manifest(gate, detached, plain, fold
     edit(f"{folder}/web.yaml", "replicas: 3", "replicas: 1")
     result = gate(STRICT)
     assert passes(result) == is_skipped
-    assert is_skipped or f"`from: none` in {plain}archlint.yaml)" in result[1]
+    assert is_skipped or f"`from: none` in {plain}archlint.yaml." in result[1]
 
 
 def test_a_live_manifest_still_reads_the_folder_of_one_with_none(gate):
@@ -368,7 +372,7 @@ def test_other_commands_treat_none_like_no_from(capsys, command):
 def printed_exclude(capsys, *options):
     """Return the report's only `exclude` line, with its line breaks, and the file to put it in."""
     main([*GATE, *options])
-    (found,) = re.findall(r"`(exclude\s[^`]*)`\s+in\s+`?([\w./]+)", capsys.readouterr().out)
+    (found,) = re.findall(r"`(exclude\s[^`]*)`\s+in\s+`?([\w./]+\w)", capsys.readouterr().out)
     return found
 
 

@@ -117,9 +117,9 @@ def test_the_ignore_of_a_deletion_is_for_its_own_production(gate):
 @pytest.mark.parametrize(
     ("files", "message"),
     [
-        (PILOT | waived("prod-us, prod-ue"), "does not have: `prod-ue`"),
+        (PILOT | waived("prod-us, prod-ue"), "unknown production environment: `prod-ue`"),
         (PILOT | waived("prod-eu"), "matches no finding"),
-        ({"archlint.yaml": PLAIN + WAIVER % ", productions: [prod]"}, "does not have: `prod`"),
+        ({"archlint.yaml": PLAIN + WAIVER % ", productions: [prod]"}, "unknown production environment: `prod`"),
     ],
 )
 def test_a_waiver_without_effect_in_its_productions_is_reported(archlint, files, message):
@@ -154,8 +154,8 @@ def test_a_prolonged_waiver_is_shown_with_both_dates_and_is_not_fixed(archlint, 
     write(after)
     for options in ((), ("--allow-new-ignores", "--format", "markdown")):
         text = shown(archlint, *options, today=today)
-        assert "ends on 2037-01-31, not on 2027-01-31" in text
-        assert "1 waiver prolonged" in text
+        assert "now expires on 2037-01-31 instead of 2027-01-31" in text
+        assert "1 waiver extended" in text
         assert "fixed" not in text
     since = json.loads(shown(archlint, "--format", "json", today=today))["since"]
     assert [(own["until_before"], own["until"]) for own in since["prolonged_waivers"]] == [("2027-01-31", "2037-01-31")]
@@ -164,13 +164,13 @@ def test_a_prolonged_waiver_is_shown_with_both_dates_and_is_not_fixed(archlint, 
 def test_a_shortened_waiver_is_not_prolonged(archlint):
     commit(until("2037-01-31"))
     write(until("2028-01-31"))
-    assert "rolonged" not in shown(archlint)
+    assert "extended" not in shown(archlint).lower()
 
 
 @pytest.mark.parametrize("format", ["text", "concise", "full", "grouped", "markdown", "github"])
 def test_a_pass_names_the_waivers_that_have_expired(archlint, format):
     commit(until("2027-01-31"))
     Path("notes.txt").write_text("text")
-    expired = "Expired: archlint.yaml:5: the waiver of OPS010 for datastores.db ended on 2027-01-31."
+    expired = "Expired: archlint.yaml:5: the OPS010 waiver for datastores.db expired on 2027-01-31."
     assert expired in shown(archlint, "--format", format).replace("`", "")
     assert "Expired" not in shown(archlint, "--format", format, today="2027-01-31")

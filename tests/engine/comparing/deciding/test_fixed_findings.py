@@ -56,7 +56,7 @@ def test_to_delete_or_switch_off_one_workload_or_trigger_fixes_nothing(archlint,
         write(files | {name: text})
         result = archlint("check", *options, "--new-since", "HEAD", "--format", "concise")
         assert result.code != 3, result.err
-        assert not re.search(r"\d+ fixed", result.out), title
+        assert not re.search(r"\d+ (findings? )?fixed", result.out), title
 
 
 MANIFEST = """\

@@ -23,7 +23,7 @@ flows: {buy: {entry: web, peak: 100/s, slo: 99%}}
     ("file", "text", "headline"),
     [
         ("archlint.yaml", SHOP.replace("replicas: 1", "replicas: many"), "failed, 1 new finding"),
-        ("other.archlint.yaml", "archlint: 1\nsystem: {name: other}\n", "passed, no new finding"),
+        ("other.archlint.yaml", "archlint: 1\nsystem: {name: other}\n", "passed, no new findings"),
     ],
     ids=["a mistake", "a second system"],
 )

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.engine.comparing import test_gate
@@ -55,7 +57,8 @@ def test_a_filled_topic_keeps_a_consumer(gate, name):
     commit({FILE: before})
     for old, new in edits:
         edit(FILE, old, new)
-    assert [(finding["code"], finding["message"].split()[0]) for finding in gate()] == [("CHG009", t) for t in topics]
+    found = [(finding["code"], re.findall(r"'(queues/\w+)'", finding["message"])) for finding in gate()]
+    assert found == [("CHG009", [topic]) for topic in topics]
 
 
 def test_the_stop_can_be_accepted_as_its_fix_says(gate):
@@ -73,6 +76,8 @@ def test_the_publishers_and_consumers_of_other_teams_count(company, has_other_co
     company.set_up(files={"stock/archlint.yaml": stock} if has_other_consumer else {})
     company.edit("billing/archlint.yaml", "    consumes: [{from: bus/orders}]\n", "")
     messages = [finding["message"] for finding in company.gate("billing")]
-    assert [message.partition(",")[0] for message in messages] == (
-        [] if has_other_consumer else ["bus/orders is still written by shop/web"]
+    expected = (
+        "'bus/orders' is no longer consumed by 'mailer' and has no other consumer. "
+        "Messages from 'shop/web' keep arriving and will never be processed"
     )
+    assert messages == ([] if has_other_consumer else [expected])

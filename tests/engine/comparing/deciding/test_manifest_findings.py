@@ -107,14 +107,14 @@ def test_a_deleted_safeguard_says_what_none_would_show(gate):
     change((", dedupe: natural", ""))
     (finding,) = gate()
     assert finding["code"] == "CHG007"
-    assert "(it was natural). If that means `dedupe: none`, mailer" in finding["message"]
+    assert "(was natural). If that means `dedupe: none`, the change adds this risk: 'mailer'" in finding["message"]
 
 
 def test_a_deleted_safeguard_that_nothing_needs_is_named(archlint):
     change((", idempotency: natural", ""))
     assert screen(archlint) == (
-        "Deleted: archlint.yaml:12 `idempotency` of web -> orders is no longer stated (it was natural). "
-        "no finding is new since HEAD. Passed."
+        "Deleted: `idempotency` on 'web' -> 'orders' is no longer set (was natural) (archlint.yaml:12). "
+        "Passed: no new findings since HEAD."
     )
 
 
@@ -153,7 +153,7 @@ HARMLESS = {
 @pytest.mark.parametrize("name", HARMLESS)
 def test_an_ordinary_commit_stays_one_line(archlint, name):
     change(*HARMLESS[name])
-    assert archlint(*SCREEN).out == "no finding is new since HEAD. Passed.\n"
+    assert archlint(*SCREEN).out == "Passed: no new findings since HEAD.\n"
 
 
 @pytest.mark.tier("ci")
@@ -186,7 +186,7 @@ def test_a_weaker_default_is_one_finding_that_names_whom_it_reaches(gate):
     )
     change(("defaults: {service: {replicas: 4}}\n", ""), before=before)
     (finding,) = gate()
-    assert finding["message"].startswith("`replicas` of web and mailer is no longer stated (it was 4)")
+    assert finding["message"].startswith("`replicas` on 'web' and 'mailer' is no longer set (was 4)")
     assert len(edits(gate)) == 1
 
 
@@ -254,7 +254,7 @@ def test_a_change_does_not_excuse_itself(gate, archlint, name):
     change(excuse, before=limited.replace("peak: 100/s", "peak: 200/s"))
     assert gate() == []
     assert re.search(
-        r"(Lowered|Declared harmless|Deleted): archlint.yaml:\d+ `|is no longer judged: `", screen(archlint)
+        r"(Lowered|Declared harmless|Deleted): `.*? \(archlint.yaml:\d+\)|is no longer checked: `", screen(archlint)
     )
     edit(FILE, *risk[0])
     assert "CHG091" in codes(gate())
@@ -276,7 +276,9 @@ def test_a_measured_figure_holds_for_both_sides(gate, archlint):
     assert "LAW130" in codes(gate())
     edit(FILE, "slo: 99.5%}", MEASURED)
     assert gate() == []
-    assert "Measured: archlint.yaml:4 `peak` of flow buy goes from 100/s to 900/s (measured 2026" in screen(archlint)
+    assert (
+        "Measured: `peak` on flow 'buy' changes from 100/s to 900/s (measured 2026-12-01 over 28d) (archlint.yaml:4)."
+    ) in screen(archlint)
     edit(FILE, "replicas: 4", "replicas: 2")
     assert "LAW130" in codes(gate())
 
@@ -307,7 +309,7 @@ def test_a_finding_that_goes_with_an_eased_fact_is_no_longer_judged(gate, archli
     assert gate() == []
     assert gate.report["since"]["fixed"] == []
     assert ("LAW130", [path]) in [(lost["code"], lost["edits"]) for lost in gate.report["since"]["no_longer_judged"]]
-    assert f"LAW130 is no longer judged: `{path.split('.', 2)[2]}` of" in screen(archlint)
+    assert f"LAW130 is no longer checked: `{path.split('.', 2)[2]}` on" in screen(archlint)
 
 
 def test_a_repair_next_to_a_deletion_is_fixed(gate):
@@ -346,14 +348,14 @@ def test_an_ignore_that_moves_with_the_layout_is_not_accepted_again(gate):
 @pytest.mark.tier("ci")
 def test_a_deleted_field_says_what_the_language_puts_in_its_place(archlint):
     change((", required: false", ""), before=SHOP.replace("access: read", "access: read, required: false"))
-    assert "`required` of web -> orders is no longer stated (it was false), so it is true." in screen(archlint)
+    assert "`required` on 'web' -> 'orders' is no longer set (was false), so it defaults to true" in screen(archlint)
 
 
 @pytest.mark.tier("ci")
 def test_to_call_a_fact_a_guess_is_no_way_to_hide_a_risk(gate, archlint):
     before = SHOP.replace(*SEARCH).replace("  mailer:", "  search: {replicas: 2}\n  mailer:").replace("99.5%", "99.9%")
     change(("    replicas: 4\n", '    replicas: 4\n    origins: {"calls[search].to": estimated}\n'), before=before)
-    assert "`to` of web -> search stays search, and is now estimated." in screen(archlint)
+    assert "`to` on 'web' -> 'search' is still search, but its origin is now `estimated`" in screen(archlint)
     edit(FILE, "search: {replicas: 2}", "search: {replicas: 1}")
     assert sorted(codes(gate())) == ["CHG007", "CHG091"]
 
@@ -413,9 +415,9 @@ def test_a_new_protection_whose_source_is_unchanged_is_named(archlint):
     )
     write({"app/pay.py": "charge()\n"})
     change(("idempotency: none", "idempotency: {key: order_id}"), before=before)
-    assert "but its origin app/pay.py did not change." in screen(archlint)
+    assert "but its source app/pay.py didn't change (archlint.yaml:18)." in screen(archlint)
     write({"app/pay.py": "charge(key=order_id)\n"})
-    assert screen(archlint) == "1 fixed since HEAD. Passed."
+    assert screen(archlint) == "Passed: 1 finding fixed since HEAD."
 
 
 RENAMES = {
@@ -577,15 +579,15 @@ def test_the_comment_reads_like_a_plan(archlint):
     change(SEARCH, ("  mailer:", service), ("99.5%", "99%"))
     blocks = comment(archlint).split("\n\n")
     assert blocks[:4] == [
-        "### archlint: passed, no new finding",
-        "1 service and 2 calls added, 1 objective lowered.",
-        "**Needs a look**",
-        "- Lowered: `slo.availability` of flow buy goes from 99.5% to 99% (`archlint.yaml:4`).",
+        "### archlint: passed, no new findings",
+        "1 service and 2 calls added, 1 SLO lowered.",
+        "**Needs review**",
+        "- Lowered: `slo.availability` on flow 'buy' changes from 99.5% to 99% (`archlint.yaml:4`).",
     ]
     assert blocks[blocks.index("**Edits**") + 1].splitlines() == [
-        "- Added: call web -&gt; search, with `access: read, timeout: 1s` (`archlint.yaml:18`).",
-        "- Added: service search, with `replicas: 3` (`archlint.yaml:20`).",
-        "- Added: call search -&gt; orders, with `access: read, timeout: 500ms` (`archlint.yaml:20`).",
+        "- Added: call 'web' -&gt; 'search' (`access: read, timeout: 1s`) (`archlint.yaml:18`).",
+        "- Added: service 'search' (`replicas: 3`) (`archlint.yaml:20`).",
+        "- Added: call 'search' -&gt; 'orders' (`access: read, timeout: 500ms`) (`archlint.yaml:20`).",
     ]
     (picture,) = (block for block in blocks if block.startswith("```mermaid"))
     assert picture.splitlines()[2:7] == [
@@ -596,7 +598,7 @@ def test_the_comment_reads_like_a_plan(archlint):
         "  n0 == added ==> n2",
     ]
     (table,) = (block for block in blocks if block.startswith("| Flow"))
-    assert table.startswith("| Flow | Objective | Availability |")
+    assert table.startswith("| Flow | SLO | Availability |")
     assert "| buy | 99.5% → 99% |" in table
 
 
@@ -604,7 +606,7 @@ def test_the_comment_reads_like_a_plan(archlint):
 def test_the_comment_has_no_row_or_picture_that_says_nothing(archlint):
     change(("buy", "purchase"))
     text = comment(archlint)
-    assert "Renamed: flow buy is now purchase" in text
+    assert "Renamed: flow 'buy' is now 'purchase'" in text
     assert "| Flow" not in text
     assert "mermaid" not in text
 

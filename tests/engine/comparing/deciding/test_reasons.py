@@ -116,7 +116,7 @@ def test_the_finding_of_a_host_stays_when_its_first_service_leaves(gate):
 def test_a_repair_passes_and_counts_as_fixed(gate, before, after, stops, fixes):
     change(pools(before), pools(after))
     assert (codes(gate()), fixed(gate)) == (stops, fixes)
-    assert not any("no longer judged" in note for note in gate.report.get("notes", ()))
+    assert gate.report["since"]["no_longer_judged"] == []
 
 
 @pytest.mark.parametrize(("limit", "stops"), [(150, False), (50, True)])
@@ -225,7 +225,7 @@ def test_what_is_accepted_without_a_bound_is_listed_when_it_gets_worse(archlint,
     write(replicas(count))
     for form in ("text", "markdown"):
         result = archlint("check", "--new-since", "HEAD", "--select", "LAW130", "--format", form)
-        assert (result.code, "Accepted earlier, and now worse" in result.out) == (0, is_listed)
+        assert (result.code, "Suppressed earlier, but now worse" in result.out) == (0, is_listed)
 
 
 def test_only_the_edit_that_a_finding_follows_from_is_named(gate):
@@ -251,7 +251,7 @@ def test_a_new_user_does_not_make_an_old_practice_new(gate):
     commit({"web.yaml": server("web", 3), "api.yaml": server("api", 3), "stock.yaml": inner})
     write({"cart.yaml": server("cart", 3, "cart:1\n          env: [{name: STOCK_URL, value: 'http://stock'}]")})
     assert gate(*FILES, "--select", "LIM190/memory-limit") == []
-    assert any("new user" in finding["suppressed"]["reason"] for finding in gate.report["findings"])
+    assert any("new caller" in finding["suppressed"]["reason"] for finding in gate.report["findings"])
 
 
 def test_what_is_named_for_another_environment_may_move_there(gate):

@@ -1,4 +1,4 @@
-"""Where an edit caused a finding, its Fix offers to take the edit back."""
+"""Where an edit caused a finding, its Fix offers to revert the edit."""
 
 import pytest
 
@@ -40,10 +40,10 @@ def remedy(findings, code):
 def test_the_offer_is_made_where_the_old_state_is_a_repair(gate, old, new, code, is_offered):
     commit({"archlint.yaml": SHOP})
     edit("archlint.yaml", old, new)
-    assert ("Or take the edit back." in remedy(gate(), code)) is is_offered
+    assert ("Or revert the edit." in remedy(gate(), code)) is is_offered
 
 
 def test_the_offer_is_made_for_a_deployment_file(gate):
     commit(CHART)
     edit("chart/values.yaml", "replicaCount: 6", "replicaCount: 1")
-    assert "Or take the edit back." in remedy(gate(*FILES), "LAW120")
+    assert "Or revert the edit." in remedy(gate(*FILES), "LAW120")

@@ -133,7 +133,7 @@ def test_a_store_that_joins_one_of_its_caller_is_compared_with_it(gate, archlint
     change((f"{SAVE}, ", ""), (BOOKS, ""), before=before.replace(SAVE, f"{SAVE}, {SAVE.replace('books', 'cards')}"))
     assert gate() == []
     screen = " ".join(archlint("check", "--new-since", "HEAD").out.split())
-    assert "`backup` of cards is not stated (books had {every: 1d, retention: 14d})." in screen
+    assert "`backup` on 'cards' is not set ('books' had {every: 1d, retention: 14d}) (archlint.yaml:11)." in screen
 
 
 @pytest.mark.parametrize(

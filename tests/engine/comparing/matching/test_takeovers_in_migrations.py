@@ -260,5 +260,5 @@ def test_a_careful_migration_passes(gate, name):
 def test_a_forgotten_safeguard_is_named(archlint, name, text, field, stops):
     migrate(name, (text, ""))
     result = archlint("check", "--new-since", "HEAD", "--fail-on", "warning", "--allow-new-ignores")
-    assert f"`{field}` of" in " ".join(result.out.split()) or f"(`{field}:" in result.out, result.out + result.err
+    assert f"`{field}` on" in " ".join(result.out.split()) or f"(`{field}:" in result.out, result.out + result.err
     assert result.code == 1 or not stops, result.out

@@ -72,7 +72,7 @@ def test_one_draft_serves_all_productions_that_are_equal(hook, same_as_drafting_
     commit(files)
     edit(file, ": 6", ": 1")
     assert same_as_drafting_all() == (1, ["prod-eu"])
-    assert "(in prod-ap, prod-eu, prod-sa, prod-us)" in " ".join(hook.result.out.split())
+    assert "(in 'prod-ap', 'prod-eu', 'prod-sa' and 'prod-us')" in " ".join(hook.result.out.split())
 
 
 def test_an_equal_edit_in_the_file_of_each_production_is_judged_once(archlint, same_as_drafting_all):

@@ -98,7 +98,7 @@ def test_harm_in_the_second_production_is_stopped(gate, shared, pattern, names, 
     edit(pattern.format(second), old, new)
     (finding,) = gate(*FILES)
     assert finding["code"] == code
-    assert finding["message"].partition("; this assumes")[0].endswith(f"{second})")
+    assert finding["message"].partition(". Assumes")[0].endswith(f"{second}')")
     assert not_judged(gate.report) == []
     assert codes(gate(*FILES, "--env", second)) == [code]
 
@@ -150,7 +150,7 @@ def test_siblings_with_one_workload_name_are_judged_for_each_production(gate, fo
     edit(f"apps/{folder}/{file}", old, new)
     (finding,) = gate(*FILES)
     assert (finding["code"], finding["file"]) == ("LAW120", f"apps/{folder}/{file}")
-    assert f"{folder}/prod-us)" in finding["message"]
+    assert f"{folder}/prod-us')" in finding["message"]
     assert not_judged(gate.report) == []
     assert codes(gate(*FILES, "--env", f"{folder}/prod-us")) == ["LAW120"]
 
@@ -230,7 +230,7 @@ def test_each_application_in_one_folder_that_is_named_for_a_site_is_a_production
         edit(f"argocd/shop-{name}.yaml", ": 6", ": 1")
         (finding,) = gate(*FILES)
         assert finding["code"] == "LAW120"
-        assert finding["message"].count("(in ") == finding["message"].count(f"(in {name})") == 1
+        assert finding["message"].count("(in ") == finding["message"].count(f"(in '{name}')") == 1
         git("checkout", ".")
 
 
@@ -249,7 +249,7 @@ def test_a_file_of_a_chart_that_only_a_further_production_reads_is_judged(gate):
     write({"chart/sizes/b.txt": "1"})
     (finding,) = gate(*FILES)
     assert finding["code"] == "LAW120"
-    assert "(in prod-us)" in finding["message"]
+    assert "(in 'prod-us')" in finding["message"]
 
 
 def test_a_template_that_helmignore_drops_is_gone_from_all_productions(gate):
@@ -263,7 +263,7 @@ def test_a_template_that_helmignore_drops_is_gone_from_all_productions(gate):
     git("checkout", ".")
     write({"chart/.helmignore": "templates/budget.yaml\n"})
     assert {finding["message"] for finding in gate(*FILES)} == deleted
-    assert any("(in prod-us)" in message for message in deleted)
+    assert any("(in 'prod-us')" in message for message in deleted)
 
 
 def sites(applications: dict[str, str]) -> dict[str, str]:
@@ -282,7 +282,7 @@ def test_a_further_production_does_not_get_the_release_of_a_third(gate):
     commit(sites({"bern": "cart", "oslo": "mail", "rome": "till"}))
     edit("apps/till/values.yaml", ": 6", ": 1")
     (finding,) = gate(*FILES)
-    assert "values-romeprod)" in finding["message"]
+    assert "values-romeprod')" in finding["message"]
     assert "oslo" not in finding["message"]
 
 
@@ -297,7 +297,7 @@ def test_the_first_production_is_named_like_the_others(gate, files, first):
     commit(CHART | {f"chart/{name}": "image: shop/web:2\n" for name in files.split()})
     edit("chart/values.yaml", ": 6", ": 1")
     (finding,) = gate(*FILES)
-    assert f"(in {first}, values-prod-oslo)" in finding["message"]
+    assert f"(in '{first}' and 'values-prod-oslo')" in finding["message"]
     assert codes(gate(*FILES, "--env", first)) == ["LAW120"]
 
 
@@ -318,7 +318,7 @@ def test_an_equal_finding_stands_once_and_names_its_productions(gate):
     commit(CHART | dict.fromkeys(VALUES, "image: shop/web:2\n"))
     edit("chart/values.yaml", ": 6", ": 1")
     (finding,) = gate(*FILES)
-    assert "(in prod-eu, prod-us); this assumes" in finding["message"]
+    assert "(in 'prod-eu' and 'prod-us'). Assumes" in finding["message"]
 
 
 def test_findings_with_one_fingerprint_are_matched_within_their_production(gate, archlint):
@@ -378,7 +378,7 @@ def test_the_progress_line_counts_the_touched_productions(gate, monkeypatch):
 
     monkeypatch.setattr(comparable, "import_sources", noting)
     gate(*FILES)
-    assert list(dict.fromkeys(steps)) == ["", "comparing production 2 of 3", "comparing production 3 of 3"]
+    assert list(dict.fromkeys(steps)) == ["", "comparing environment 2 of 3", "comparing environment 3 of 3"]
     assert Activity.step == ""
 
 
@@ -394,15 +394,15 @@ def test_a_person_says_which_productions_count(gate, archlint):
 def test_an_audit_names_the_production_that_it_reads_and_the_others(archlint):
     write(REGIONS)
     text = archlint("check", *FILES).out
-    assert text.startswith("Read prod-eu:")
-    assert "Not judged: the production prod-us" in text
+    assert text.startswith("Read environment 'prod-eu':")
+    assert "Not checked: production environment 'prod-us'" in text
 
 
 def test_the_load_of_a_manifest_is_that_of_the_first_production(gate):
     commit(CHART | VALUES | {"archlint.yaml": LIVE})
     edit("chart/values-prod-us.yaml", "6", "3")  # 3 x 200/s would not serve 800/s
     assert gate() == []
-    assert any(note.endswith("without load: prod-us") for note in gate.report["notes"])
+    assert any(note.startswith("checked 'prod-us' without load,") for note in gate.report["notes"])
     edit("chart/values-prod-us.yaml", "3", "1")
     assert codes(gate()) == ["LAW120"]
     edit("chart/values-prod-us.yaml", "1", "1 # archlint: ignore[LAW120] it has no users yet")
@@ -438,8 +438,8 @@ def test_the_comment_does_not_compare_the_costs_of_two_regions(archlint):
     commit({"envs/prod-eu/main.tf": SOUND})
     write({"envs/prod-ap/main.tf": SOUND.replace("large", "4xlarge")})
     comment = archlint("check", *FILES, "--new-since", "HEAD", "--format", "markdown").out
-    (cost,) = [line for line in comment.splitlines() if "a month:" in line]
-    assert "prod-ap a month: 0.00 USD →" in cost
+    (cost,) = [line for line in comment.splitlines() if "Monthly cost" in line]
+    assert "prod-ap': 0.00 USD →" in cost
 
 
 def test_a_system_does_not_go_with_its_manifest_and_its_data_in_silence(gate):
@@ -507,7 +507,7 @@ def test_a_named_source_judges_each_production(gate, names, edited):
     edit(f"k8s/{names[edited]}/web.yaml", ": 6", ": 1")
     (finding,) = gate("--from", "kubernetes", "k8s", "--objective", "99.9%")
     assert finding["code"] == "LAW120"
-    assert f"(in {names[edited]}); this assumes" in finding["message"]
+    assert f"(in '{names[edited]}'). Assumes" in finding["message"]
     assert [file["status"] for file in gate.report["since"]["files"]] == ["compared"]
 
 
@@ -529,4 +529,4 @@ def test_a_misspelt_environment_stops_its_change_and_not_its_repair(archlint):
     commit({})
     write({"archlint.toml": 'env = "prod"'})
     repair = archlint(*command)
-    assert (repair.code, "does not load" in repair.out + repair.err) == (0, True)
+    assert (repair.code, "fails to load" in repair.out + repair.err) == (0, True)

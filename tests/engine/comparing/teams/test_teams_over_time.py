@@ -49,7 +49,7 @@ def test_the_last_publisher_of_another_team_is_stopped_until_it_accepts(company,
     (finding,) = company.gate("shop", "--allow-new-ignores")
     assert (finding["code"], finding["file"].rpartition("/")[2]) == ("CHG009", "archlint.yaml")
     assert finding["line"] in (line - 1, line)
-    assert "billing/mailer (owner: payments)" in finding["message"]
+    assert "'billing/mailer' (owner: payments)" in finding["message"]
     comment = re.search("`(# archlint: ignore.*?)`", finding["remedy"])[1].replace("REASON", "mails have ended")
     company.edit("shop/archlint.yaml", "services:", f"{comment}\nservices:")
     assert company.gate("shop", "--allow-new-ignores") == []
@@ -61,7 +61,7 @@ def test_a_topic_of_two_teams_is_not_renamed_or_replaced_in_silence(company, top
     company.set_up(files={"billing/archlint.yaml": billing})
     company.edit("billing/archlint.yaml", "orders: \n        partitions: 2", topic)
     (finding,) = company.gate("billing")
-    assert "shop/web uses billing/bus/orders" in finding["message"]
+    assert "'shop/web' uses 'billing/bus/orders'" in finding["message"]
     assert finding["line"] == billing[: billing.index("orders:")].count("\n") + 1
 
 
@@ -111,7 +111,7 @@ def test_a_first_manifest_excuses_only_its_own_system(company, peak, expected):
     company.write("food/archlint.yaml", NEW_TEAM.replace("100/s", peak))
     stops = company.gate("food", "--allow-new-ignores")
     assert ("LAW130" in codes(stops)) == bool(stops) == expected
-    assert all("This is in the system stock" in finding["message"] for finding in stops)
+    assert all("This risk is in system 'stock'" in finding["message"] for finding in stops)
 
 
 def test_a_first_manifest_excuses_the_duplicates_of_its_own_consumer(company):
@@ -250,7 +250,7 @@ def test_an_ignore_in_a_deployment_file_accepts_and_is_exported(company):
 
 def test_an_accepted_risk_reaches_its_owner_and_suppresses_nothing_there(company):
     accept_overload(company)
-    assert "storefront accepted 1 risk in billing" in company.run("billing", "check").out
+    assert "'storefront' accepted 1 risk in 'billing'" in company.run("billing", "check").out
     (finding,) = (finding for finding in company.audit("billing") if finding["code"] == "LAW130")
     assert "payments adds replicas" in finding["message"]
     company.edit("billing/archlint.yaml", "replicas: 6", "replicas: 12")
@@ -261,7 +261,7 @@ def test_an_export_that_powershell_has_saved_keeps_its_accepted_risks(company):
     accept_overload(company)
     export = company.root / "company/shop.archlint.yaml"
     export.write_text(export.read_text(encoding="utf-8"), encoding="utf-16", newline="\r\n")
-    assert "storefront accepted 1 risk in billing" in company.run("billing", "check").out
+    assert "'storefront' accepted 1 risk in 'billing'" in company.run("billing", "check").out
 
 
 @pytest.mark.parametrize("folder", ["company", "billing", "shop"])
@@ -272,7 +272,7 @@ def test_the_register_says_who_is_at_risk_and_who_accepted(company, folder):
     assert expected.items() <= risk.items()
     assert (risk["reason"], risk["until"]) == ("payments adds replicas", "")
     assert risk["at"] == pytest.approx(risk["exposure"], rel=0.01)
-    assert company.run(folder, "check", "--show-accepted").out.startswith("Risks of payments in billing:\n")
+    assert company.run(folder, "check", "--show-accepted").out.startswith("Risks in billing (owner: payments):\n")
 
 
 @pytest.mark.parametrize("layout", ["root", "checkouts"])
@@ -310,7 +310,7 @@ def test_an_accepted_risk_that_grows_is_stopped_until_the_printed_waiver_is_ther
     assert company.gate("shop") == []
     company.edit("shop/archlint.yaml", *edit)
     overloads = (found for found in company.gate("shop", "--allow-new-ignores") if found["code"] == "LAW130")
-    (finding,) = (found for found in overloads if found["message"].startswith("billing/ledger"))
+    (finding,) = (found for found in overloads if found["message"].startswith("'billing/ledger'"))
     waiver = re.search(r"`(- \{check: LAW130, .*? at: .*?\})`", finding["remedy"])[1]
 
     def stops(*options):
@@ -363,7 +363,7 @@ def test_a_system_is_renamed_by_the_steps_of_the_manual(company):
 
 def test_a_change_that_drops_others_is_named(company):
     company.set_up().write("shop/archlint.toml", "")
-    assert "no longer reads the systems of other teams" in company.gate_text("shop").out
+    assert "no longer reads other teams' systems" in company.gate_text("shop").out
 
 
 def test_a_change_of_no_system_reads_no_export(company, monkeypatch):
