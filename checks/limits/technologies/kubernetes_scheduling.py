@@ -590,10 +590,10 @@ def _as_broken_autoscaler(component: Component, finding: Finding) -> Finding:
 
 
 _REQUESTS = "requests: {cpu: CORES, memory: SIZE}"
-_UNLIMITED = {
+_UNLIMITED: dict[str, tuple[Severity, str, Remedy]] = {
     "memory": (
         WARNING, "a memory leak can kill other pods on the node",
-        "Set `scheduling.limits.memory` to about 25% above one pod's peak usage.",
+        manual_step("Set `scheduling.limits.memory` to about 25% above one pod's peak usage."),
     ),
     "CPU": (
         INFO, "a busy loop can use all the CPU that other pods haven't reserved",
