@@ -73,8 +73,8 @@ def test_a_call_after_a_batch_has_both_rates_and_the_line_that_decides():
     assert isinstance(rate, Unknown)
     assert least == 80
     (finding,) = report(archiver(), "LAW130").findings
-    assert "8k/s), not once for each batch (80/s)" in finding.assumes
-    assert finding.remedy.startswith("If archiver calls db once for each batch, state `per_request: 0.01` on that")
+    assert "8k/s), not once per batch (80/s)" in finding.assumes
+    assert finding.remedy.startswith("If 'archiver' calls 'db' once per batch, set `per_request: 0.01` on that")
 
 
 def test_a_batch_that_nearly_fills_a_store_does_not_hide_the_overload_of_single_messages():
@@ -124,7 +124,10 @@ def test_headroom_says_how_many_calls_without_access_may_write(store, most):
 
 def test_access_is_asked_for_with_its_threshold():
     store, path = "{capacity: {writes: 300/s}}", "services.office.calls[seats].access"
-    assert stake(seats(store), "LAW130", path) == "If over 300/s of 900/s are writes, seats is full."
+    assert (
+        stake(seats(store), "LAW130", path)
+        == "'seats' is saturated if writes make up more than 300/s of the 900/s load."
+    )
     assert stake(seats(store, peak=200), "LAW130", path) is None
     assert severities(seats(store, call=", access: write"), "LAW130") == [ERROR]
 
@@ -132,7 +135,8 @@ def test_access_is_asked_for_with_its_threshold():
 def test_a_flow_into_a_store_may_write():
     text = "flows: {f: {entry: db, peak: 900/s}}\ndatastores: {db: {capacity: {writes: 300/s}}}"
     shown = [question for question in report(text, "LAW130").questions if not question.is_general]
-    assert "If over 300/s of the 900/s are writes, 'db' is saturated." in [question.matters_at for question in shown]
+    threshold = "'db' is saturated if writes make up more than 300/s of the 900/s load."
+    assert threshold in [question.matters_at for question in shown]
 
 
 def debit(at, fields="duration_max: 45m"):
@@ -150,7 +154,7 @@ def test_runs_overlap_in_the_shortest_gap(at, expected):
 
 
 def test_a_schedule_that_is_not_understood_is_asked_for():
-    assert "Below 45m" in stake(debit("on working days"), "PRM074", "jobs.debit.every")
+    assert "under 45m apart" in stake(debit("on working days"), "PRM074", "jobs.debit.every")
     assert stake(debit("@daily"), "PRM074", "jobs.debit.every") is None
 
 

@@ -24,7 +24,7 @@ STORES = ("datastores", "caches", "brokers")
 DENIAL = re.compile(r"duplicates: harmless|tier: best-effort|delivery: at-most-once|rebuildable: true")
 STATES_HARM = re.compile(r"tier: critical|requires:|transactional:|domain:|duplicates: harmful|rpo:|reservations:")
 STATES_OBJECTIVE = re.compile(r"slo:")
-SAYS_LOSS = re.compile(r"\blos(e|es|t)\b|\bdeleted?\b|out of sync")
+SAYS_LOSS = re.compile(r"\blos(e|es|t)\b|\bdeleted?\b|expire unread|out of sync")
 CASES = [case for case in all_cases() if case.fires and not case.has_files and case.profile == "standard"]
 
 
@@ -65,9 +65,11 @@ def risks(text, case):
 
 
 def values_that_end(finding, manifest, case):
+    """Yield the denials that end the finding. One that only swaps it for a new finding doesn't count."""
+    others = {other.fingerprint for other in risks(case.manifest.read_bytes(), case)} - {finding.fingerprint}
     for routes, field, value in denials_of(finding, manifest):
         text = with_denial(manifest, routes, field, value)
-        if text and finding.fingerprint not in {other.fingerprint for other in risks(text, case)}:
+        if text and {other.fingerprint for other in risks(text, case)} <= others:
             yield f"{field}: {value}"
 
 

@@ -108,11 +108,13 @@ def test_a_chain_of_timeouts_is_fixed_in_one_step(text):
 @pytest.mark.parametrize(("bank", "warns"), [("", True), ("latency: {p50: 50ms, p99: 200ms}", False)])
 def test_a_cut_without_a_latency_offers_to_raise_all_outer_timeouts(bank, warns):
     (finding,) = findings(chain("2s", "1s", "30s", bank), "LAW064")
-    for words in ("Healthy calls", "raise `timeout` of orders -> billing", "web -> orders"):
+    for words in ("Healthy calls", "raise `timeout`", "for 'orders' -> 'billing'", "for 'web' -> 'orders'"):
         assert (words in finding.remedy) is warns
 
 
-@pytest.mark.parametrize(("timeout", "advice"), [("30s", "raise the timeouts of 'pay'"), ("1h", "behind a queue")])
+@pytest.mark.parametrize(
+    ("timeout", "advice"), [("30s", "raise the timeouts of 'pay'"), ("1h", "move the work to a queue")]
+)
 def test_a_function_timeout_is_raised_only_within_its_hard_limit(timeout, advice):
     function = f"{{technology: lambda, timeout: 3s, calls: [{{to: bank, timeout: {timeout}}}]}}"
     (finding,) = findings(HEAD + f"services: {{pay: {function}}}\nexternals: {{bank: {{}}}}", "LIM180")

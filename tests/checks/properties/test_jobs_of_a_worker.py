@@ -49,7 +49,7 @@ def test_only_its_own_store_holds_back_a_job_that_catches_up(job):
 
 def test_only_its_own_slow_call_outlasts_the_lease_of_a_job(job):
     text = worker(job, consume="lease: 30s", call="timeout: 5m", store="latency: {p99: 2m}")
-    assert ("for db" in messages(text, "PRM074")) is (job == "q/own")
+    assert ("for 'db'" in messages(text, "PRM074")) is (job == "q/own")
 
 
 def test_only_its_own_write_breaks_the_exactly_once_of_a_job(job):
@@ -58,7 +58,7 @@ def test_only_its_own_write_breaks_the_exactly_once_of_a_job(job):
     text = text.replace("entry: worker", "entry: web").replace(
         "services:", "services:\n  web: {publishes: [q/own, q/other]}"
     )
-    assert ("does not cover db" in messages(text, "CAP")) is (job == "q/own")
+    assert ("doesn't cover writes to 'db'" in messages(text, "CAP")) is (job == "q/own")
 
 
 def test_only_the_job_that_writes_a_projection_fills_it(job):
@@ -66,7 +66,7 @@ def test_only_the_job_that_writes_a_projection_fills_it(job):
     system = system_of(worker(job) + projection % "max_lag: 1m")
     assert seconds_of_allowed_lag(system.services["worker"].consumes[0]) == (60 if job == "q/own" else None)
     text = worker(job, consume="max_lag: 1m") + projection % "lag_p99: 5m"
-    assert ("worker promises" in messages(text, "PAT05")) is (job == "q/own")
+    assert ("`max_lag` on 'worker' allows" in messages(text, "PAT05")) is (job == "q/own")
 
 
 def test_only_its_own_write_makes_the_repeated_batch_of_a_job_a_warning(job):

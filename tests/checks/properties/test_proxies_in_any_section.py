@@ -73,4 +73,4 @@ clients: {{apps: {{calls: [site]}}, partners: {{calls: [{{to: site, through: [ga
 networks: {{gate: {{technology: haproxy, nodes: 1}}}}
 services: {{{SITE}}}"""
     (finding,) = lint(whole(manifest), select=("LAW120",)).findings
-    assert (finding.severity, finding.message) == (WARNING, "gate has 1 node; losing it stops all requests to it")
+    assert (finding.severity, finding.message) == (WARNING, "'gate' has only 1 node. Each failure takes 'gate' offline")

@@ -143,14 +143,14 @@ def test_a_large_flow_keeps_its_error_beside_a_stranger(flows: int) -> None:
 
 @pytest.mark.parametrize(
     ("followed", "severity", "words"),
-    [(10, Severity.INFO, "it is not known whether it meets 99.9%"), (80, Severity.ERROR, "at most 99.88%")],
+    [(10, Severity.INFO, "its 99.9% SLO can't be verified"), (80, Severity.ERROR, "at most 99.88%")],
 )
 def test_a_flow_that_was_cut_short_says_so(monkeypatch, followed: int, severity: Severity, words: str) -> None:
     for name in ("ONE_BY_ONE", "FEWEST_FOLLOWED", "SMALL"):
         monkeypatch.setattr(f"archlint.analysis.availability.flow_availability.{name}", followed)
     (finding,) = (finding for finding in lint(shop(90)).findings if finding.code == "LAW100")
     assert finding.severity == severity
-    assert "followed only in part" in finding.message
+    assert "too large to analyse fully" in finding.message
     assert words in finding.message
 
 
@@ -164,9 +164,9 @@ def in_one_zone(name: str, calls: str = "") -> str:
 def test_each_system_in_a_zone_has_its_own_finding_which_names_the_flows_that_need_it() -> None:
     report = lint(in_one_zone("shop", "bank/api"), in_one_zone("bank"), in_one_zone("wiki"))
     found = {finding.system: finding.message for finding in report.findings if finding.code == "LAW121"}
-    assert "stops the flow use;" in found["shop"]
-    assert "stops the flow use;" in found["wiki"]
-    assert "stops the flows shop/use and use;" in found["bank"]
+    assert "takes down the 'use' flow." in found["shop"]
+    assert "takes down the 'use' flow." in found["wiki"]
+    assert "takes down the flows 'shop/use' and 'use'." in found["bank"]
 
 
 FALLS_BACK = """\
