@@ -176,7 +176,7 @@ async def test_the_fix_of_a_finding_is_a_quick_fix_that_takes_it_away(client, fo
     asked = types.CodeActionParams(shop(folder), finding.range, types.CodeActionContext([finding]))
     actions = await client.text_document_code_action_async(asked)
     own = [action for action in actions if action.diagnostics[0].code == "PAT060"]
-    assert [action.title[:18] for action in own] == ["Do not hedge this ", "Send a key that bo"]
+    assert [action.title[:30] for action in own] == ["Disable hedging for this write", "Send the same idempotency key "]
     assert not any(action.is_preferred for action in actions)
     fixed = [applied(action.edit.changes[shop(folder).uri], text) for action in own]
     assert fixed[0] == text.replace("{after: 50ms}", "none")

@@ -126,7 +126,7 @@ def test_what_would_not_be_valid_is_refused() -> None:
     text = "archlint: 1\nsystem: {name: s}\nservices:\n  web: {}\nteams:\n  a: {}\n"
     draft = Draft(at(1))
     draft.component("services", "web", at(1)).state("replicas", "many", at(1))
-    with pytest.raises(MergeError, match="would not be valid"):
+    with pytest.raises(MergeError, match=r"would make .* invalid"):
         merge(read(text.encode(), "a"), finish(draft), {})
 
 

@@ -255,15 +255,22 @@ def test_the_owner_and_the_permissions_stay(manifest, monkeypatch, may_give_away
     assert os.listdir() == ["archlint.yaml"]
 
 
-@pytest.mark.parametrize("format", ["text", "concise", "full"])
-def test_the_last_line_counts_the_errors_that_fix_corrects(manifest, capsys, format):
+@pytest.mark.parametrize(
+    ("format", "before", "after"),
+    [
+        ("text", "Failed: 4 errors.", "Failed: 2 errors."),
+        ("concise", "Failed.", "Failed."),
+        ("full", "Failed.", "Failed."),
+    ],
+)
+def test_the_last_line_counts_the_errors_that_fix_corrects(manifest, capsys, format, before, after):
     manifest.write_text(service("replcas: 3", "timeout: 2 sec", "startup: 30", "calls: [wbe1]"))
     assert main(["check", "--format", format]) == 1
-    assert capsys.readouterr().out.endswith("this run. `archlint check --fix` corrects 2 errors.\n")
+    assert capsys.readouterr().out.endswith(f"{before} `archlint check --fix` can fix 2 errors.\n")
     main(["check", "--fix"])
     capsys.readouterr()
     assert main(["check", "--format", format]) == 1
-    assert capsys.readouterr().out.endswith("Failed: errors fail this run.\n")
+    assert capsys.readouterr().out.endswith(f"{after}\n")
 
 
 @pytest.mark.parametrize("text", LEFT_TO_A_PERSON.values(), ids=LEFT_TO_A_PERSON)

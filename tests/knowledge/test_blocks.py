@@ -115,7 +115,7 @@ def test_where_the_framework_errs_the_source_decides(name: str, words: str) -> N
         ({"checks": "[CAP0]"}, "codes such as `CAP010`"),
         ({"checks": "[]"}, "`unseen` says why"),
         ({"proof": "[]"}, "`proof` names at least one"),
-        ({"colour": "red"}, "`colour` is not known here"),
+        ({"colour": "red"}, "unknown field `colour`"),
     ],
 )
 def test_a_block_that_says_too_little_is_refused(tmp_path: Path, change: dict[str, str], message: str) -> None:

@@ -107,25 +107,25 @@ def test_a_new_technology_is_found_by_its_alias(tmp_path: Path) -> None:
 
 
 def test_a_folder_that_is_missing_is_named(tmp_path: Path) -> None:
-    with pytest.raises(CatalogueError, match="is not a folder"):
+    with pytest.raises(CatalogueError, match="not a folder"):
         Catalogue([tmp_path / "none"]).slugs()
 
 
 @pytest.mark.parametrize(
     ("text", "message", "place"),
     [
-        ("slug: abacus\nname: [a\n", "is not YAML", (3, 1)),
-        ("slug: abacus\nname: A\nname: B\n", "`name` is written twice", (3, 1)),
-        ("- slug: abacus\n", "a mapping with text keys", (1, 1)),
-        ("# nothing\n", "a mapping with text keys", (1, 1)),
+        ("slug: abacus\nname: [a\n", "invalid YAML", (3, 1)),
+        ("slug: abacus\nname: A\nname: B\n", "duplicate key `name`", (3, 1)),
+        ("- slug: abacus\n", "a mapping with string keys", (1, 1)),
+        ("# nothing\n", "a mapping with string keys", (1, 1)),
         ("", "is empty", (1, 1)),
-        ("slug: beads\nname: A\nkinds: [cache]\n", "as the file is named", (1, 7)),
-        ("slug: abacus\nname: A\nkinds: [engine]\n", "`engine` is not one of kinds", (3, 8)),
-        ("slug: abacus\nname: A\nkinds: [cache]\nlimit: []\n", "`limit` is not known here", (4, 8)),
+        ("slug: beads\nname: A\nkinds: [cache]\n", "to match the file name", (1, 7)),
+        ("slug: abacus\nname: A\nkinds: [engine]\n", "invalid value `engine` for `kinds`", (3, 8)),
+        ("slug: abacus\nname: A\nkinds: [cache]\nlimit: []\n", "unknown field `limit`", (4, 8)),
         ("slug: abacus\nname:\nkinds: [cache]\n", "`name` is empty", (2, 6)),
-        ("slug: abacus\nname: A\nkinds: [cache]\nlimits: [3]\n", "a mapping with text keys", (4, 10)),
+        ("slug: abacus\nname: A\nkinds: [cache]\nlimits: [3]\n", "a mapping with string keys", (4, 10)),
         ("slug: !!python/name:os.system abacus\n", "could not determine a constructor", (1, 7)),
-        ("slug: &a [*a]\nname: A\n", "`slug` must be a text", (1, 7)),
+        ("slug: &a [*a]\nname: A\n", "`slug` must be a non-empty string", (1, 7)),
     ],
 )
 def test_a_fault_is_told_with_its_place(text: str, message: str, place: tuple[int, int], tmp_path: Path) -> None:
@@ -140,10 +140,10 @@ def test_a_fault_is_told_with_its_place(text: str, message: str, place: tuple[in
 @pytest.mark.parametrize(
     ("content", "message"),
     [
-        (b"slug: \xff\n", "is not UTF-8"),
-        (b"slug: a\0\n", "is not YAML"),
-        (b"[" * 100_000, "is not YAML"),
-        (b"#" * (1 << 20) + b"\n", "larger than 1 MiB"),
+        (b"slug: \xff\n", "invalid UTF-8"),
+        (b"slug: a\0\n", "invalid YAML"),
+        (b"[" * 100_000, "invalid YAML"),
+        (b"#" * (1 << 20) + b"\n", "exceeds 1 MiB"),
     ],
 )
 def test_hostile_content_is_refused(content: bytes, message: str, tmp_path: Path) -> None:

@@ -24,10 +24,13 @@ def judged(technology, today):
 def test_one_line_says_that_the_dates_are_half_a_year_old():
     assert judged("postgresql@18", OLDEST + HALF_A_YEAR - DAY).notes == ()
     (note,) = judged("postgresql@18", OLDEST + HALF_A_YEAR).notes
-    assert f"are from {OLDEST}" in note
+    assert f"is over six months old ({OLDEST})" in note
 
 
-@pytest.mark.parametrize(("version", "words"), [(11, "had ended by 2023-11-09"), (17, "was announced to end on 2029-")])
+@pytest.mark.parametrize(
+    ("version", "words"),
+    [(11, "had lost standard support by 2023-11-09"), (17, "was scheduled to leave standard support on 2029-")],
+)
 def test_a_date_that_was_still_ahead_is_announced(version, words):
     (finding,) = judged(f"postgresql@{version}", datetime.date(2030, 6, 1)).findings
     assert words in finding.message

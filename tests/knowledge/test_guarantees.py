@@ -65,12 +65,12 @@ def test_some_give_it_never_and_some_always(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("more", "message"),
     [
-        (", key: a", "a `key` needs its `default`"),
-        (", kept_by: [x]", "`kept_by` are values of a `key`"),
-        (", where: [weekends]", "`where` takes only copies, "),
-        (", when: [sync]", "as `key=value`"),
-        (', key: a, default: "0", kept_by: [">=two"]', "needs a whole number"),
-        (", colour: red", "`colour` is not known here"),
+        (", key: a", "`key` and `default` must be set together"),
+        (", kept_by: [x]", "`kept_by` requires `key`"),
+        (", where: [weekends]", "`where` only accepts copies, "),
+        (", when: [sync]", "must be `key=value`"),
+        (', key: a, default: "0", kept_by: [">=two"]', "expected a whole number"),
+        (", colour: red", "unknown field `colour`"),
     ],
 )
 def test_a_guarantee_that_cannot_be_read_is_refused(tmp_path: Path, more: str, message: str) -> None:

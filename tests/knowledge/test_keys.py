@@ -54,5 +54,5 @@ def test_keys_of_limits_and_defaults_need_no_entry(technology, name, key):
 
 def test_a_unit_that_does_not_exist_is_refused(tmp_path):
     (tmp_path / "lamp.yaml").write_text(LAMP.replace("unit: min", "unit: moons"), encoding="utf-8")
-    with pytest.raises(CatalogueError, match="`moons` is not a unit"):
+    with pytest.raises(CatalogueError, match="invalid value `moons` for `unit`"):
         Catalogue([tmp_path]).technology("lamp")

@@ -195,5 +195,5 @@ def test_a_law_names_its_checks_by_codes_or_their_beginnings(tmp_path: Path, sel
         "- {id: a, name: A, statement: s, formula: f, example: e, detect: d, mitigate: [m], costs: c,\n"
         f"   sources: [{{title: t, year: 1961}}], checks: [{selector}]}}\n"
     )
-    with pytest.raises(CatalogueError, match="codes, or their beginnings"):
+    with pytest.raises(CatalogueError, match="codes or code prefixes"):
         build_law(next(CatalogueFile(file).rows()))

@@ -44,45 +44,50 @@ SECOND = (
 
 # What is written in place of what, the message, and where it points.
 DAMAGES: dict[str, tuple[str, str, str, tuple[int, int]]] = {
-    "no YAML": ("[datastore]", "[datastore", "is not YAML that can be used", (4, 8)),
+    "no YAML": ("[datastore]", "[datastore", "invalid YAML", (4, 8)),
     "a tab": ("    value", "\tvalue", "found a tab character", (7, 1)),
     "a tag": ("Abacus", "!!python/name:os.system", "could not determine a constructor", (2, 7)),
-    "a second document": ("defaults:", "---\nslug: abacus\ndefaults:", "a second document begins", (15, 1)),
-    "a key twice": ("defaults:", "name: B\ndefaults:", "`name` is written twice", (15, 1)),
-    "an unknown unit": ("GiB", "parsecs", "`parsecs` is not a unit", (8, 11)),
-    "a unit of something else": ("GiB", "messages/s", "does not fit `total_size`, which is bytes", (8, 11)),
-    "a unit that is no price": ("kind: hard\n    measure: total_size", "kind: price", "which is money", (8, 11)),
-    "an unknown measure": ("total_size", "totl_size", "`totl_size` is not a measure", (11, 14)),
-    "an unknown kind": ("kind: hard", "kind: soft", "`soft` is not a kind", (10, 11)),
-    "an id twice": ("defaults:", SECOND + "defaults:", "`size` is written twice under one condition", (15, 10)),
+    "a second document": ("defaults:", "---\nslug: abacus\ndefaults:", "expected a single YAML document", (15, 1)),
+    "a key twice": ("defaults:", "name: B\ndefaults:", "duplicate key `name`", (15, 1)),
+    "an unknown unit": ("GiB", "parsecs", "invalid value `parsecs` for `unit`", (8, 11)),
+    "a unit of something else": ("GiB", "messages/s", "is invalid for `total_size`; expected bytes", (8, 11)),
+    "a unit that is no price": ("kind: hard\n    measure: total_size", "kind: price", "expected money", (8, 11)),
+    "an unknown measure": ("total_size", "totl_size", "unknown measure `totl_size`", (11, 14)),
+    "an unknown kind": ("kind: hard", "kind: soft", "invalid value `soft` for `kind`", (10, 11)),
+    "an id twice": ("defaults:", SECOND + "defaults:", "duplicate limit `size` with the same condition", (15, 10)),
     "an id in capitals": ("id: size", "id: Size", "must be lower-case words", (6, 9)),
     "no value": ("    value: 4\n", "", "`value` is missing", (6, 5)),
     "an empty value": ("value: 4", "value:", "`value` is empty", (7, 11)),
-    "a value in words": ("value: 4", "value: four", "must be a number", (7, 12)),
-    "a value below zero": ("value: 4", "value: -4", "must be a number that is not negative", (7, 12)),
-    "no number": ("value: 4", "value: .nan", "must be a number", (7, 12)),
-    "a number without end": ("value: 4", "value: 1e400", "must be a number", (7, 12)),
+    "a value in words": ("value: 4", "value: four", "must be a non-negative number", (7, 12)),
+    "a value below zero": ("value: 4", "value: -4", "must be a non-negative number", (7, 12)),
+    "no number": ("value: 4", "value: .nan", "must be a non-negative number", (7, 12)),
+    "a number without end": ("value: 4", "value: 1e400", "must be a non-negative number", (7, 12)),
     "more than all": (
         "value: 4\n    unit: GiB\n    scope: store\n    kind: hard\n    measure: total_size",
         "value: 101\n    unit: '%'\n    scope: store\n    kind: sla",
-        "at most 100%",
+        "can't exceed 100%",
         (7, 12),
     ),
     "a year in words": ("year: 2025, url", "year: soon, url", "`year` must be a year", (14, 35)),
     "a year in quotes": ("year: 2025, url", "year: '2025', url", "`year` must be a year", (14, 35)),
-    "no address": (', url: "https://example.org/manual"', "", "needs the URL of its source", (14, 13)),
-    "an address of another kind": ("https://", "ftp://", "is not a web address", (14, 46)),
-    "a version in words": ("    breaks", "    condition: {versions: new}\n    breaks", "not a version range", (12, 27)),
-    "a key that is not known": ("defaults:", "default:", "`default` is not known here; known: ", (16, 3)),
+    "no address": (', url: "https://example.org/manual"', "", "requires a source URL", (14, 13)),
+    "an address of another kind": ("https://", "ftp://", "expected an HTTP or HTTPS URL", (14, 46)),
+    "a version in words": (
+        "    breaks",
+        "    condition: {versions: new}\n    breaks",
+        "expected a version range",
+        (12, 27),
+    ),
+    "a key that is not known": ("defaults:", "default:", "unknown field `default`; expected one of ", (16, 3)),
     "another slug": ("slug: abacus", "slug: beads", "`slug` must be `abacus`", (1, 7)),
-    "an alias that another has": ("[beads]", "[beads, postgres]", "is another name of `postgresql`", (4, 10)),
-    "an alias that is a technology": ("[beads]", "[beads, kafka]", "`kafka` is a technology itself", (4, 10)),
-    "nothing to add to": ("defaults:", "extends: true\ndefaults:", "no technology `abacus` to add to", (15, 10)),
-    "a list": (TECHNOLOGY, "- abacus\n", "a mapping with text keys is expected here", (1, 1)),
+    "an alias that another has": ("[beads]", "[beads, postgres]", "is already used by `postgresql`", (4, 10)),
+    "an alias that is a technology": ("[beads]", "[beads, kafka]", "`kafka` is already a technology name", (4, 10)),
+    "nothing to add to": ("defaults:", "extends: true\ndefaults:", "`extends`: unknown technology `abacus`", (15, 10)),
+    "a list": (TECHNOLOGY, "- abacus\n", "expected a mapping with string keys", (1, 1)),
     "nothing": (TECHNOLOGY, "", "is empty", (1, 1)),
-    "comments only": (TECHNOLOGY, "# abacus\n", "a mapping with text keys is expected here", (1, 1)),
-    "a carrier that is none": ("of: store", "of: car", "`car` is not an element with settings", (16, 20)),
-    "depth": (TECHNOLOGY, "a: " + "[" * 5000 + "]" * 5000 + "\n", "is not YAML", (1, 1003)),
+    "comments only": (TECHNOLOGY, "# abacus\n", "expected a mapping with string keys", (1, 1)),
+    "a carrier that is none": ("of: store", "of: car", "invalid value `car` for `of`", (16, 20)),
+    "depth": (TECHNOLOGY, "a: " + "[" * 5000 + "]" * 5000 + "\n", "invalid YAML", (1, 1003)),
 }
 
 
@@ -108,7 +113,7 @@ def test_the_undamaged_one_is_used(archlint: Run, folder: Path) -> None:
     (folder / "abacus.yaml").write_text(TECHNOLOGY, encoding="utf-8")
     result = archlint("check", "--format", "full", "--select", "LIM001", "shop.archlint.yaml")
     assert result.code == 1
-    assert "Abacus allows at most 4GiB: writes are refused" in result.out
+    assert "Abacus allows at most 4GiB. Writes are refused" in result.out
     assert "Manual (2025)" in result.out
 
 
@@ -133,19 +138,25 @@ def a_pipe(file: Path) -> None:
 UNREADABLE: dict[str, tuple[Callable[[Path], object], str]] = {
     "a link to itself": (a_loop, "own/abacus.yaml:1:1: cannot be read: "),
     "a link to nothing": (lambda file: file.symlink_to("nowhere"), "own/abacus.yaml:1:1: cannot be read: "),
-    "a folder": (lambda file: file.mkdir(), "own/abacus.yaml:1:1: is not a file"),
-    "a pipe": (a_pipe, "own/abacus.yaml:1:1: is not a file"),
+    "a folder": (lambda file: file.mkdir(), "own/abacus.yaml:1:1: not a file"),
+    "a pipe": (a_pipe, "own/abacus.yaml:1:1: not a file"),
     "another encoding": (
         lambda file: file.write_bytes(TECHNOLOGY.replace("Abacus", "Ábacus").encode("latin-1")),
-        "own/abacus.yaml:2:7: is not UTF-8",
+        "own/abacus.yaml:2:7: invalid UTF-8",
     ),
     "a control character": (
         lambda file: file.write_bytes(TECHNOLOGY.replace("Manual", "Man\0ual", 1).encode()),
-        "own/abacus.yaml:14:24: is not YAML: ",
+        "own/abacus.yaml:14:24: invalid YAML: ",
     ),
-    "too large": (lambda file: file.write_text("#" * (1 << 20) + TECHNOLOGY), "own/abacus.yaml:1:1: larger than 1 MiB"),
-    "another ending": (lambda file: file.with_suffix(".yml").write_text(TECHNOLOGY), "own/abacus.yml:1:1: is not read"),
-    "no folder": (lambda file: file.parent.rmdir(), "archlint.toml:1:17: `own` is no folder"),
+    "too large": (
+        lambda file: file.write_text("#" * (1 << 20) + TECHNOLOGY),
+        "own/abacus.yaml:1:1: the file exceeds 1 MiB",
+    ),
+    "another ending": (
+        lambda file: file.with_suffix(".yml").write_text(TECHNOLOGY),
+        "own/abacus.yml:1:1: technology files must have the .yaml extension",
+    ),
+    "no folder": (lambda file: file.parent.rmdir(), "archlint.toml:1:17: `own` is not a folder"),
 }
 NEEDS = {"a link to itself": "symlinks", "a link to nothing": "symlinks", "a pipe": "mkfifo"}
 
@@ -168,13 +179,13 @@ def test_an_own_alias_wins_over_a_name_that_got_its_limits_later(folder: Path, a
 def test_two_own_technologies_of_one_alias_are_refused(archlint: Run, folder: Path) -> None:
     (folder / "abacus.yaml").write_text(TECHNOLOGY, encoding="utf-8")
     (folder / "counter.yaml").write_text(TECHNOLOGY.replace("slug: abacus", "slug: counter"), encoding="utf-8")
-    assert "own/counter.yaml:4:10: the alias `beads` is another name of `abacus`" in refusal(archlint)
+    assert "own/counter.yaml:4:10: the alias `beads` is already used by `abacus`" in refusal(archlint)
 
 
 def test_an_addition_to_a_misspelt_technology_names_the_right_one(archlint: Run, folder: Path) -> None:
     text = TECHNOLOGY.replace("slug: abacus", "slug: postgres\nextends: true").replace("aliases: [beads]\n", "")
     (folder / "postgres.yaml").write_text(text, encoding="utf-8")
-    assert "no technology `postgres` to add to; did you mean `postgresql`?" in refusal(archlint)
+    assert "`extends`: unknown technology `postgres`; did you mean `postgresql`?" in refusal(archlint)
 
 
 @pytest.mark.parametrize("arguments", [("catalog", "technologies"), ("catalog", "limits"), ("explain", "beads")])

@@ -30,10 +30,10 @@ def test_an_alias_is_the_value_of_its_anchor() -> None:
 @pytest.mark.parametrize(
     ("text", "problem"),
     [
-        ("a: 1\n---\nb: 2\n", "a second document begins"),
+        ("a: 1\n---\nb: 2\n", "expected a single YAML document"),
         ("a: *nowhere\n", "found undefined alias"),
         ("[a]: 1\n", "a key must be a scalar"),
-        ("a: 1\na: 2\n", "is written twice"),
+        ("a: 1\na: 2\n", "duplicate key `a`"),
         ("a: !!set {b}\n", "could not determine a constructor"),
         ("a: !!int many\n", "could not determine a constructor"),
     ],

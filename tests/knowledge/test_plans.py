@@ -53,15 +53,15 @@ def check(folder, capsys):
 def test_the_limit_of_the_stated_plan_holds_under_any_of_its_words(check, settings):
     (finding,), questions = check(f"size: 12GB, settings: {{{settings}}}")
     assert (finding["severity"], finding["exposure"], questions) == ("error", 1.2, [])
-    assert "Pond (plan small) allows at most 10GB" in finding["message"]
-    assert "Or change `settings.plan`: large-1 allows 100GB." in finding["remedy"]
+    assert "Pond (plan: small) allows at most 10GB" in finding["message"]
+    assert "Or change `settings.plan` to large-1, which allows 100GB." in finding["remedy"]
 
 
 def test_a_figure_that_only_some_plans_allow_raises_the_question(check):
     findings, (question,) = check("size: 12GB")
     assert findings == []
     assert question["path"] == "datastores.db.settings.plan"
-    assert question["at_stake"] == "With small, the limit on size is 10GB; db needs 12GB."
+    assert question["at_stake"] == "'db' needs 12GB, but the size limit on the small plan is 10GB."
 
 
 def test_a_figure_that_all_plans_allow_raises_nothing(check):
@@ -104,7 +104,7 @@ def test_a_size_is_read_as_people_write_it(stated, plan):
 
 def test_a_figure_for_a_plan_that_is_not_listed_is_refused(folder):
     (folder / "own" / "pond.yaml").write_text(POND.replace("small: 10", "smal: 10"), "utf-8")
-    with pytest.raises(CatalogueError, match="`smal` is not among the `names` of `plans`"):
+    with pytest.raises(CatalogueError, match=r"`smal` matches nothing in `plans\.names`"):
         Catalogue([folder / "own"]).technology("pond")
 
 
@@ -129,4 +129,4 @@ def test_a_technology_or_plan_without_limits_is_named(folder, capsys, fields, na
     main(["check", "--select", "LIM00", "--format", "json"])
     assert json.loads(capsys.readouterr().out).get("without_limits") == named
     main(["check", "--select", "LIM00"])
-    assert ("the limits of db (" in capsys.readouterr().out) == bool(named)
+    assert ("technology limits ('db')" in capsys.readouterr().out) == bool(named)

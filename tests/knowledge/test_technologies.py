@@ -169,18 +169,18 @@ def test_measures_are_named_by_their_table() -> None:
 # Each fault is refused by the loader, at its place, and by the schema.
 Change = Callable[[dict[str, Any]], Any]
 FAULTS: dict[str, Change] = {
-    "`measure` is not a measure": lambda limit: limit.update(measure="partitions_per_moon"),
-    "does not fit": lambda limit: limit.update(unit="MiB"),
-    "is not a unit": lambda limit: limit.update(unit="parsecs"),
-    "is not a kind": lambda limit: limit.update(kind="suggested"),
-    "is not known here": lambda limit: limit.update(breks="typo"),
+    "unknown measure `partitions_per_moon`": lambda limit: limit.update(measure="partitions_per_moon"),
+    "is invalid for": lambda limit: limit.update(unit="MiB"),
+    "invalid value `parsecs` for `unit`": lambda limit: limit.update(unit="parsecs"),
+    "invalid value `suggested` for `kind`": lambda limit: limit.update(kind="suggested"),
+    "unknown field `breks`": lambda limit: limit.update(breks="typo"),
     "`breaks` is missing": lambda limit: limit.pop("breaks"),
-    "must be a number": lambda limit: limit.update(value="many"),
-    "needs the URL": lambda limit: limit["source"].pop("url"),
-    "is not a version range": lambda limit: limit.update(condition={"versions": "new"}),
-    "does not fit a limit of kind price": lambda limit: limit.update(kind="price"),
-    "does not fit a limit of kind sla": lambda limit: limit.update(kind="sla"),
-    "at most 100%": lambda limit: limit.update(kind="sla", value=101, unit="%", measure="memory_share"),
+    "must be a non-negative number": lambda limit: limit.update(value="many"),
+    "requires a source URL": lambda limit: limit["source"].pop("url"),
+    "expected a version range": lambda limit: limit.update(condition={"versions": "new"}),
+    "is invalid for a limit of kind price": lambda limit: limit.update(kind="price"),
+    "is invalid for a limit of kind sla": lambda limit: limit.update(kind="sla"),
+    "can't exceed 100%": lambda limit: limit.update(kind="sla", value=101, unit="%", measure="memory_share"),
     "must be lower-case words": lambda limit: limit.update(id="Topics Per Cluster"),
 }
 
@@ -213,6 +213,6 @@ def test_a_fault_is_refused_by_loader_and_schema(message: str, tmp_path: Path) -
     (tmp_path / "mailer.yaml").write_text(yaml.safe_dump(data, sort_keys=False), encoding="utf-8")
     with pytest.raises(CatalogueError) as caught:
         Catalogue([tmp_path]).technology("mailer")
-    assert message.replace("`measure` ", "") in caught.value.message
+    assert message in caught.value.message
     assert caught.value.line > 1
     assert not VALIDATOR.is_valid(data)

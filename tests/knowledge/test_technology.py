@@ -45,7 +45,7 @@ def test_a_range_of_versions_admits(bounds: str, version: str | None, holds: boo
 
 @pytest.mark.parametrize("text", ["", "new", ">= 4", "4.x", "~4.0"])
 def test_what_is_not_a_range_is_refused(text: str) -> None:
-    with pytest.raises(ValueError, match="is not a version range"):
+    with pytest.raises(ValueError, match="expected a version range"):
         VersionRange.parse(text)
 
 

@@ -145,7 +145,8 @@ def test_memory_counts_whether_it_is_granted_or_used(technology, most):
 def test_the_fix_is_the_advice_of_the_vendor(limit):
     remedies = [finding.remedy for finding in findings_of(manifest_beyond(limit)) if finding.source.limit == limit.name]
     assert remedies
-    assert all(remedy.startswith(limit.advice) and "ask the provider" not in remedy for remedy in remedies)
+    assert all(remedy.startswith(limit.advice) for remedy in remedies)
+    assert not any("request a quota increase to" in remedy.removeprefix(limit.advice) for remedy in remedies)
 
 
 @pytest.mark.parametrize(("peak", "is_named"), [(70, True), (20, False)])
@@ -157,7 +158,7 @@ def test_a_rate_of_one_endpoint_is_named_where_the_load_could_fill_it(tmp_path, 
     file = tmp_path / "archlint.yaml"
     file.write_text(json.dumps(manifest | {"externals": {"cards": {"technology": "stripe"}}}), "utf-8")
     main(["check", str(file), "--format", "json"])
-    assert ("one endpoint of cards (25/s" in capsys.readouterr().out) == is_named
+    assert ("one endpoint of 'cards' exceeds its limit of 25/s" in capsys.readouterr().out) == is_named
 
 
 @pytest.mark.parametrize("service", [{"technology": "vercel"}, {"runs_on": ["hosting"]}])

@@ -197,7 +197,7 @@ def test_each_line_in_a_list_of_fields_is_valid_there():
     paths = [path for path in mappings() if path[:2] in elements and path[-1] in fields]
     assert {path[-1] for path in paths} == set(fields)
     for path in paths:
-        (hint,) = (problem.hint.partition("If none")[0] for problem in zoned_with(path, "zzzz: 1"))
+        (hint,) = (problem.hint.partition("If no field fits")[0] for problem in zoned_with(path, "zzzz: 1"))
         assert lines_of(hint)
         assert [line for line in lines_of(hint) if not is_valid_at(path, line)] == []
 
@@ -216,7 +216,7 @@ def test_advice_for_another_element_is_valid_there(typed_on, meant_for):
         for value in (3, "2m", True):
             meaning = meaning_of_key(Entry(holder, word, value))
             if meaning and meaning.fits and meaning.start.kind == meant_for and not names_an_element(meaning.slot):
-                assert "If you mean" in advice(meaning) or not meaning.is_guess
+                assert "You may mean" in advice(meaning) or not meaning.is_guess
                 lines.add(lines_of(advice(meaning))[0])
     assert lines
     assert [line for line in lines if not is_valid_at(ELEMENTS[meant_for], line)] == []
@@ -290,7 +290,7 @@ def test_suggested_zones_are_those_of_the_topology():
 def test_a_known_word_leads_to_its_field_only_on_a_condition(kind, typed, line):
     (problem,) = zoned_with(ELEMENTS[kind], typed)
     assert lines_of(problem.hint) == ([line] if line else [])
-    assert problem.hint.startswith("If you mean" if line else "This word is not known")
+    assert problem.hint.startswith("You may mean" if line else "Run `archlint explain ")
     assert not (problem.correction and problem.correction.is_certain)
 
 
@@ -319,8 +319,11 @@ def test_a_value_carries_over(route, written, meant):
 @pytest.mark.parametrize(
     ("body", "expected"),
     [
-        ("services: {a: {threads: 8, capacity: {service_time: 5ms}}}", "under `capacity`: `concurrency: 8`"),
-        ("services: {a: {replicas: 2, max_replicas: 9}}", "`replicas: {min: 2, max: 9}` in place of `replicas` and"),
+        ("services: {a: {threads: 8, capacity: {service_time: 5ms}}}", "`concurrency: 8` under `capacity`"),
+        (
+            "services: {a: {replicas: 2, max_replicas: 9}}",
+            "`replicas` and `max_replicas` with `replicas: {min: 2, max: 9}`",
+        ),
         ("services: {a: {calls: [{to: a, retries: 2, backoff: fixed}]}}", "`retries: {attempts: 3, backoff: fixed}`"),
         ("services: {a: {calls: [{to: a, timeout_ms: 50}]}}", "Write `timeout: 50ms`."),
         ("datastores: {a: {technology: rds, multi_az: true}}", "Write `settings: {multi_az: true}`."),
@@ -328,13 +331,13 @@ def test_a_value_carries_over(route, written, meant):
         ("jobs: {a: {every: 1 hour}}", "Write `every: 1h`."),
         ("jobs: {a: {every: '0 2 * * *'}}", 'Write `at: "0 2 * * *"`.'),
         ("caches: {a: {}}\nservices: {b: {consumes: [a]}}", "`a-queues: {runs_on: [a], topics: {default: {}}}`"),
-        ("services: {a: {port: 80}}", "keep it as `x-port`"),
-        ("services: {a: {technology: postgresql, backup: 1d}}", "Move it to the section `datastores`."),
+        ("services: {a: {port: 80}}", "rename it to `x-port` to keep it"),
+        ("services: {a: {technology: postgresql, backup: 1d}}", "Move it to the `datastores` section."),
         ("brokers: {a: {technology: rabbitmq, topics: {b: {overflow: drop}}}}", "`settings: {overflow: drop}`"),
-        ("brokers: {a: {topics: {b: {visibility_timeout: 30}}}}", "`lease: 30s` in each item of `consumes`"),
+        ("brokers: {a: {topics: {b: {visibility_timeout: 30}}}}", "`lease: 30s` in each `consumes` entry"),
         ("brokers: {a: {topics: {b: {}}}}\nservices: {c: {consumes: [b]}}", "Write `a/b`."),
-        ("brokers: {a: {topics: {b: {dead_letter: b-dlq}}}}", "Write `a/b-dlq`, and add `b-dlq: {}` to `topics` of"),
-        ("services:\n  a:\n    autoscaling:\n      enabled: true", "If nothing is left, write `autoscaling: {}`."),
+        ("brokers: {a: {topics: {b: {dead_letter: b-dlq}}}}", "Write `a/b-dlq` and add `b-dlq: {}` under `topics` in"),
+        ("services:\n  a:\n    autoscaling:\n      enabled: true", "If no fields remain, write `autoscaling: {}`."),
         ("services:\n  a:\n  b: {calls: [a]}", "Write `a: {}`."),
     ],
 )
@@ -344,7 +347,7 @@ def test_the_fix_says_what_to_write_and_where(body, expected):
 
 
 def test_two_keys_of_one_new_mapping_show_one_line():
-    line = "Write `replicas: {min: 2, max: 9}` in place of `minReplicas` and `maxReplicas`."
+    line = "Replace `minReplicas` and `maxReplicas` with `replicas: {min: 2, max: 9}`."
     assert fixes("services: {a: {minReplicas: 2, maxReplicas: 9}}\n") == [line, line]
 
 
@@ -393,22 +396,22 @@ def on_consume(entry):
         (on_consume("dead_letter: {to: d, alert: true}"), ["`dead_letter: b/d`", "`alert: true`"]),
         (on_consume("subscription: x"), ["`group: x`"]),
         (on_consume("retries: {attempts: 3, delay: 60s}"), ["`max_deliveries: 3` and `retry_delay: 60s`"]),
-        (on_consume("retries: {min_backoff: 1s, max_backoff: 9s}"), ["with `retry_delay: 9s`.", "out `min_backoff`"]),
-        (on_consume("retry: {max: 4, backoff: {type: fixed}}"), ["`max_deliveries: 5`", "leaves out `backoff.type`"]),
+        (on_consume("retries: {min_backoff: 1s, max_backoff: 9s}"), ["with `retry_delay: 9s`.", "drops `min_backoff`"]),
+        (on_consume("retry: {max: 4, backoff: {type: fixed}}"), ["`max_deliveries: 5`", "drops `backoff.type`"]),
         (on_consume("dead_letter: {to: d, max_receives: 5}"), ["`max_deliveries: 5` and `dead_letter: b/d`"]),
         (on_consume("dlq: {enabled: true, name: d, retention: 9d}"), ["`dead_letter: b/d`.", "`retention`"]),
         (
             "brokers: {b: {topics: {d: {}, t: {dead_letter: {to: d, max_receives: 5}}}}}",
-            ["with `dead_letter: b/d`. Write `max_deliveries: 5` in each item of `consumes`"],
+            ["with `dead_letter: b/d`. Set `max_deliveries: 5` in each `consumes` entry"],
         ),
-        ("services: {a: {calls: [{to: a, timeout: {read: 5s, connect: 1s}}]}}", ["`timeout: 5s`", "out `connect`"]),
+        ("services: {a: {calls: [{to: a, timeout: {read: 5s, connect: 1s}}]}}", ["`timeout: 5s`", "drops `connect`"]),
         ("brokers: {a: {brokers: {count: 3}}}", ["Replace all of `brokers` with `nodes: 3`."]),
-        ("externals: {a: {retries: often}}", ["not known here"]),
-        ("services: {a: {calls: [{to: a, rate_limit: {per_period: 9}}]}}", ["your own value, as in `rate_limit: "]),
-        ("jobs: {a: {retries: {attempts: 3, delay: 5m}}}", ["This leaves out `attempts` and `delay`."]),
+        ("externals: {a: {retries: often}}", ["If no field fits"]),
+        ("services: {a: {calls: [{to: a, rate_limit: {per_period: 9}}]}}", ["something like `rate_limit: "]),
+        ("jobs: {a: {retries: {attempts: 3, delay: 5m}}}", ["This drops `attempts` and `delay`."]),
         ("services: {a: {autoscaling: {max_instances: 9}}}", ["Replace all of `autoscaling` with `replicas:"]),
         ("flows: {a: {entry: b, slo: 99%, latency: {p99: 1s}}}\nservices: {b: {}}", ["all of `latency` and `slo`"]),
-        ("services: {a: {calls: [a], cache: {ttl: 30s}}}", ["A cache is a component under `caches`"]),
+        ("services: {a: {calls: [a], cache: {ttl: 30s}}}", ["Declare the cache under `caches`"]),
     ],
 )
 def test_the_fix_of_a_block_accounts_for_each_of_its_keys(body, parts):
@@ -438,7 +441,7 @@ def test_a_word_that_is_not_understood_gets_all_choices_and_no_edit(body, choice
 
 def test_a_key_whose_value_fits_no_field_is_not_rewritten():
     (problem,) = problems_of(HEAD + "jobs: {a: {time_limit: soon}}\n")[1]
-    assert problem.hint.startswith("The nearest field is `timeout` (Time after which a run is stopped.)")
+    assert problem.hint.startswith("You may mean `timeout`. (Time after which a run is stopped.)")
     assert problem.correction is None
 
 
@@ -473,4 +476,4 @@ def test_a_plan_leads_to_the_setting_of_its_technology(section, technology, type
 
 def test_a_plan_that_is_no_value_of_the_setting_shows_its_values():
     (hint,) = fixes("datastores: {db: {technology: neon, plan: free}}")
-    assert "`settings.compute_size` states the plan of neon. Its values include 0.25, 0.5, 1" in hint
+    assert "`settings.compute_size` sets the neon plan. Plans include 0.25, 0.5, 1" in hint

@@ -60,7 +60,7 @@ def test_a_duplicate_key_alone_makes_no_manifest() -> None:
 
 def test_a_null_is_one_problem() -> None:
     loaded = load(b"archlint: 1\nsystem: {name: }\n", "archlint.yaml")
-    assert lines(loaded) == [("MAN002", 2, 10, "`name` has no value: write one, or leave it out")]
+    assert lines(loaded) == [("MAN002", 2, 10, "`name` has no value; add a value or remove it")]
 
 
 def test_what_comes_through_an_alias_is_reported_there_with_the_anchor_beside_it() -> None:
@@ -68,7 +68,7 @@ def test_what_comes_through_an_alias_is_reported_there_with_the_anchor_beside_it
     first, second = load(source, "archlint.yaml").problems
     assert (first.place, first.related) == (Place(4, 23, 4, 24), ())
     assert second.place == Place(5, 13, 5, 15)
-    assert [(one.message, one.place) for one in second.related] == [("the anchor is here", Place(4, 13, 4, 15))]
+    assert [(one.message, one.place) for one in second.related] == [("anchor defined here", Place(4, 13, 4, 15))]
 
 
 def test_assumptions_are_listed_and_change_the_manifest_and_not_the_file() -> None:
@@ -90,7 +90,7 @@ def test_a_value_that_an_option_gave_is_wrong_at_the_nearest_stated_place() -> N
             "MAN005",
             5,
             15,
-            "`replicas`: `many` is not a count (given by --set services.checkout.replicas=many)",
+            "`replicas`: `many` is not a count (from --set services.checkout.replicas=many)",
         )
     ]
 
@@ -101,7 +101,7 @@ def test_a_wrong_value_of_a_field_that_the_file_does_not_state_is_at_what_holds_
             "MAN005",
             4,
             3,
-            "`depth`: `deep` is not a number (given by --set services.checkout.queue.depth=deep)",
+            "`depth`: `deep` is not a number (from --set services.checkout.queue.depth=deep)",
         )
     ]
 

@@ -258,7 +258,7 @@ def test_both_spellings_of_any_of_mean_the_same() -> None:
 @pytest.mark.parametrize("call", ["{timeout: 1s}", "{to: b, any_of: [b, c]}"])
 def test_a_call_names_its_target_exactly_once(call: str) -> None:
     assert problems("services", f"services: {{a: {{calls: [{call}]}}}}") == [
-        (("a", "calls", 0), "archlint_value", "a call names its target once: write either `to` or `any_of`")
+        (("a", "calls", 0), "archlint_value", "a call needs exactly one of `to` and `any_of`")
     ]
 
 
@@ -292,37 +292,42 @@ UNIT = "archlint_unit"
     ("service", "loc", "kind", "message"),
     [
         ("{load: {peak: 1200}}", ("load", "peak"), UNIT, "1200 has no unit; write a rate such as 1200/s"),
-        ("{load: {peak: .nan}}", ("load", "peak"), VALUE, "nan is not a finite number"),
-        ("{load: {peak: -5/s}}", ("load", "peak"), VALUE, "-5/s is negative; write zero or more"),
-        ("{slo: {availability: 130%}}", ("slo", "@mapping", "availability"), VALUE, "`130%` is above 100%"),
-        ("{slo: []}", ("slo",), VALUE, "write a"),
-        ("{stateful: 'no'}", ("stateful",), VALUE, "write true or false"),
-        ("{stateful: 1}", ("stateful",), VALUE, "write true or false"),
-        ("{processes: '4x'}", ("processes",), UNIT, "`4x` is not a count; write one such as 12"),
-        ("{replicas: [1]}", ("replicas",), VALUE, "write a count such as 12 or a mapping"),
-        ("{replicas: {min: -1}}", ("replicas", "@mapping", "min"), VALUE, "-1 is negative; write zero or more"),
-        ("{zones: a}", ("zones",), VALUE, "write a list or a mapping"),
-        ("{rate_limit: fast}", ("rate_limit",), VALUE, "write a rate such as 1200/s, a mapping or `none`"),
+        ("{load: {peak: .nan}}", ("load", "peak"), VALUE, "expected a finite number, got nan"),
+        ("{load: {peak: -5/s}}", ("load", "peak"), VALUE, "expected zero or more, got -5/s"),
+        (
+            "{slo: {availability: 130%}}",
+            ("slo", "@mapping", "availability"),
+            VALUE,
+            "expected at most 100%, got `130%`",
+        ),
+        ("{slo: []}", ("slo",), VALUE, "expected a"),
+        ("{stateful: 'no'}", ("stateful",), VALUE, "expected true or false"),
+        ("{stateful: 1}", ("stateful",), VALUE, "expected true or false"),
+        ("{processes: '4x'}", ("processes",), UNIT, "`4x` is not a count; write something like 12"),
+        ("{replicas: [1]}", ("replicas",), VALUE, "expected a count such as 12 or a mapping"),
+        ("{replicas: {min: -1}}", ("replicas", "@mapping", "min"), VALUE, "expected zero or more, got -1"),
+        ("{zones: a}", ("zones",), VALUE, "expected a list or a mapping"),
+        ("{rate_limit: fast}", ("rate_limit",), VALUE, "expected a rate such as 1200/s, a mapping or `none`"),
         ("{queue: unbouned}", ("queue", "@word"), "literal_error", "Input should be 'unbounded' or 'none'"),
         ("{tier: vital}", ("tier",), "literal_error", "Input should be 'critical', 'important' or 'best-effort'"),
-        ("{owner: 7}", ("owner",), VALUE, "write some text"),
-        ("{owner: ''}", ("owner",), VALUE, "write some text"),
-        ("{as_of: 2026-02-30}", ("as_of",), VALUE, "`2026-02-30` is not a day of the calendar"),
-        ("{as_of: 15.11.2026}", ("as_of",), VALUE, "write a date as YYYY-MM-DD"),
-        ("{settings: {a: [1]}}", ("settings", "a"), VALUE, "a setting is text, a number, true or false"),
-        ("{calls: [{to: b, async: 'yes'}]}", ("calls", 0, "async"), VALUE, "write true or false"),
-        ("{calls: [{to: a b}]}", ("calls", 0, "to", "@scalar"), VALUE, "write the name of a component"),
+        ("{owner: 7}", ("owner",), VALUE, "expected a non-empty string"),
+        ("{owner: ''}", ("owner",), VALUE, "expected a non-empty string"),
+        ("{as_of: 2026-02-30}", ("as_of",), VALUE, "`2026-02-30` is not a valid date"),
+        ("{as_of: 15.11.2026}", ("as_of",), VALUE, "expected a date (YYYY-MM-DD)"),
+        ("{settings: {a: [1]}}", ("settings", "a"), VALUE, "expected a string, a number, true or false"),
+        ("{calls: [{to: b, async: 'yes'}]}", ("calls", 0, "async"), VALUE, "expected true or false"),
+        ("{calls: [{to: a b}]}", ("calls", 0, "to", "@scalar"), VALUE, "expected a component name"),
         (
             "{calls: [{to: b, retries: {attempts: 0}}]}",
             ("calls", 0, "retries", "@mapping", "attempts", "@scalar"),
             VALUE,
-            "0 is below 1",
+            "expected at least 1, got 0",
         ),
         (
             "{calls: [{to: b, retries: {attempts: often}}]}",
             ("calls", 0, "retries", "@mapping", "attempts"),
             VALUE,
-            "write a count such as 12 or `unlimited`",
+            "expected a count such as 12 or `unlimited`",
         ),
         (
             "{calls: [{to: b, retries: {backoff: exponental}}]}",
@@ -352,7 +357,7 @@ def test_an_explicit_null_is_refused(field: str) -> None:
 
 def test_braces_in_a_value_stand_for_themselves_in_its_message() -> None:
     [(_, _, message)] = problems("services", "services: {a: {startup: '{x} {}'}}")
-    assert message == "`{x} {}` is not a duration; write one such as 200ms"
+    assert message == "`{x} {}` is not a duration; write something like 200ms"
 
 
 def test_a_bad_name_is_refused_as_a_key() -> None:

@@ -84,7 +84,7 @@ def test_values_are_yaml() -> None:
 def test_an_absent_field_is_created_with_what_surrounds_it() -> None:
     result = applied("services.search.load.peak=5/s")
     assert result.data["services"]["search"]["load"] == {"peak": "5/s"}
-    assert result.assumptions == ["services.search.load.peak = 5/s (was not stated)"]
+    assert result.assumptions == ["services.search.load.peak = 5/s (was not set)"]
 
 
 def test_an_absent_section_of_one_is_created() -> None:
@@ -137,7 +137,7 @@ def test_a_system_may_be_named() -> None:
 
 def test_an_option_for_another_system_changes_nothing_here() -> None:
     assert unmatched("bank:services.checkout.replicas=6") == (
-        "--set bank:services.checkout.replicas=6: no system is named `bank`"
+        "--set bank:services.checkout.replicas=6: unknown system 'bank'"
     )
 
 
@@ -145,12 +145,12 @@ def test_an_option_for_another_system_changes_nothing_here() -> None:
     ("option", "message"),
     [
         ("services.chekout.replicas=6", "`services` has no `chekout`; did you mean `checkout`?"),
-        ("servces.checkout.replicas=6", "`servces` is not a section of a manifest; did you mean `services`?"),
+        ("servces.checkout.replicas=6", "unknown section `servces`; did you mean `services`?"),
         ("datastores.ledger.size=6GB", "`datastores` has no `ledger`"),
         ("services.new={replicas: 3}", "`services` has no `new`"),
         (
             "services.checkout.replcas=6",
-            "`replcas` is not a field of a service; did you mean `replicas`?",
+            "unknown field `replcas` in a service; did you mean `replicas`?",
         ),
         (
             "services.checkout.calls[ledgre].timeout=1s",
@@ -159,12 +159,12 @@ def test_an_option_for_another_system_changes_nothing_here() -> None:
         ("services.search.calls[ledger].timeout=1s", "`services.search.calls` has no `[ledger]`"),
         (
             "services.checkout.replicas.min=6",
-            "`services.checkout.replicas` holds a single value, it has no `min`",
+            "`services.checkout.replicas` is a single value, so it has no `min`",
         ),
-        ("services.search.load=", "nothing is stated there that could be removed"),
+        ("services.search.load=", "the field is not set, so there is nothing to remove"),
         (
             "services.checkout.calls[ledger].timeout=",
-            "the value comes from `defaults.call.timeout`; set it to `none`",
+            "the value is inherited from `defaults.call.timeout`; set it to `none`",
         ),
     ],
 )
@@ -177,16 +177,16 @@ def test_a_route_that_leads_nowhere_says_so(option: str, message: str) -> None:
     [
         (
             "services.checkout.replicas",
-            "`=` is missing; write ROUTE=VALUE, or ROUTE= to remove what is there",
+            "missing `=`; use PATH=VALUE to set a field, or PATH= to remove it",
         ),
-        ("=6", "the route before `=` is missing"),
+        ("=6", "missing field path before `=`"),
         (
             "services.checkout.replicas=~",
-            "a value cannot be null; write `none`, or nothing to remove what is there",
+            "the value can't be null; use `none`, or leave it empty to remove the field",
         ),
         (
             "services..replicas=6",
-            '`.` cannot stand in a key; a key of other characters is written ["like this"]',
+            'unexpected `.` in a key; write keys with special characters as `["a.b"]`',
         ),
     ],
 )
@@ -195,7 +195,7 @@ def test_an_option_that_cannot_be_read_says_so(option: str, message: str) -> Non
 
 
 def test_a_value_that_is_not_yaml_is_refused() -> None:
-    assert refused("a.b=[1").startswith("--set a.b=[1: `[1` is not one YAML value: ")
+    assert refused("a.b=[1").startswith("--set a.b=[1: `[1` is not a single YAML value: ")
     assert refused("a.b=1\nc: 2").endswith("more than one value")
 
 
@@ -256,7 +256,7 @@ def test_every_kind_of_demand_is_scaled() -> None:
 
 def test_the_scale_is_a_multiple() -> None:
     assert parse_scale("1.9x") == Decimal("1.9")
-    with pytest.raises(OverrideError, match=r"^--scale-load 1\.9: write a multiple such as 1\.9x$"):
+    with pytest.raises(OverrideError, match=r"^--scale-load 1\.9: expected a multiplier such as 1\.9x$"):
         parse_scale("1.9")
 
 

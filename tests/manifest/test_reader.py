@@ -104,14 +104,14 @@ def test_core_tags_are_honoured() -> None:
 @pytest.mark.parametrize(
     ("source", "column", "words"),
     [
-        ("a: !secret x", 4, "a manifest has no YAML tags; remove the tag"),
-        ("a: !!python/object:os.system {}", 4, "a manifest has no YAML tags; remove the tag"),
-        ("a: !!set []", 4, "a manifest has no YAML tags; remove the tag"),
-        ("!secret a: 1", 1, "a manifest has no YAML tags; remove the tag"),
-        ("a: !e!x 1", 4, "a manifest has no YAML tags; remove the tag"),
-        ("a: ! x", 4, "a manifest has no YAML tags; remove the tag"),
+        ("a: !secret x", 4, "YAML tags aren't supported; remove the tag"),
+        ("a: !!python/object:os.system {}", 4, "YAML tags aren't supported; remove the tag"),
+        ("a: !!set []", 4, "YAML tags aren't supported; remove the tag"),
+        ("!secret a: 1", 1, "YAML tags aren't supported; remove the tag"),
+        ("a: !e!x 1", 4, "YAML tags aren't supported; remove the tag"),
+        ("a: ! x", 4, "YAML tags aren't supported; remove the tag"),
         ("a: !!int x", 10, "`x` is not an integer"),
-        ("a: !!binary eA==", 13, "a scalar cannot be tagged !!binary"),
+        ("a: !!binary eA==", 13, "the tag !!binary is not valid on a scalar"),
     ],
 )
 def test_other_tags_are_refused(source: str, column: int, words: str) -> None:
@@ -123,12 +123,12 @@ def test_other_tags_are_refused(source: str, column: int, words: str) -> None:
 @pytest.mark.parametrize(
     ("source", "line", "column", "words"),
     [
-        ("a: 1\nb: caf\xe9\n".encode("latin-1"), 2, 7, "byte 0xE9 is not UTF-8; save the file as UTF-8"),
-        ("é: 1\né\n".encode() + b"\xff", 3, 1, "byte 0xFF is not UTF-8; save the file as UTF-8"),
-        (b"\xff\xfea", 1, 1, "the file begins as UTF-16 and continues as something else; save it as UTF-8"),
-        ("a: 1".encode("utf-16-le"), 1, 1, "the file is encoded as UTF-16, write UTF-8"),
-        ("a: 1".encode("utf-16-be"), 1, 1, "the file is encoded as UTF-16, write UTF-8"),
-        ("a: 1".encode("utf-32-le"), 1, 1, "the file is encoded as UTF-32, write UTF-8"),
+        ("a: 1\nb: caf\xe9\n".encode("latin-1"), 2, 7, "byte 0xE9 is not valid UTF-8; save the file as UTF-8"),
+        ("é: 1\né\n".encode() + b"\xff", 3, 1, "byte 0xFF is not valid UTF-8; save the file as UTF-8"),
+        (b"\xff\xfea", 1, 1, "the file mixes UTF-16 with another encoding; save it as UTF-8"),
+        ("a: 1".encode("utf-16-le"), 1, 1, "the file is encoded as UTF-16; save it as UTF-8"),
+        ("a: 1".encode("utf-16-be"), 1, 1, "the file is encoded as UTF-16; save it as UTF-8"),
+        ("a: 1".encode("utf-32-le"), 1, 1, "the file is encoded as UTF-32; save it as UTF-8"),
         (b"a: 1\nb: x\0y\n", 2, 5, "control character U+0000 is not allowed in a manifest"),
         (b'a: "\x07"\n', 1, 5, "control character U+0007 is not allowed in a manifest"),
         (b"a: \x7f\n", 1, 4, "control character U+007F is not allowed in a manifest"),
@@ -144,27 +144,27 @@ def test_what_is_no_text_is_refused(source: bytes, line: int, column: int, words
 @pytest.mark.parametrize(
     ("source", "line", "column", "words"),
     [
-        ("a:\n\tb: 1\n", 2, 1, "a tab is used for indentation; write spaces"),
-        ("a:\n  b: 1\n\tc: 2\n", 3, 1, "a tab is used for indentation; write spaces"),
-        ("a: x\n  \ty: 2\n", 2, 3, "a tab is used for indentation; write spaces"),
-        ('a: 1\nb: "x\nc: 1\n', 2, 4, "a quoted text has no closing quote"),
-        ("a: 1\nb\nc: 2\n", 2, 1, "a key is not followed by `: `"),
-        ("a: b: c\n", 1, 5, "`:` is not allowed here: quote the text, or check the indentation"),
-        ("a: @x\n", 1, 4, "a text cannot begin with `@`; quote it"),
-        ("a: `x`\n", 1, 4, "a text cannot begin with a backtick; quote it"),
-        ("a: - b\n", 1, 4, "a list item (`- `) is not allowed here: begin a new line"),
-        ('a: "\\q"\n', 1, 5, "unknown escape in a text in double quotes: use single quotes"),
-        ("a: * x\n", 1, 5, "a text beginning `&` or `*` needs quotes"),
-        ("a: [1,,2]\n", 1, 7, "a value was expected here"),
-        ("a: [1, 2\nb: 1\n", 2, 2, "`,` or `]` was expected here: the list in brackets is not closed"),
-        ("a: {b: 1\nc: 2\n", 2, 2, "`,` or `}` was expected here: the mapping in braces is not closed"),
-        ("a:\n  b: 1\n c: 2\n", 3, 2, "a key was expected here: check the indentation and the quotes"),
-        ("a: 1\n...\nb: 2\n", 3, 1, "text after the end of the manifest"),
-        ("%YAML 3.0\n---\na: 1\n", 1, 1, "%YAML names an unknown version; remove the line"),
-        ("a: 1\r\nb: '\U0001f600' @\r\n", 2, 8, "a text cannot begin with `@`; quote it"),
-        ("a: 1\rb: @\r", 2, 4, "a text cannot begin with `@`; quote it"),
-        ("a: 1 # \u2028\nb: @\n", 2, 4, "a text cannot begin with `@`; quote it"),
-        ("\ufeffa: @\n", 1, 4, "a text cannot begin with `@`; quote it"),
+        ("a:\n\tb: 1\n", 2, 1, "tab used for indentation; use spaces"),
+        ("a:\n  b: 1\n\tc: 2\n", 3, 1, "tab used for indentation; use spaces"),
+        ("a: x\n  \ty: 2\n", 2, 3, "tab used for indentation; use spaces"),
+        ('a: 1\nb: "x\nc: 1\n', 2, 4, "missing closing quote"),
+        ("a: 1\nb\nc: 2\n", 2, 1, "expected `: ` after the key"),
+        ("a: b: c\n", 1, 5, "unexpected `:`; quote the value or check the indentation"),
+        ("a: @x\n", 1, 4, "a string starting with `@` must be quoted"),
+        ("a: `x`\n", 1, 4, "a string starting with a backtick must be quoted"),
+        ("a: - b\n", 1, 4, "unexpected list item (`- `); start it on a new line"),
+        ('a: "\\q"\n', 1, 5, "unknown escape sequence in a double-quoted string; use single quotes"),
+        ("a: * x\n", 1, 5, "a string starting with `&` or `*` must be quoted"),
+        ("a: [1,,2]\n", 1, 7, "expected a value"),
+        ("a: [1, 2\nb: 1\n", 2, 2, "unclosed `[`; expected `,` or `]`"),
+        ("a: {b: 1\nc: 2\n", 2, 2, "unclosed `{`; expected `,` or `}`"),
+        ("a:\n  b: 1\n c: 2\n", 3, 2, "expected a key; check the indentation and quotes"),
+        ("a: 1\n...\nb: 2\n", 3, 1, "unexpected text after the end of the manifest"),
+        ("%YAML 3.0\n---\na: 1\n", 1, 1, "unsupported %YAML version; remove the line"),
+        ("a: 1\r\nb: '\U0001f600' @\r\n", 2, 8, "a string starting with `@` must be quoted"),
+        ("a: 1\rb: @\r", 2, 4, "a string starting with `@` must be quoted"),
+        ("a: 1 # \u2028\nb: @\n", 2, 4, "a string starting with `@` must be quoted"),
+        ("\ufeffa: @\n", 1, 4, "a string starting with `@` must be quoted"),
     ],
 )
 def test_syntax_errors_are_told_in_words(source: str, line: int, column: int, words: str) -> None:
@@ -176,20 +176,20 @@ def test_syntax_errors_are_told_in_words(source: str, line: int, column: int, wo
 
 def test_an_unclosed_bracket_shows_where_it_was_opened() -> None:
     (related,) = only("a: 1\nb: [1, 2\nc: 1\n").related
-    assert related.message == "the brackets are opened here"
+    assert related.message == "`[` opened here"
     assert related.place == Place(2, 4, 2, 5)
 
 
 @pytest.mark.parametrize(
     ("source", "line", "column", "words"),
     [
-        ("", 1, 1, "the file is empty; a manifest begins with `archlint: 1`"),
-        ("\ufeff", 1, 1, "the file is empty; a manifest begins with `archlint: 1`"),
-        ("---\n", 1, 1, "the file is empty; a manifest begins with `archlint: 1`"),
-        ("# nothing\n", 1, 1, "the file holds only comments; a manifest begins with `archlint: 1`"),
-        ("a: 1\n---\nb: 1\n", 2, 1, "the file has more than one document; write one manifest per file"),
-        ("\n- 1\n", 2, 1, "the top level is a list; it must be a mapping that begins with `archlint: 1`"),
-        ("x", 1, 1, "the top level is a single value; it must be a mapping that begins with `archlint: 1`"),
+        ("", 1, 1, "the file is empty; a manifest starts with `archlint: 1`"),
+        ("\ufeff", 1, 1, "the file is empty; a manifest starts with `archlint: 1`"),
+        ("---\n", 1, 1, "the file is empty; a manifest starts with `archlint: 1`"),
+        ("# nothing\n", 1, 1, "the file contains only comments; a manifest starts with `archlint: 1`"),
+        ("a: 1\n---\nb: 1\n", 2, 1, "the file has multiple YAML documents; use one file per manifest"),
+        ("\n- 1\n", 2, 1, "the top level is a list; expected a mapping that starts with `archlint: 1`"),
+        ("x", 1, 1, "the top level is a single value; expected a mapping that starts with `archlint: 1`"),
     ],
 )
 def test_a_file_holds_one_mapping(source: str, line: int, column: int, words: str) -> None:
@@ -207,14 +207,14 @@ def test_marks_of_one_document_are_allowed(source: str) -> None:
 def test_too_large_a_file_is_refused_unread() -> None:
     problem = only(b"#" * (17 * 1024 * 1024))
     assert at(problem) == ("MAN006", 1, 1)
-    assert problem.message == "the file is larger than 16 MiB, the limit for a manifest"
+    assert problem.message == "the file exceeds the 16 MiB manifest size limit"
 
 
 @pytest.mark.parametrize("source", ["[" * 100_000, "a: " + "[" * 100_000, "{a: " * 100_000])
 def test_deep_nesting_is_stopped_at_once(source: str) -> None:
     problem = only(source)
     assert problem.code == "MAN006"
-    assert problem.message == "nested deeper than 64 levels"
+    assert problem.message == "nested more than 64 levels deep"
 
 
 def test_64_levels_are_allowed_and_65_are_not() -> None:
@@ -227,7 +227,7 @@ def test_an_alias_bomb_is_stopped() -> None:
     lines += [f"a{n}: &a{n} [{', '.join([f'*a{n - 1}'] * 9)}]" for n in range(1, 12)]
     problem = only("\n".join(lines))
     assert problem.code == "MAN006"
-    assert problem.message == "aliases add more than 100,000 values"
+    assert problem.message == "aliases expand to more than 100,000 values"
     assert problem.place is not None
     assert problem.place.line == 6
 
@@ -236,14 +236,14 @@ def test_aliases_that_nest_too_deep_are_stopped() -> None:
     chain = "\n".join(["a0: &a0 [x]", *(f"a{n}: &a{n} [*a{n - 1}]" for n in range(1, 100))])
     problem = only(chain)
     assert at(problem) == ("MAN006", 64, 12)
-    assert problem.message == "aliases are nested deeper than 64 levels"
+    assert problem.message == "aliases are nested more than 64 levels deep"
 
 
 @pytest.mark.parametrize("source", ["a: &a [*a]", "a: &a {b: *a}", "a: &a\n  <<: *a"])
 def test_an_alias_inside_its_own_anchor_is_refused(source: str) -> None:
     problem = only(source)
     assert problem.code == "MAN006"
-    assert problem.message == "`*a` contains itself"
+    assert problem.message == "the alias `*a` refers to itself"
 
 
 def test_an_alias_of_nothing_is_refused_and_the_rest_is_read() -> None:
@@ -253,7 +253,7 @@ def test_an_alias_of_nothing_is_refused_and_the_rest_is_read() -> None:
         ("MAN001", 3, 5),
         ("MAN001", 4, 1),
     ]
-    assert found.problems[0].message == "`*x` has no `&x` before it"
+    assert found.problems[0].message == "undefined alias `*x`; define `&x` before using it"
     assert found.data == {"b": 2, "c": [3]}
 
 
@@ -269,7 +269,7 @@ def test_a_duplicate_key_shows_both_places_and_the_first_counts() -> None:
         ("MAN003", 3, 1),
         ("MAN003", 4, 1),
     ]
-    assert found.problems[0].message == "`c` appears twice in the same mapping"
+    assert found.problems[0].message == "duplicate key `c`"
     assert [problem.related[0].place for problem in found.problems] == [
         Place(2, 5, 2, 6),
         Place(1, 1, 1, 2),
@@ -282,7 +282,7 @@ def test_a_duplicate_key_shows_both_places_and_the_first_counts() -> None:
 def test_a_key_that_is_no_string_is_refused(key: str) -> None:
     problem = only(f"a:\n  {key}: 1\n")
     assert at(problem) == ("MAN002", 2, 3)
-    assert problem.message == f"`{key}` is not a name: keys are names; quote it"
+    assert problem.message == f"the key `{key}` is not a string; quote it"
 
 
 def test_quoted_keys_are_names() -> None:
@@ -308,7 +308,7 @@ def test_nulls_are_refused_and_left_out() -> None:
         ("MAN002", 7, 5),
         ("MAN002", 7, 10),
     ]
-    assert found.problems[0].message == "`a` has no value: write one, or leave it out"
+    assert found.problems[0].message == "`a` has no value; add a value or remove it"
 
 
 def test_extensions_are_taken_out_with_their_nulls() -> None:

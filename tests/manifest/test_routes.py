@@ -105,11 +105,11 @@ def test_what_is_no_route_is_refused_with_a_column(route: str, column: int) -> N
         ("services.checkout.calls[9]", "`services.checkout.calls` has no `[9]`"),
         (
             "services.checkout.calls.ledger",
-            "`services.checkout.calls` is a list; an item is written [ledger]",
+            "`services.checkout.calls` is a list; select an item with [ledger]",
         ),
-        ("services.checkout.zones.a", "`services.checkout.zones` is a list; an item is written [0]"),
-        ("services.checkout.zones[0].a", "`services.checkout.zones[0]` holds a single value, it has no `a`"),
-        ("services.*.calls", "`*` matches any name; state one after `services`"),
+        ("services.checkout.zones.a", "`services.checkout.zones` is a list; select an item with [0]"),
+        ("services.checkout.zones[0].a", "`services.checkout.zones[0]` is a single value, so it has no `a`"),
+        ("services.*.calls", "`*` isn't allowed here; use a specific name after `services`"),
     ],
 )
 def test_what_leads_nowhere_is_refused_with_the_part(route: str, words: str) -> None:

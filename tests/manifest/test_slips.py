@@ -32,7 +32,7 @@ def test_numbers_with_commas_are_answered_with_what_was_meant(text, meant):
     assert list(without_comma(text)) == meant
     (found,) = problems(f"{HEAD}services:\n  web: {{load: {{peak: {text}, mean: 1/s}}}}\n")
     assert found[:3] == ("MAN005", 4, 22)
-    assert found[3] == f"`{text}` has a comma: write {' or '.join(meant)}"
+    assert found[3] == f"`{text}` contains a comma; write {' or '.join(meant)}"
 
 
 @pytest.mark.parametrize(
@@ -40,7 +40,7 @@ def test_numbers_with_commas_are_answered_with_what_was_meant(text, meant):
     [
         ("slo: 99,95%", "write 99.95%"),
         ('load: {peak: "1,000/s"}', "write 1000/s"),
-        ("load: {peak:100/s}", "a space is missing after `peak:`"),
+        ("load: {peak:100/s}", "missing space after `peak:`"),
         ("tier: \u202acritical", "U+202A"),
     ],
 )
@@ -51,7 +51,7 @@ def test_slips_are_named_in_short_forms_quotes_and_braces(line, said):
 
 @pytest.mark.parametrize(
     ("line", "said"),
-    [("peak: 15.000/s", "15000/s or 15/s"), ("peak: 15,000/s", "write 15000/s"), ("peak:15/s", "a space is missing")],
+    [("peak: 15.000/s", "15000/s or 15/s"), ("peak: 15,000/s", "write 15000/s"), ("peak:15/s", "missing space")],
 )
 def test_slips_are_named_in_requirements(line, said):
     _, document = requirements_of(f"name: shop\n{line}\nobjective: 99.950%\n".encode(), "r.yaml")
@@ -61,7 +61,7 @@ def test_slips_are_named_in_requirements(line, said):
 
 def test_a_comma_in_a_number_outside_of_braces_is_named_too():
     (found,) = problems(f"{HEAD}services:\n  web:\n    load:\n      peak: 1,000/s\n")
-    assert found == ("MAN005", 6, 13, "`1,000/s` has a comma: write 1000/s")
+    assert found == ("MAN005", 6, 13, "`1,000/s` contains a comma; write 1000/s")
 
 
 @pytest.mark.parametrize("character", ["\u00a0", "\u200b", "\u2003"])
@@ -69,7 +69,7 @@ def test_a_comma_in_a_number_outside_of_braces_is_named_too():
 def test_characters_that_nobody_sees_are_named(character, line):
     found = problems(f"{HEAD}services:\n  web:\n{line.format(character)}    tier: critical\n")
     (named,) = (message for code, at, _, message in found if (code, at) == ("MAN001", 5))
-    assert f"an invisible character, U+{ord(character):04X}" in named
+    assert f"invisible character U+{ord(character):04X}" in named
 
 
 @pytest.mark.parametrize("character", ["\u00a0", "\u200b"])
@@ -77,20 +77,20 @@ def test_characters_that_nobody_sees_are_named(character, line):
 def test_an_invisible_character_is_named_in_a_value_below_its_key(character, entry):
     ((code, line, _, message),) = problems(f"{HEAD}services:\n  web:\n    {entry.format(character)}\n")
     assert (code, line) == ("MAN001", 6)
-    assert f"an invisible character, U+{ord(character):04X}" in message
+    assert f"invisible character U+{ord(character):04X}" in message
 
 
 def test_a_missing_space_after_a_colon_is_named():
     for text in ("services:\n  web:\n    replicas:3\n", "services:\n  web:\n    replicas:3\n    tier: critical\n"):
-        assert problems(HEAD + text) == [("MAN001", 5, 5, "a space is missing after `replicas:`")]
+        assert problems(HEAD + text) == [("MAN001", 5, 5, "missing space after `replicas:`")]
 
 
 def test_a_missing_space_after_a_colon_is_named_in_braces_too():
     for text in ("services: {web: {replicas:3}}", "services: {web: {tier: critical, replicas:3 }}"):
         ((code, line, _, message),) = problems(f"{HEAD}{text}\n")
-        assert (code, line, message) == ("MAN001", 3, "a space is missing after `replicas:`")
+        assert (code, line, message) == ("MAN001", 3, "missing space after `replicas:`")
     ((code, _, _, message),) = problems(f"{HEAD}services: {{web: {{replicas: }}}}\n")
-    assert (code, "a space" in message) == ("MAN002", False)
+    assert (code, "missing space" in message) == ("MAN002", False)
 
 
 @pytest.mark.parametrize(
@@ -100,13 +100,13 @@ def test_a_missing_space_after_a_colon_is_named_in_braces_too():
 def test_numbers_whose_thousands_are_parted_are_answered_with_what_was_meant(text, meant):
     for line in (f"  web: {{load: {{peak: {text}, mean: 1/s}}}}\n", f"  web:\n    load:\n      peak: {text}\n"):
         ((code, _, _, message),) = problems(f"{HEAD}services:\n{line}")
-        assert (code, message) == ("MAN005", f"`{text}` parts thousands: write {meant}")
+        assert (code, message) == ("MAN005", f"`{text}` has a thousands separator; write {meant}")
 
 
 def test_the_conflict_of_a_merge_is_named():
     text = "services:\n<<<<<<< HEAD\n  web: {}\n=======\n  api: {}\n>>>>>>> branch\n"
     assert problems(HEAD + text) == [
-        ("MAN001", 4, 1, "a merge has left a conflict: keep one side, and remove the marks")
+        ("MAN001", 4, 1, "unresolved merge conflict; keep one side and remove the conflict markers")
     ]
 
 

@@ -134,35 +134,35 @@ def test_a_range_survives_pickling() -> None:
     [
         (1200, "rate", "1200 has no unit; write a rate such as 1200/s"),
         ("1200", "rate", "`1200` has no unit; write a rate such as 1200/s"),
-        ("1.2k", "rate", "`1.2k` is not a rate; write one such as 1200/s"),
+        ("1.2k", "rate", "`1.2k` is not a rate; write something like 1200/s"),
         (30, "duration", "30 has no unit; write a duration such as 30s or 30ms"),
         (0.999, "fraction", "0.999 has no unit; write a percentage such as 99.9%"),
         (99.9, "fraction", "99.9 has no unit; write a percentage such as 99.9%"),
-        (3, "multiple", "3 has no unit; write a multiple such as 3x"),
-        ("1.6B", "count", "`1.6B` has no known unit; write 1.6G"),
-        ("1B/day", "rate", "`1B/day` has no known unit; write 1G/day"),
-        ("5 sec", "duration", "`5 sec` has no known unit; write 5s"),
-        ("5min", "duration", "`5min` has no known unit; write 5m"),
-        ("1200 rps", "rate", "`1200 rps` has no known unit; write 1200/s"),
-        ("10 Kb", "bytes", "`10 Kb` has no known unit; write 10kB"),
-        ("10Gi", "bytes", "`10Gi` has no known unit; write 10GiB"),
-        ("12 USD", "money", "`12 USD` has no known unit; write 12 USD/month"),
+        (3, "multiple", "3 has no unit; write a multiplier such as 3x"),
+        ("1.6B", "count", "unknown unit in `1.6B`; write 1.6G"),
+        ("1B/day", "rate", "unknown unit in `1B/day`; write 1G/day"),
+        ("5 sec", "duration", "unknown unit in `5 sec`; write 5s"),
+        ("5min", "duration", "unknown unit in `5min`; write 5m"),
+        ("1200 rps", "rate", "unknown unit in `1200 rps`; write 1200/s"),
+        ("10 Kb", "bytes", "unknown unit in `10 Kb`; write 10kB"),
+        ("10Gi", "bytes", "unknown unit in `10Gi`; write 10GiB"),
+        ("12 USD", "money", "unknown unit in `12 USD`; write 12 USD/month"),
         (
             "50 EUR/month",
             "money",
-            "`50 EUR/month` is not an amount of money per time; write one such as 20000 USD/month",
+            "`50 EUR/month` is not a cost per period; write something like 20000 USD/month",
         ),
-        ("200ms", "rate", "`200ms` is not a rate; write one such as 1200/s"),
-        ("10 million users", "amount", "`10 million users` is not a number; write one such as 50k"),
-        ("5 ms", "amount", "`5 ms` is not a number; write one such as 50k"),
-        ("fast", "duration", "`fast` is not a duration; write one such as 200ms"),
-        ("1h30m", "duration", "`1h30m` is not a duration; write one such as 200ms"),
+        ("200ms", "rate", "`200ms` is not a rate; write something like 1200/s"),
+        ("10 million users", "amount", "`10 million users` is not a number; write something like 50k"),
+        ("5 ms", "amount", "`5 ms` is not a number; write something like 50k"),
+        ("fast", "duration", "`fast` is not a duration; write something like 200ms"),
+        ("1h30m", "duration", "`1h30m` is not a duration; write something like 200ms"),
         ("1..5", "duration", "`1..5` has no unit; write a duration such as 5s or 5ms"),
-        ("1ms..5s", "duration", "the ends of `1ms..5s` have different units; write both in s"),
+        ("1ms..5s", "duration", "the range `1ms..5s` mixes units; write both bounds in s"),
         (
             "1..2k/s",
             "rate",
-            "`1..2k/s` leaves open whether its first end is 1 or 1k; write 1k..2k/s, or both ends without k",
+            "`1..2k/s` could start at either 1 or 1k; write 1k..2k/s, or both bounds without k",
         ),
     ],
 )
@@ -174,21 +174,21 @@ def test_a_missing_or_wrong_unit_says_what_to_write(value: object, dimension: Di
 @pytest.mark.parametrize(
     ("value", "dimension", "message"),
     [
-        ("-5/s", "rate", "-5/s is negative; write zero or more"),
-        (-1, "count", "-1 is negative; write zero or more"),
-        ("130%", "fraction", "`130%` is above 100%"),
-        (math.nan, "rate", "nan is not a finite number"),
-        (math.inf, "amount", "inf is not a finite number"),
-        (10**400, "amount", f"1{'0' * 36}... is not a finite number"),
+        ("-5/s", "rate", "expected zero or more, got -5/s"),
+        (-1, "count", "expected zero or more, got -1"),
+        ("130%", "fraction", "expected at most 100%, got `130%`"),
+        (math.nan, "rate", "expected a finite number, got nan"),
+        (math.inf, "amount", "expected a finite number, got inf"),
+        (10**400, "amount", f"expected a finite number, got 1{'0' * 36}..."),
         ("1.5", "count", "`1.5` is not a whole number"),
         (1.5, "count", "1.5 is not a whole number"),
-        ("5..1ms", "duration", "the range `5..1ms` runs backwards; write the lower end first, then the higher"),
-        ("5..5s", "duration", "the range `5..5s` is empty; write the lower end first, then the higher"),
-        ("6..12", "count", "`6..12` is a range; write one count such as 12"),
-        (True, "rate", "true is not a rate; write one such as 1200/s"),
-        ([], "rate", "a list is not a rate; write one such as 1200/s"),
-        ({}, "duration", "a mapping is not a duration; write one such as 200ms"),
-        (None, "bytes", "nothing is not a size; write one such as 4KiB"),
+        ("5..1ms", "duration", "the range `5..1ms` is reversed; write the lower bound first, then the upper"),
+        ("5..5s", "duration", "the range `5..5s` is empty; write the lower bound first, then the upper"),
+        ("6..12", "count", "`6..12` is a range; write a single count such as 12"),
+        (True, "rate", "expected a rate, got true; write something like 1200/s"),
+        ([], "rate", "expected a rate, got a list; write something like 1200/s"),
+        ({}, "duration", "expected a duration, got a mapping; write something like 200ms"),
+        (None, "bytes", "expected a size, got nothing; write something like 4KiB"),
     ],
 )
 def test_a_value_out_of_range_says_why(value: object, dimension: Dimension, message: str) -> None:
@@ -198,7 +198,7 @@ def test_a_value_out_of_range_says_why(value: object, dimension: Dimension, mess
 
 def test_huge_numbers_are_refused_not_infinite() -> None:
     for text, dimension in [("9" * 400 + "/s", "rate"), ("9" * 300 + "T/s", "rate"), ("100%/s", "growth")]:
-        assert "is not a finite number" in str(refused(text, dimension))  # type: ignore[arg-type]
+        assert "expected a finite number" in str(refused(text, dimension))  # type: ignore[arg-type]
 
 
 def test_a_count_is_an_int() -> None:

@@ -23,7 +23,7 @@ HEAD = "archlint: 1\nsystem: {name: shop}\n"
 )
 def test_a_key_that_looks_like_a_part_is_named(text):
     (note,) = lint(HEAD + text, name="a.yaml").notes
-    assert note.startswith("a.yaml:3: `x-ray` under")
+    assert note.startswith("a.yaml:3: 'x-ray' under")
 
 
 @pytest.mark.parametrize(

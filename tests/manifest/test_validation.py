@@ -96,7 +96,7 @@ def test_an_unknown_field_names_the_one_that_was_meant() -> None:
         "key",
         3,
         5,
-        "`replcas` is not a field of a service; did you mean `replicas`?",
+        "unknown field `replcas` in a service; did you mean `replicas`?",
     )
 
 
@@ -107,7 +107,7 @@ def test_a_text_is_not_true_or_false() -> None:
         "value",
         3,
         31,
-        '`required` must be true or false, not the text "no"',
+        '`required` must be true or false, got string "no"',
     )
 
 
@@ -118,7 +118,7 @@ def test_a_word_outside_a_vocabulary_names_the_vocabulary() -> None:
         "value",
         1,
         22,
-        "`tier` must be `critical`, `important` or `best-effort`, not `crit`",
+        "`tier` must be `critical`, `important` or `best-effort`, got `crit`",
     )
 
 
@@ -129,7 +129,7 @@ def test_a_section_of_names_is_no_list() -> None:
         "value",
         1,
         11,
-        "`services` must be a mapping of names, not a list",
+        "`services` must be a mapping of names, got a list",
     )
 
 
@@ -145,13 +145,20 @@ def test_a_number_without_its_unit_is_man005() -> None:
 
 
 def test_a_missing_field_is_reported_at_what_lacks_it() -> None:
-    assert only("flows:\n  buy: {peak: 3/s}\n") == ("MAN002", ("flows", "buy"), "key", 2, 3, "a flow needs `entry`")
+    assert only("flows:\n  buy: {peak: 3/s}\n") == (
+        "MAN002",
+        ("flows", "buy"),
+        "key",
+        2,
+        3,
+        "missing field `entry` in a flow",
+    )
 
 
 def test_what_every_manifest_needs() -> None:
     assert problems("services: {}\n", head="") == [
-        ("MAN002", (), "key", 1, 1, "a manifest needs `archlint`"),
-        ("MAN002", (), "key", 1, 1, "a manifest needs `system`"),
+        ("MAN002", (), "key", 1, 1, "missing field `archlint` in the manifest"),
+        ("MAN002", (), "key", 1, 1, "missing field `system` in the manifest"),
     ]
 
 
@@ -162,19 +169,19 @@ def test_a_version_of_the_language_that_is_not_known() -> None:
         "value",
         1,
         11,
-        "`archlint` is the version of the language; this release reads 1, not 2",
+        "unsupported manifest format version; `archlint` must be 1, got 2",
     )
 
 
 def test_a_bad_name_is_reported_at_the_name() -> None:
-    words = "begin with a letter or a digit, then use only letters, digits, `.`, `_` and `-`"
+    words = "names start with a letter or digit and contain only letters, digits, `.`, `_` and `-`"
     assert only("services:\n  check out: {}\n") == (
         "MAN002",
         ("services", "check out"),
         "key",
         2,
         3,
-        f"`check out` is not a name; {words}",
+        f"invalid name `check out`; {words}",
     )
     assert only("brokers:\n  events:\n    topics:\n      a b: {}\n")[1:5] == (
         ("brokers", "events", "topics", "a b"),
@@ -191,40 +198,40 @@ def test_a_model_that_refuses_a_mapping_as_a_whole_is_reported_at_its_name() -> 
         "key",
         4,
         14,
-        "a call names its target once: write either `to` or `any_of`",
+        "a call needs exactly one of `to` and `any_of`",
     )
 
 
 @pytest.mark.parametrize(
     ("body", "said"),
     [
-        ("servces: {}\n", "`servces` is not a section of a manifest; did you mean `services`?"),
-        ("zzz: {}\n", "`zzz` is not a section of a manifest"),
-        ("topology: [a]\n", "`topology` must be a mapping, not a list"),
-        ("guards: {action: drop}\n", "`guards` must be a list, not a mapping"),
-        ("services: {a: 3}\n", "a service must be a mapping, not 3"),
-        ("services: {a: {calls: [3]}}\n", "a call must be the name of a component or a mapping, not 3"),
-        ("services: {a: {peak: 3/s}}\n", "`peak` is not a field of a service"),
-        ("services: {a: {load: {zzz: 3}}}\n", "`zzz` is not a field of `load`"),
-        ("brokers: {bus: {topics: {a: {replicas: 3}}}}\n", "`replicas` is not a field of a topic"),
+        ("servces: {}\n", "unknown section `servces`; did you mean `services`?"),
+        ("zzz: {}\n", "unknown section `zzz`"),
+        ("topology: [a]\n", "`topology` must be a mapping, got a list"),
+        ("guards: {action: drop}\n", "`guards` must be a list, got a mapping"),
+        ("services: {a: 3}\n", "a service must be a mapping, got 3"),
+        ("services: {a: {calls: [3]}}\n", "a call must be a component name or a mapping, got 3"),
+        ("services: {a: {peak: 3/s}}\n", "unknown field `peak` in a service"),
+        ("services: {a: {load: {zzz: 3}}}\n", "unknown field `zzz` in `load`"),
+        ("brokers: {bus: {topics: {a: {replicas: 3}}}}\n", "unknown field `replicas` in a topic"),
         (
             "services: {a: {technology: Postgres 15}}\n",
-            '`technology` must be a name in small letters, with its version after `@`, not the text "Postgres 15"',
+            '`technology` must be a lower-case name with an optional `@version`, got string "Postgres 15"',
         ),
-        ("services: {a: {owner: 3}}\n", "`owner` must be some text, not 3"),
-        ("services: {a: {cells: [1]}}\n", "`cells` must be a count, `none` or a mapping, not a list"),
+        ("services: {a: {owner: 3}}\n", "`owner` must be a non-empty string, got 3"),
+        ("services: {a: {cells: [1]}}\n", "`cells` must be a count, `none` or a mapping, got a list"),
         (
             "services: {a: {calls: [{to: b, retries: {on: [conect]}}]}}\n",
-            "each of `on` must be `connect`, `timeout`, `5xx`, `429`, `reset`, `conflict` or `any`, not `conect`",
+            "each item in `on` must be `connect`, `timeout`, `5xx`, `429`, `reset`, `conflict` or `any`, got `conect`",
         ),
-        ("services: {a: {calls: [{to: b, share: 130%}]}}\n", "`share`: `130%` is above 100%"),
-        ("services: {a: {load: {peak: -5/s}}}\n", "`peak`: -5/s is negative; write zero or more"),
-        ("services: {a: {calls: [{to: b, retries: {attempts: 0}}]}}\n", "`attempts`: 0 is below 1"),
-        ("as_of: 2026-13-01\n", "`as_of`: `2026-13-01` is not a day of the calendar"),
-        ("as_of: soon\n", '`as_of` must be a date as YYYY-MM-DD, not the text "soon"'),
-        ("topology: {links: [{between: [a]}]}\n", "`between` must be a list of 2, not a list of 1"),
-        ("services: {a: {patterns: outbox}}\n", '`patterns` must be a list, not the text "outbox"'),
-        ("brokers: {e: {topics: [orders]}}\n", "`topics` must be a mapping of names, not a list"),
+        ("services: {a: {calls: [{to: b, share: 130%}]}}\n", "`share`: expected at most 100%, got `130%`"),
+        ("services: {a: {load: {peak: -5/s}}}\n", "`peak`: expected zero or more, got -5/s"),
+        ("services: {a: {calls: [{to: b, retries: {attempts: 0}}]}}\n", "`attempts`: expected at least 1, got 0"),
+        ("as_of: 2026-13-01\n", "`as_of`: `2026-13-01` is not a valid date"),
+        ("as_of: soon\n", '`as_of` must be a date (YYYY-MM-DD), got string "soon"'),
+        ("topology: {links: [{between: [a]}]}\n", "`between` must be a list of 2, got a list of 1"),
+        ("services: {a: {patterns: outbox}}\n", '`patterns` must be a list, got string "outbox"'),
+        ("brokers: {e: {topics: [orders]}}\n", "`topics` must be a mapping of names, got a list"),
     ],
 )
 def test_what_is_wrong_is_said_in_the_words_of_a_person(body: str, said: str) -> None:
@@ -260,9 +267,9 @@ def test_a_problem_of_defaults_is_reported_once_and_at_defaults() -> None:
 
 def test_values_are_named_as_a_person_would() -> None:
     values: list[object] = [True, None, 3, 1.5, float("nan"), "x", {}, []]
-    words = ["true", "nothing", "3", "1.5", ".nan", 'the text "x"', "a mapping", "a list"]
+    words = ["true", "nothing", "3", "1.5", ".nan", 'string "x"', "a mapping", "a list"]
     assert [plain(value) for value in values] == words
-    assert plain("a" * 100) == f'the text "{"a" * 57}..."'
+    assert plain("a" * 100) == f'string "{"a" * 57}..."'
 
 
 # -- every error that the models can raise, in words
@@ -338,9 +345,10 @@ def test_things_are_called_by_their_kind() -> None:
         if path[-1] == "zz" and path[-2] in ("aa", 0):
             items[thing(path[:-1])] = None
     words = (
-        "a broker, a cache, a call, a ceiling, a certificate, a class of changes, a client, a consume, a counter,"
+        "a `no_effect` entry, a broker, a cache, a call, a ceiling, a certificate, a change type, a client,"
+        " a consumer, a counter,"
         " a dependency, a fallback, a filter, a flow, a guard, a job, a key, a layer, a link, a lock, a measurement,"
-        " a member, a network, a projection, a publish, a region, a reservation, a setting without effect, a shadow,"
+        " a member, a network, a producer, a projection, a region, a reservation, a shadow,"
         " a snapshot, a step, a team, a temporary flag, a topic, a transaction, a waiver, a zone, an alarm,"
         " an experiment, an external service, an invariant, an operation"
     )

@@ -105,20 +105,26 @@ def error(text):
 
 
 FAILURES = {
-    "no answer": (lambda h: h.server.done.wait(), "is too slow"),
-    "byte by byte": (Handler.drip, "is too slow"),
-    "a login": (lambda h: h.reply(200, PAGE), "answers with HTML"),
-    "a proxy": (lambda h: h.reply(502, PAGE), "answers 502 with HTML"),
-    "no token": (lambda h: h.reply(401, b"Unauthorized"), "refuses access: it answers 401"),
-    "no tenant": (lambda h: h.reply(401, b"no org id"), "name yours with --tenant"),
-    "a warning": (lambda h: h.answer(warnings=["store eu-1 is down"]), "only a partial answer (store eu-1 is down)"),
-    "isPartial": (lambda h: h.answer(isPartial=True), "only a partial answer"),
-    "a limit": (lambda h: h.reply(422, error("too many samples")), "answers 422 (too many samples)"),
-    "429": (lambda h: h.reply(429, b"", Retry_After=3600), "takes no more queries for now"),
-    "half a body": (lambda h: h.reply(200, b'{"status": "succ', Content_Length=99), "broke off its answer"),
-    "no body": (lambda h: None, "broke off its answer"),
-    "other JSON": (lambda h: h.reply(200, [1]), "something else than the JSON of Prometheus"),
-    "other data": (lambda h: h.reply(200, {"status": "success", "data": {"result": [3]}}), "not answer as Prometheus"),
+    "no answer": (lambda h: h.server.done.wait(), "timed out after 0.5s"),
+    "byte by byte": (Handler.drip, "timed out after 0.5s"),
+    "a login": (lambda h: h.reply(200, PAGE), "returned HTML"),
+    "a proxy": (lambda h: h.reply(502, PAGE), "returned HTTP 502 with HTML"),
+    "no token": (lambda h: h.reply(401, b"Unauthorized"), "denied access with HTTP 401"),
+    "no tenant": (lambda h: h.reply(401, b"no org id"), "set your tenant with --tenant"),
+    "a warning": (
+        lambda h: h.answer(warnings=["store eu-1 is down"]),
+        "returned a partial response (store eu-1 is down)",
+    ),
+    "isPartial": (lambda h: h.answer(isPartial=True), "returned a partial response"),
+    "a limit": (lambda h: h.reply(422, error("too many samples")), "returned HTTP 422 (too many samples)"),
+    "429": (lambda h: h.reply(429, b"", Retry_After=3600), "is rate limiting queries"),
+    "half a body": (lambda h: h.reply(200, b'{"status": "succ', Content_Length=99), "truncated or non-HTTP response"),
+    "no body": (lambda h: None, "truncated or non-HTTP response"),
+    "other JSON": (lambda h: h.reply(200, [1]), "something other than Prometheus JSON"),
+    "other data": (
+        lambda h: h.reply(200, {"status": "success", "data": {"result": [3]}}),
+        "isn't in the Prometheus API format",
+    ),
     "large": (lambda h: h.reply(200, gzip.compress(bytes(2**25 + 1), 1), Content_Encoding="gzip"), "more than 32 MiB"),
     "many series": (lambda h: h.reply(200, {"status": "success", "data": {"result": [{}] * 20_001}}), "20,000 series"),
 }
@@ -129,7 +135,7 @@ FAILURES = {
 def test_a_server_that_fails_is_named_and_nothing_is_written(serve, write, failure, monkeypatch):
     monkeypatch.setattr(client, "GATEWAY_PAUSES", (0, 0))
     queries, cause = FAILURES[failure]
-    code, printed = write(serve(queries).url, *(("--timeout", "500ms") if "slow" in cause else ()))
+    code, printed = write(serve(queries).url, *(("--timeout", "500ms") if "timed out" in cause else ()))
     assert (code, Path("archlint.yaml").read_text()) == (2, MANIFEST)
     assert cause in printed
 
@@ -139,13 +145,13 @@ def test_a_closed_port_is_no_drift(run):
         closed.bind(("127.0.0.1", 0))
         url = f"http://127.0.0.1:{closed.getsockname()[1]}"
         code, printed = run("drift", "archlint.yaml", "--against", "prometheus", url, *WINDOW)
-    assert (code, "refuses the connection" in printed) == (2, True)
+    assert (code, "refused the connection" in printed) == (2, True)
 
 
 def test_nothing_that_matches_is_no_agreement(serve, run):
     server = serve(lambda h: h.reply(200, {"status": "success", "data": {"result": []}}))
     code, printed = run("drift", "archlint.yaml", "--against", "prometheus", server.url, *WINDOW)
-    assert (code, "there is nothing to compare with" in printed) == (2, True)
+    assert (code, "there is nothing to compare" in printed) == (2, True)
 
 
 def test_a_pause_after_429(serve, write, monkeypatch):
@@ -248,7 +254,7 @@ def test_no_redirect_is_followed(serve, write, monkeypatch):
     other = serve()
     code, printed = write(serve(lambda h: h.reply(302, b"", Location=f"{other.url}/login?state=1")).url)
     assert (code, other.seen) == (2, [])
-    assert f"redirects to {other.url}/login, and" in printed
+    assert f"redirects to {other.url}/login, but" in printed
 
 
 def test_no_credential_is_printed(serve, run, write, monkeypatch):
@@ -272,7 +278,7 @@ def test_only_the_command_line_of_import_and_drift_names_a_server(serve, run):
         ("check", "--from", "auto", ".", "--with", f"prometheus={server.url}"),
     ):
         code, printed = run(*command)
-        assert (code, "only `import` and `drift` ask a server" in printed) == (2, True), printed
+        assert (code, "only `import` and `drift` can query Prometheus" in printed) == (2, True), printed
     Path("archlint.toml").write_text(f"metrics.url = '{server.url}'")
     assert "unknown key" in run("import", "auto", ".")[1]
     assert server.seen == []
@@ -287,8 +293,8 @@ def test_a_ca_of_your_own(serve, write):
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain("ca", "key")
     server = serve(context=context)
-    assert "a certificate that is not trusted" in write(server.url)[1]
-    assert "has no certificate in the PEM format" in write(server.url, "--ca-file", "archlint.yaml")[1]
+    assert "an untrusted certificate" in write(server.url)[1]
+    assert "contains no PEM certificate" in write(server.url, "--ca-file", "archlint.yaml")[1]
     assert server.seen == []
     assert write(server.url, "--ca-file", "ca")[0] == 0
 
@@ -298,7 +304,7 @@ def test_a_ca_of_your_own(serve, write):
 )
 def test_an_option_that_cannot_be_read(serve, write, option, value):
     code, printed = write(serve().url, option, value)
-    assert (code, printed.startswith(f"error: {option} {value}: write")) == (2, True)
+    assert (code, printed.startswith(f"error: {option} {value}: expected")) == (2, True)
 
 
 HEAD = "archlint: 1\nsystem: {name: shop}\ndatastores: {db: {}}\n"

@@ -83,18 +83,18 @@ def test_the_local_reading_wins_whatever_the_order_of_files(order: int) -> None:
 
 def test_two_local_readings_are_ambiguous() -> None:
     both = calls("shop/api", brokers={"shop": {"topics": {"api": {}}}})
-    assert messages(both) == ["`shop/api` is ambiguous: a topic and a service of this system can be meant"]
+    assert messages(both) == ["'shop/api' is ambiguous; it could be a topic or a service in this system"]
 
 
 @pytest.mark.parametrize(
     ("reference", "message"),
     [
-        ("apj", "`apj` is not in the manifest; did you mean `api`?"),
-        ("nothing-like-it", "`nothing-like-it` is not in the manifest"),
-        ("events/order", "`events/order` is not in the manifest; did you mean `events/orders`?"),
-        ("shop/apj", "`shop/apj` is not in the manifest"),
-        ("pay/ledgr", "`pay/ledgr` is not in the manifest; did you mean `pay/ledger`?"),
-        ("pay/log/pad", "`pay/log/pad` is not in the manifest; did you mean `pay/log/paid`?"),
+        ("apj", "'apj' is not in the manifest; did you mean `api`?"),
+        ("nothing-like-it", "'nothing-like-it' is not in the manifest"),
+        ("events/order", "'events/order' is not in the manifest; did you mean `events/orders`?"),
+        ("shop/apj", "'shop/apj' is not in the manifest"),
+        ("pay/ledgr", "'pay/ledgr' is not in the manifest; did you mean `pay/ledger`?"),
+        ("pay/log/pad", "'pay/log/pad' is not in the manifest; did you mean `pay/log/paid`?"),
     ],
 )
 def test_an_unknown_name_is_a_problem_with_a_suggestion(reference: str, message: str) -> None:
@@ -125,12 +125,12 @@ def test_calls_to_one_thing_outside_meet_there() -> None:
 @pytest.mark.parametrize(
     ("reference", "message"),
     [
-        ("events/ordrs", "`events/ordrs` is not in the manifest; did you mean `events/orders`?"),
-        ("evnts/orders", "`evnts/orders` is not in the manifest; did you mean `events/orders`?"),
-        ("orders", "`orders` is not in the manifest"),
-        ("api", "`api` is a service; a topic is written `broker/topic`"),
-        ("events", "`events` is a broker; a topic is written `broker/topic`"),
-        ("pay/log", "`pay/log` is a broker; a topic is written `broker/topic`"),
+        ("events/ordrs", "'events/ordrs' is not in the manifest; did you mean `events/orders`?"),
+        ("evnts/orders", "'evnts/orders' is not in the manifest; did you mean `events/orders`?"),
+        ("orders", "'orders' is not in the manifest"),
+        ("api", "'api' is a service, not a topic; expected `broker/topic`"),
+        ("events", "'events' is a broker, not a topic; expected `broker/topic`"),
+        ("pay/log", "'pay/log' is a broker, not a topic; expected `broker/topic`"),
     ],
 )
 def test_what_is_no_topic(reference: str, message: str) -> None:
@@ -170,7 +170,7 @@ def test_all_sections_share_one_namespace(first: str, second: str) -> None:
     run = workspace(text)
     (problem,) = run.problems["0.archlint.yaml"]
     assert (problem.code, problem.on) == ("MAN003", "key")
-    assert problem.message.startswith("`same` is already the name of a ")
+    assert problem.message.startswith("'same' is already the name of a ")
     assert problem.path[0] in (first, second)
     (related,) = problem.related
     assert related.place.line in (3, 4)
@@ -209,7 +209,7 @@ def test_two_systems_of_one_name() -> None:
     run = workspace(calls("api"), {"services": {"other": {}}})
     (problem,) = run.problems["1.archlint.yaml"]
     assert (problem.code, problem.path) == ("MAN003", ("system", "name"))
-    assert problem.message == "two systems are named `shop`; the first is in 0.archlint.yaml"
+    assert problem.message == "duplicate system name 'shop'; first defined in 0.archlint.yaml"
     (related,) = problem.related
     assert (related.file, related.place.line) == ("0.archlint.yaml", 3)
     assert list(run.systems["shop"].services) == ["web", "api"]
@@ -237,7 +237,7 @@ TOPOLOGY = {"topology": {"regions": {"eu": {"zones": ["eu-a", "eu-b"]}}}}
 )
 def test_an_owner_is_a_reference_only_where_teams_are_stated(field: dict[str, Any]) -> None:
     assert messages(field) == []
-    assert messages({**TEAMS, **field}) == ["`team-shp` is not a team in the manifest; did you mean `team-shop`?"]
+    assert messages({**TEAMS, **field}) == ["unknown team 'team-shp'; did you mean `team-shop`?"]
 
 
 @pytest.mark.parametrize(
@@ -255,7 +255,7 @@ def test_zones_are_references_only_where_a_topology_is_stated(
     assert messages(store) == []
     (problem,) = linked({**TOPOLOGY, **store})[1]
     assert (problem.code, problem.path, problem.on) == ("MAN004", ("datastores", "db", *path), on)
-    assert problem.message.startswith("`eu-c` is not a zone in the manifest; did you mean `eu-")
+    assert problem.message.startswith("unknown zone 'eu-c'; did you mean `eu-")
 
 
 def test_a_region_without_zones_stands_for_itself() -> None:
@@ -272,7 +272,7 @@ def test_origins_are_operations_or_flows(item: str) -> None:
         "flows": {"buy": {"entry": "web"}},
         **EVENTS,
     }
-    assert messages(manifest) == ["`buyy` is not an operation or flow in the manifest; did you mean `buy`?"]
+    assert messages(manifest) == ["unknown operation or flow 'buyy'; did you mean `buy`?"]
 
 
 # Every field of the language that holds a reference, in a manifest where it names nothing.
@@ -389,7 +389,7 @@ def test_the_table_holds_every_reference_of_the_language() -> None:
 def test_a_reference_to_nothing_is_a_problem_wherever_it_stands(route: str) -> None:
     manifest: dict[str, Any] = {"externals": {}, **yaml.safe_load(yaml.safe_dump(REFERENCES[route]))}
     manifest["externals"].setdefault("e", {})
-    problems = [p for p in linked(manifest)[1] if "`X" in p.message]
+    problems = [p for p in linked(manifest)[1] if "'X" in p.message]
     (problem,) = problems
     assert problem.code == "MAN004"
     value: Any = manifest
@@ -410,8 +410,8 @@ def test_very_many_unknown_references_are_told_without_comparing_for_ever() -> N
     services = {f"store-{n}": {"calls": [{"to": f"stor-{n}"}]} for n in range(1500)}
     found = messages({"services": services})
     assert len(found) == 1500
-    assert found[0] == "`stor-0` is not in the manifest; did you mean `store-0`?"
-    assert found[-1] == "`stor-1499` is not in the manifest"
+    assert found[0] == "'stor-0' is not in the manifest; did you mean `store-0`?"
+    assert found[-1] == "'stor-1499' is not in the manifest"
 
 
 # Edges.

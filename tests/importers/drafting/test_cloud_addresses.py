@@ -228,7 +228,7 @@ def test_an_ambiguous_name_is_only_noted(searched):
     twin = template("twin", "RDS::DBInstance", {"DBInstanceIdentifier": "seats-db"})
     imported = searched(DATABASE | twin | deployment(HOST))
     assert not edges(imported)
-    assert "may mean twin or store" in notes(imported)
+    assert "could refer to 'twin' or 'store'" in notes(imported)
 
 
 def test_the_region_decides_between_equal_names(searched):
@@ -238,7 +238,7 @@ def test_the_region_decides_between_equal_names(searched):
 
 
 def test_an_unknown_host_keeps_its_note(searched):
-    assert "left out: STORE_URL of api" in notes(searched(DATABASE | deployment(f"other.{RDS}")))
+    assert "aren't defined in these files: STORE_URL in 'api'" in notes(searched(DATABASE | deployment(f"other.{RDS}")))
 
 
 def test_only_a_caller_without_the_writer_is_a_reader(searched):

@@ -97,7 +97,7 @@ def test_the_broker_that_is_drafted_is_the_live_one(tmp_path: Path) -> None:
     }
     imported = drafted("asyncapi", third(CHANNEL, receive(), servers=servers), tmp_path)
     assert list(imported.finished.data["brokers"]) == ["live.example.net"]
-    assert messages(imported) == ["note: servers of other environments are left out: staging"]
+    assert messages(imported) == ["note: ignored servers for other environments: 'staging'"]
 
 
 def test_a_message_arrives_as_the_weakest_quality_of_service_on_its_way_says(tmp_path: Path) -> None:
@@ -120,19 +120,22 @@ def test_addresses_that_come_to_one_name_stay_apart(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("reference", "message"),
     [
-        ("#/channels/none", "error: `#/channels/none` leads to nothing"),
+        ("#/channels/none", "error: `#/channels/none` can't be resolved"),
         ("#/channels/c", "error: `#/channels/c` refers to itself"),
         ("../above.json#/x", "outside"),
-        ("absent.json#/x", "error: `absent.json` is not read: cannot be read: No such file or directory"),
-        ("https://example.net/x.json", "note: `https://example.net/x.json` is not fetched; what it says is left out"),
+        ("absent.json#/x", "error: skipped `absent.json` (can't read the file: No such file or directory)"),
+        (
+            "https://example.net/x.json",
+            "note: skipped `https://example.net/x.json` because remote references aren't fetched",
+        ),
     ],
 )
 def test_a_reference_that_leads_nowhere_is_named(reference: str, message: str, tmp_path: Path) -> None:
     document = third({"c": {"$ref": reference}}, receive(), servers=KAFKA)
     imported = drafted("asyncapi", document, tmp_path)
     if message == "outside":
-        folder = "lies outside the folder; give the folder that holds both"
-        message = f"error: `../above.json` is not read: `../above.json` {folder}"
+        folder = "is outside the input folder; pass a folder that contains both files"
+        message = f"error: skipped `../above.json` (`../above.json` {folder})"
     assert messages(imported) == [message]
     assert imported.finished.data["services"] == {"app": {"api": {"version": "1"}}}
 
@@ -143,13 +146,13 @@ def test_circles_over_files_and_long_chains_end(tmp_path: Path) -> None:
     assert [message.split(": ")[0] for message in messages(imported)] == ["error"]
     chain = {f"c{at}": {"$ref": f"#/channels/c{at + 1}"} for at in range(500)}
     imported = drafted("asyncapi", third(chain, servers=KAFKA), tmp_path)
-    assert "reached by more than 50 references" in messages(imported)[0]
+    assert "nested more than 50 references deep" in messages(imported)[0]
 
 
 def test_an_old_version_is_named(tmp_path: Path) -> None:
     document = {"asyncapi": "1.2.0", "info": {"title": "A"}, "topics": {}}
     assert messages(drafted("asyncapi", document, tmp_path)) == [
-        "error: version 1.2.0 of AsyncAPI is not understood: 2 or 3 is"
+        "error: AsyncAPI version 1.2.0 isn't supported; use version 2 or 3"
     ]
 
 
@@ -208,9 +211,9 @@ def test_deprecated_operations_and_callbacks_are_remarked_on_once(tmp_path: Path
     paths = {f"/{at}": {"get": {"deprecated": True, "callbacks": {"c": {}}}} for at in range(7)}
     document = {"openapi": "3.0.3", "info": {"title": "A", "version": "1"}, "paths": paths}
     assert messages(drafted("openapi", document, tmp_path)) == [
-        "note: a has deprecated operations, GET /0, GET /1, GET /2, GET /3, GET /4 and 2 more: until when they stay, "
-        "the document does not say (api.deprecation_window)",
-        "note: a calls addresses that its callers give (callbacks or webhooks); they are left out",
+        "note: 'a' has deprecated operations (GET /0, GET /1, GET /2, GET /3, GET /4 and 2 more), "
+        "but the document doesn't say how long they will be supported (`api.deprecation_window`)",
+        "note: ignored callbacks or webhooks from 'a' because its callers supply the addresses",
     ]
 
 

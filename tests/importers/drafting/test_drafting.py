@@ -78,7 +78,7 @@ def test_the_first_statement_stands_and_another_is_remarked_on() -> None:
     web.state("replicas", 3, at(3))
     assert web.stated("replicas") == 2
     assert str(draft.remarks[0]) == (
-        "deploy.yaml:3: note: services.web.replicas is `2` by deploy.yaml:1, `3` here; the first is kept"
+        "deploy.yaml:3: note: `services.web.replicas` is `3` here, but is `2` in deploy.yaml:1, which takes precedence"
     )
 
 
@@ -108,8 +108,8 @@ def test_what_leads_nowhere_is_left_out_and_told() -> None:
     web.item("publishes", "events/orders", at(3))
     assert finish(draft).data["services"] == {"web": {}}
     assert [remark.message for remark in draft.remarks] == [
-        "web needs `gone`, which no source describes; left out",
-        "web needs `events/orders`, which no source describes; left out",
+        "'web' depends on 'gone', which isn't defined in any file, so the dependency is ignored",
+        "'web' depends on 'events/orders', which isn't defined in any file, so the dependency is ignored",
     ]
 
 

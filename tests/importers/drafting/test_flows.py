@@ -53,7 +53,9 @@ def test_what_is_started_first_is_used_unless_it_ends(drafted):
 
 def test_an_entry_that_reaches_nothing_is_told(drafted):
     imported = drafted('services:\n  web: {build: ., ports: ["80:80"]}\n  api: {build: .}\n')
-    assert any("users reach web, and no source says what web calls" in str(remark) for remark in imported.remarks)
+    assert any(
+        "'web' serves users, but the files don't show what it calls" in str(remark) for remark in imported.remarks
+    )
 
 
 def test_a_comparison_with_a_manifest_has_no_flows(drafted):

@@ -65,7 +65,9 @@ def test_what_sends_no_spans_is_known_by_its_host(tmp_path: Path) -> None:
     imported = drafted("jaeger", traces(*spans), tmp_path)
     assert calls(imported) == [("a", "api.example.net"), ("a", "b"), ("a", "c")]
     assert list(imported.finished.data["externals"]) == ["api.example.net"]
-    assert [str(remark.message) for remark in imported.remarks] == ["2 calls name no host, store or service; left out"]
+    assert [str(remark.message) for remark in imported.remarks] == [
+        "ignored 2 calls with no target host, datastore or service"
+    ]
 
 
 def test_stores_of_one_host_are_one_and_those_within_the_program_none(tmp_path: Path) -> None:

@@ -43,7 +43,7 @@ BUDGET = {"thresholds": [{"retry_budget": {"budget_percent": {"value": 20}}}]}
 def test_envoy(drafted, document, call):
     data, notes = drafted("envoy", document)
     assert data["services"]["edge"]["calls"] == [{"to": "orders", **call}]
-    assert ("left out" in notes) == (not call)
+    assert ("ignored" in notes) == (not call)
 
 
 TO_CART = {"route": [{"destination": {"host": "cart"}}]}
@@ -86,7 +86,7 @@ def test_calm_has_several_forms_of_a_relationship(drafted, relationship):
     [{"relationship-type": {"options": []}}, {"relationship-type": "connects", "source": "portal", "destination": "x"}],
 )
 def test_calm_notes_a_relationship_that_it_leaves_out(drafted, relationship):
-    assert "left out" in drafted("calm", calm(relationship))[1]
+    assert "ignored" in drafted("calm", calm(relationship))[1]
 
 
 def threagile(**assets):
@@ -119,7 +119,7 @@ def test_several_links_of_the_same_two_are_as_needed_as_the_most_needed(drafted)
     model = threagile(shop=("erp", *links, {"target": "logs"}, {"target": "gone"}), db=("db",), logs=("monitoring",))
     data, notes = drafted("threagile", model)
     assert data["services"]["shop"]["calls"] == [{"to": "db", "access": "write"}, {"to": "logs", "required": False}]
-    assert "does not have" in notes
+    assert "isn't defined in this file" in notes
 
 
 @pytest.mark.parametrize(
@@ -166,7 +166,7 @@ def test_an_exchange_routes_to_the_channel_that_it_names(drafted):
 
 
 def test_asyncapi_notes_an_action_of_another_version(drafted):
-    assert "neither send nor receive" in drafted("asyncapi", asyncapi("kafka", {}, "publish"))[1]
+    assert "isn't `send` or `receive`" in drafted("asyncapi", asyncapi("kafka", {}, "publish"))[1]
 
 
 def test_nobody_waits_for_an_asynchronous_api_of_backstage(drafted):
@@ -176,7 +176,7 @@ def test_nobody_waits_for_an_asynchronous_api_of_backstage(drafted):
     mail = entity("Component", "mail", type="service", consumesApis=["orders"], dependsOn=[{"name": "x"}])
     data, notes = drafted("backstage", mail, entity("API", "orders", type="asyncapi"))
     assert data["services"]["mail"]["calls"] == [{"to": "orders", "async": True}]
-    assert "no reference" in notes
+    assert "isn't an entity reference" in notes
 
 
 def test_compose(drafted):

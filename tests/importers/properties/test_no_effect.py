@@ -100,7 +100,7 @@ def test_the_finding_stands_at_the_key_and_replaces_that_of_the_absence(judged):
     found = judged({"k8s/web.yaml": pods(pod=f"livenessProbe: {PROBE}")}, ("OPS115", "LIM190"))
     [finding] = [finding for finding in found if "iveness" in finding.message]
     assert (finding.code, finding.place.line) == ("OPS115", 10)
-    assert finding.remedy.startswith("Use livenessProbe of a container in its place.")
+    assert finding.remedy.startswith("Replace it with the livenessProbe field in a container.")
 
 
 def chart(values, spec="replicas: {{ .Values.replicas }}", container="", defaults="replicas: 2\napp: {tag: a}\n"):
@@ -247,7 +247,7 @@ def test_workloads_of_one_image_each_get_its_heap(judged):
         "backend/package.json": "{}",
         "backend/Dockerfile": "FROM node:24\nENV NODE_OPTIONS=--max-old-space-size=4096\nCMD node main.js\n",
     }
-    assert [finding.message.split()[0] for finding in judged(files, ("OPS095",))] == ["shop-export"]
+    assert [finding.message.split()[0] for finding in judged(files, ("OPS095",))] == ["'shop-export'"]
 
 
 def test_a_size_that_the_image_does_not_read_is_not_stated(judged):

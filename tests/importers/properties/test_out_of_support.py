@@ -83,14 +83,18 @@ def test_what_shows_a_runtime(text, expected):
 @pytest.mark.parametrize(
     ("dockerfile", "pipeline", "expected"),
     [
-        ("FROM node:24 AS build\nFROM node:18-slim\n", "", ["warning Dockerfile:2 web runs Node.js 18", "2025-04-30"]),
+        (
+            "FROM node:24 AS build\nFROM node:18-slim\n",
+            "",
+            ["warning Dockerfile:2 'web' runs Node.js 18", "2025-04-30"],
+        ),
         ("FROM node:18 AS base\nFROM base AS build\nFROM base\n", "", ["Dockerfile:1"]),
         ("FROM node:18 AS build\nFROM nginx:1.29\n", "", []),
         ("FROM node:24 AS prod\nCMD node a\nFROM node:18 AS test\nCMD node t\n", "", []),
         ("FROM python:3.10\n", "", ["info"]),
         ("ARG NODE_VERSION=18\nFROM node:${NODE_VERSION}\n", "docker build .", ["Node.js 18"]),
         ("ARG NODE_VERSION=18\nFROM node:${NODE_VERSION}\n", "docker build --build-arg NODE_VERSION=24 .", []),
-        ("FROM openjdk:11-jre\n", "", ["the image openjdk, whose project had ended"]),
+        ("FROM openjdk:11-jre\n", "", ["the image openjdk, which was retired"]),
     ],
 )
 def test_the_runtime_that_a_service_is_built_on(check, dockerfile, pipeline, expected):
@@ -101,7 +105,7 @@ def test_the_runtime_that_a_service_is_built_on(check, dockerfile, pipeline, exp
 def test_the_remedy_does_not_take_an_image_for_a_key(check):
     report = check({"k8s/web.yaml": deployment(), "Dockerfile": "FROM node:18\n", "package.json": "{}"})
     [remedy] = [finding.remedy for finding in report.findings if finding.code == "OPS103"]
-    assert remedy == "Upgrade to `24` (supported until 2028-04-30) or later. Run your tests with it first."
+    assert remedy == "Upgrade to `24` (supported until 2028-04-30) or later. Run your tests on the new version first."
 
 
 @pytest.mark.parametrize(
@@ -130,8 +134,11 @@ AKS = 'kubernetes_version = "1.30"'
     ("text", "expected"),
     [
         (resource("aws_eks_cluster", 'version = "1.34"'), []),
-        (resource("aws_eks_cluster", 'version = "1.31"'), ["warning", "bills", "upgrade after 2026-11-26"]),
-        (resource("aws_eks_cluster", 'version = "1.30"'), ["warning", "2026-07-23", "may no longer say what runs"]),
+        (
+            resource("aws_eks_cluster", 'version = "1.31"'),
+            ["warning", "charges for extended support", "upgrade after 2026-11-26"],
+        ),
+        (resource("aws_eks_cluster", 'version = "1.30"'), ["warning", "2026-07-23", "may not match what is running"]),
         (resource("aws_eks_cluster", 'version = "1.30"') + resource("aws_eks_cluster", name="new"), ["info"]),
         (resource("aws_eks_cluster", 'version = "1.30"', "lifecycle { ignore_changes = [version] }"), []),
         (
@@ -149,26 +156,35 @@ AKS = 'kubernetes_version = "1.30"'
         (resource("azurerm_kubernetes_cluster", AKS), ["warning", "2025-08-22"]),
         (resource("azurerm_kubernetes_cluster", AKS, 'automatic_upgrade_channel = "stable"'), []),
         (resource("azurerm_kubernetes_cluster", AKS, 'support_plan = "AKSLongTermSupport"'), []),
-        (resource("aws_db_instance", 'engine = "postgres"', 'engine_version = "9.6"'), ["by force"]),
-        (resource("aws_db_instance", 'engine = "mariadb"', 'engine_version = "10.5"'), ["warning", "by force"]),
+        (resource("aws_db_instance", 'engine = "postgres"', 'engine_version = "9.6"'), ["forces an upgrade"]),
+        (
+            resource("aws_db_instance", 'engine = "mariadb"', 'engine_version = "10.5"'),
+            ["warning", "will force an upgrade"],
+        ),
         (resource("aws_db_instance", 'engine = "mariadb"', 'engine_version = "10.6"'), []),
-        (resource("aws_rds_cluster", 'engine = "aurora-mysql"', 'engine_version = "5.7.mysql_aurora.2.12"'), ["bills"]),
+        (
+            resource("aws_rds_cluster", 'engine = "aurora-mysql"', 'engine_version = "5.7.mysql_aurora.2.12"'),
+            ["charges for extended support"],
+        ),
         (resource("aws_rds_cluster", 'engine = "aurora-mysql"', 'engine_version = "8.0.mysql_aurora.3.08"'), []),
         (resource("aws_docdb_cluster", 'engine_version = "3.6.0"'), ["2026-03-30"]),
         (resource("aws_docdb_cluster", 'engine_version = "4.0.0"'), []),
-        (resource("aws_msk_cluster", 'kafka_version = "3.7.x"'), ["warning", "Amazon MSK upgrades"]),
+        (resource("aws_msk_cluster", 'kafka_version = "3.7.x"'), ["warning", "Amazon MSK will force an upgrade"]),
         (resource("aws_msk_cluster", 'kafka_version = "3.9.x"'), []),
         (resource("aws_mq_broker", 'engine_type = "ActiveMQ"', 'engine_version = "5.17.6"'), ["2025-06-16"]),
         (resource("aws_mq_broker", 'engine_type = "ActiveMQ"', 'engine_version = "5.18"'), []),
         (resource("aws_elasticache_cluster", 'engine = "memcached"', 'engine_version = "1.6.22"'), []),
-        (resource("google_sql_database_instance", 'database_version = "POSTGRES_9_6"'), ["Cloud SQL bills"]),
+        (
+            resource("google_sql_database_instance", 'database_version = "POSTGRES_9_6"'),
+            ["Cloud SQL charges for extended support"],
+        ),
         (resource("google_sql_database_instance", 'database_version = "POSTGRES_14"'), []),
-        (resource("aws_lambda_function", 'runtime = "provided.al2"'), ["will refuse", "2027-03-03"]),
-        (resource("aws_lambda_function", 'runtime = "nodejs12.x"'), ["Lambda refuses"]),
+        (resource("aws_lambda_function", 'runtime = "provided.al2"'), ["will block", "2027-03-03"]),
+        (resource("aws_lambda_function", 'runtime = "nodejs12.x"'), ["Lambda blocks"]),
         (resource("aws_lambda_function", 'runtime = "java8.al2"'), []),
         ('module "f" {\nsource = "terraform-aws-modules/lambda/aws"\nruntime = "dotnet8"\n}\n', ["warning main.tf:3"]),
-        (resource("google_cloudfunctions_function", 'runtime = "python39"'), ["Google refuses"]),
-        (resource("google_cloudfunctions2_function", 'build_config { runtime = "python310" }'), ["will refuse"]),
+        (resource("google_cloudfunctions_function", 'runtime = "python39"'), ["Google blocks"]),
+        (resource("google_cloudfunctions2_function", 'build_config { runtime = "python310" }'), ["will block"]),
         (resource("google_cloudfunctions2_function", 'build_config { runtime = "python313" }'), []),
     ],
 )
@@ -190,13 +206,18 @@ def test_old_stores_come_after_the_loss_of_data(check):
 @pytest.mark.parametrize(
     ("chart", "version", "values", "expected"),
     [
-        ("keycloak", "21.0.0", "replicaCount: 2", ["bitnami/keycloak at the version that its chart names"]),
+        ("keycloak", "21.0.0", "replicaCount: 2", ["bitnami/keycloak (at the version set by its chart)"]),
         ("keycloak", "21.0.0", "image: {tag: 24.0.1}", ["bitnami/keycloak:24.0.1"]),
         ("keycloak", "25.3.0", "replicaCount: 2", []),
         ("keycloak", "21.0.0", "image: {repository: bitnamilegacy/keycloak}", []),
         ("keycloak", "21.0.0", "image: {registry: mirror.example}", []),
         ("keycloak", "21.0.0", "global: {imageRegistry: mirror.example}", []),
-        ("redis", "17.0.0", "image: {registry: public.ecr.aws}", ["public.ecr.aws/bitnami/redis at the", "2026-06-10"]),
+        (
+            "redis",
+            "17.0.0",
+            "image: {registry: public.ecr.aws}",
+            ["public.ecr.aws/bitnami/redis (at the", "2026-06-10"],
+        ),
         ("redis", "17.0.0", "image: {registry: public.ecr.aws, repository: docker/library/redis}", []),
     ],
 )

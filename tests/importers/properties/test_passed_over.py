@@ -44,7 +44,7 @@ def test_such_a_link_that_leads_nowhere_is_named(searched):
 )  # fmt: skip
 def test_a_file_in_another_letter_case_is_named(searched, path, text):
     imported = searched({"shop/Chart.yaml": CHART, path: text})
-    assert (path, "its name is in another letter case", False) in unread(imported)
+    assert (path, "its name has the wrong capitalisation", False) in unread(imported)
 
 
 @pytest.mark.parametrize(("pattern", "expected"), [("web.yaml", []), ("templates/w*", []), ("web.yaml/", [1])])
@@ -55,7 +55,7 @@ def test_helm_ignores_what_its_file_says(searched, pattern, expected):
 @pytest.mark.parametrize("path", ["shop/values.yaml", "shop/values-prod.yaml"])
 def test_a_tab_in_values_is_a_tab(searched, path):
     imported = searched(SHOP | {path: "replicaCount: 1\nimage:\n\ttag: a\n"})
-    assert (path, "line 3: a tab is used for indentation; write spaces", True) in unread(imported)
+    assert (path, "line 3: tab used for indentation; use spaces", True) in unread(imported)
     assert counts(imported) != [1]
 
 

@@ -50,7 +50,7 @@ resource "aws_route_table_association" "private" {
 )
 def test_one_nat_gateway_for_several_zones_needs_no_workload(run, zones, gateways, is_reported):
     screen = run({"main.tf": NETWORK % {"zones": zones, "gateways": gateways}}, *CHECK, "--format", "full")
-    assert ("is the only NAT gateway of subnets in 3 zones" in screen) == is_reported
+    assert ("is the only NAT gateway for subnets in 3 zones" in screen) == is_reported
 
 
 def test_single_databases_come_before_the_practices_of_pods(run):

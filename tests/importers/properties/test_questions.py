@@ -52,7 +52,9 @@ def test_fields_of_several_components_are_one_question() -> None:
 
 def test_the_heading_of_a_draft_asks_in_words() -> None:
     lines = first_questions(judged(TEXT, "archlint.yaml", datetime.date(2026, 1, 1)), limit=3)
-    assert lines[0].startswith("  flows: Which requests must always work for customers? Without an objective, ")
+    assert lines[0].startswith(
+        "  flows: Which user flows matter most, and what are their entry points and SLOs? Without an SLO, "
+    )
     assert len(lines) == 3
     assert all(line.count("?") == 1 and line.endswith(".") for line in lines)
 

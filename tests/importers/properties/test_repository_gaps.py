@@ -143,7 +143,7 @@ def test_what_deploys_nothing_is_not_missed(run, report, files):
 @pytest.mark.parametrize("name", ["shop/Chart.yaml", "shop/values.yaml", "shop/templates/web.yaml", "main.tf"])
 def test_a_file_in_another_encoding_is_named_with_the_cause(report, name):
     files = {**chart(), "main.tf": DAYS + DATABASE}
-    assert "is not UTF-8" in unread(report({**files, name: files[name].encode() + b"# \xfc\n"}))[name]
+    assert "is not valid UTF-8" in unread(report({**files, name: files[name].encode() + b"# \xfc\n"}))[name]
 
 
 def test_junit_passes_no_file_that_was_not_read(run):
@@ -195,7 +195,7 @@ def test_a_count_that_does_not_depend_on_it_stands(replicas, files):
 )
 def test_what_may_be_in_an_unread_part_is_not_absent(report, files, absence):
     assert found(report(files), f"no {absence}") == []
-    assert found(report({"other.yaml": workload("3", name="other")}), f"other has no {absence}")
+    assert found(report({"other.yaml": workload("3", name="other")}), f"'other' has no {absence}")
 
 
 def test_a_block_with_a_syntax_error_shows_no_absence(report):
@@ -237,9 +237,9 @@ def test_a_helmfile_for_developers_alone_is_not_production(replicas):
 @pytest.mark.parametrize(
     ("options", "note"),
     [
-        (("--var-file", "a.tfvars"), "--var-file a.tfvars has no effect"),
-        (("--values", "a.yaml"), "--values a.yaml has no effect"),
-        (("--env", "prod-asia"), "no file is for the environment `prod-asia`; prod-eu was read"),
+        (("--var-file", "a.tfvars"), "`--var-file a.tfvars` has no effect"),
+        (("--values", "a.yaml"), "`--values a.yaml` has no effect"),
+        (("--env", "prod-asia"), "no files match the 'prod-asia' environment, so archlint read 'prod-eu'"),
     ],
 )
 def test_an_option_without_effect_gets_a_note(run, options, note):
@@ -251,7 +251,7 @@ def test_a_broken_variable_file_that_a_person_names_is_refused(run):
     result = run(
         {"main.tf": DAYS + DATABASE, "a.tfvars": "days = [\n"}, "import", "auto", ".", "--var-file", "a.tfvars"
     )
-    assert (result.code, "a.tfvars: a syntax error" in result.err) == (2, True)
+    assert (result.code, "a.tfvars: it has a syntax error" in result.err) == (2, True)
 
 
 IGNORE = "archlint: ignore[LAW120, OPS010] accepted"
@@ -263,9 +263,9 @@ JSON_PATCH = (
 @pytest.mark.parametrize(
     ("files", "words"),
     [
-        (chart(workload().replace("  replicas", f"  {{{{- /* {IGNORE} */}}}}\n  replicas")), "has 1 replica"),
-        (chart(workload(REPLICAS).replace("name: shop\n", f"name: shop  # {IGNORE}\n")), "has 1 replica"),
-        (overlay(f"{JSON_PATCH}  # {IGNORE}\n"), "has 1 replica"),
+        (chart(workload().replace("  replicas", f"  {{{{- /* {IGNORE} */}}}}\n  replicas")), "has only 1 replica"),
+        (chart(workload(REPLICAS).replace("name: shop\n", f"name: shop  # {IGNORE}\n")), "has only 1 replica"),
+        (overlay(f"{JSON_PATCH}  # {IGNORE}\n"), "has only 1 replica"),
         ({"main.tf": f"# {IGNORE}\n{DATABASE}", "variables.tf": DAYS}, "no backup"),
         ({"main.tf": f"{DAYS}/* {IGNORE} */\n{DATABASE}"}, "no backup"),
     ],
@@ -278,11 +278,11 @@ def test_an_ignore_works_in_any_comment_and_at_the_component(report, files, word
     ("files", "words", "key"),
     [
         ({"main.tf": DAYS + DATABASE}, "no backup", "`var.days`"),
-        (overlay(JSON_PATCH), "has 1 replica", "`spec.replicas`"),
+        (overlay(JSON_PATCH), "has only 1 replica", "`spec.replicas`"),
         ({**chart(), "a.yaml": application("values: |\n        replicaCount: 1")}, "1 replica", "values.replicaCount`"),
         (
             {**chart(), "a.yaml": application("parameters: [{name: replicaCount, value: '1'}]")},
-            "has 1 replica",
+            "has only 1 replica",
             "parameters.replicaCount`",
         ),
         (
@@ -292,8 +292,8 @@ def test_an_ignore_works_in_any_comment_and_at_the_component(report, files, word
                 ),
                 "shop/Chart.yaml": CHART + "dependencies: [{name: postgresql, version: 15.0.0}]\n",
             },
-            "has 1 node",
-            "of its chart never take over",
+            "has only 1 node",
+            "This chart doesn't support failover",
         ),
         ({"fly.toml": 'app = "shop"\n[[restart]]\npolicy = "never"\n'}, "stays down", "`[[restart]]`"),
     ],

@@ -74,7 +74,7 @@ def test_what_compose_assumes_is_one_finding_for_the_host(judged):
     report, _ = judged(compose=BARE)
     assert risks(report) == ["LAW124", "OPS014", "OPS015", "OPS015"]
     (restart,) = (finding for finding in report.findings if finding.code == "OPS014")
-    assert restart.message.startswith("web, db and queue stay down")
+    assert restart.message.startswith("'web', 'db' and 'queue' don't restart automatically, so they stay down")
     assert [related.place.line for related in restart.related] == [3, 4]
     assert "datastores.db.backup" in {question.path for question in report.questions}
 
@@ -135,7 +135,7 @@ def test_a_single_database_is_neither_rolled_nor_scaled(judged):
     report, _ = judged(cluster=web + db)
     assert not any("deploy" in finding.message for finding in report.findings)
     remedies = {finding.key or finding.code: finding.remedy for finding in report.findings}
-    assert "must replicate" in remedies["LAW120"]
+    assert "doesn't replicate the data" in remedies["LAW120"]
     assert "`livenessProbe`" in remedies["liveness probe"]
 
 
@@ -239,7 +239,7 @@ def resource(kind, version, spec="{}"):
 def test_a_service_without_pods_is_a_warning_where_the_files_would_show_them(judged, others, is_certain):
     report, _ = judged(None, cluster=others + service("payments", "app: payments"))
     assert risks(report) == ["OPS090"] * is_certain
-    assert any("payments selects no pod" in note for note in report.notes) != is_certain
+    assert any("'payments' matches no pods" in note for note in report.notes) != is_certain
 
 
 INGRESS = resource("Ingress", "networking.k8s.io/v1", "{defaultBackend: {service: {name: web}}}")
@@ -265,7 +265,8 @@ def test_a_single_ingress_controller_stops_what_is_behind_it(judged):
 def test_a_host_takes_down_all_containers_also_without_known_calls(judged):
     report, _ = judged(compose=BARE.replace(", depends_on: [db, queue]", ""))
     (lost,) = (finding for finding in report.findings if finding.code in ("LAW120", "LAW124"))
-    assert "takes down web, db and queue and stops all requests to web" in lost.message
+    assert lost.message.startswith("'web', 'db' and 'queue' run entirely on host 'compose-host'")
+    assert "Losing that host takes 'web', 'db' and 'queue' offline" in lost.message
 
 
 def test_a_permission_is_no_event_source_and_an_sla_no_measurement(judged):
@@ -302,7 +303,7 @@ def test_an_order_of_starts_puts_no_coordination_store_on_the_path_of_requests(j
 RECREATED = "strategy: {type: Recreate}"
 
 
-@pytest.mark.parametrize(("mode", "expected"), [("ReadWriteOnce", "quiet hours"), ("ReadWriteMany", "in parallel")])
+@pytest.mark.parametrize(("mode", "expected"), [("ReadWriteOnce", "off-peak hours"), ("ReadWriteMany", "in parallel")])
 def test_a_volume_for_one_node_is_a_reason_to_recreate(judged, mode, expected):
     volumes = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}], containers:"
     claim = (

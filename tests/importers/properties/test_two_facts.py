@@ -259,7 +259,7 @@ def test_a_sleep_action_that_kubernetes_refuses_is_one_finding(judged):
 
 def test_a_default_is_named(judged):
     (finding,) = judged({"cluster.yaml": pods(hook(["sleep", "30"]))})
-    assert "default of Kubernetes" in finding.full_message
+    assert "Kubernetes's default" in finding.full_message
 
 
 @pytest.mark.parametrize(
@@ -277,7 +277,7 @@ def test_a_budget_that_protects_too_little(judged, image, count, budget, expecte
     text = pods(spec=f"replicas: {count}", image=image, kind="StatefulSet") + public()
     text += f"---\napiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {{name: web}}\nspec: {spec}\n"
     found = judged({"cluster.yaml": text}, ["LIM190"])
-    assert [finding.severity.label for finding in found if "lets drains stop" in finding.message] == expected
+    assert [finding.severity.label for finding in found if "lets node drains evict" in finding.message] == expected
 
 
 @pytest.mark.parametrize(("resources", "count"), [("", 1), ("resources: {limits: {cpu: 1}}", 0)])

@@ -190,7 +190,7 @@ def test_a_lease_without_a_margin(found, timeout, queue, expected):
 def test_a_queue_that_the_system_fills_and_never_reads(found, name, expected):
     policy = f"Policies: [{{SQSSendMessagePolicy: {{QueueName: !GetAtt {name}.QueueName}}}}]"
     text = function(policy, more=f"{name}: {{Type: AWS::SQS::Queue}}")
-    assert found({"template.yaml": text}, "OPS080", "has no dead letter queue") == expected
+    assert found({"template.yaml": text}, "OPS080", "has no dead-letter queue") == expected
 
 
 @pytest.mark.parametrize(("seconds", "expected"), [(300, ["info"]), (3600, ["warning"])])
@@ -215,7 +215,7 @@ WRITES = "Policies: [{DynamoDBWritePolicy: {TableName: !Ref Sent}}]"
 def test_a_batch_that_may_be_harmless_to_repeat(found, window, queue, properties, expected):
     text = function(properties, queue, "Failed: {Type: AWS::SQS::Queue}\n  Sent: {Type: AWS::DynamoDB::Table}")
     text = text.replace("Mails.Arn", f"Mails.Arn, MaximumBatchingWindowInSeconds: {window}")
-    assert found({"template.yaml": text}, "OPS082", "takes 10 messages") == [expected]
+    assert found({"template.yaml": text}, "OPS082", "reads batches of 10 messages") == [expected]
 
 
 @pytest.mark.parametrize(("holders", "consumers"), [(1, 1), (3, 0)])
@@ -231,7 +231,7 @@ resource "aws_iam_role_policy" "all" {
 """
     for name in ("builder", "files", "admin")[:holders]:
         text += f'resource "aws_instance" "{name}" {{ iam_instance_profile = aws_iam_instance_profile.all.name }}\n'
-    assert len(found({"main.tf": text}, "OPS080", "cannot handle")) == consumers
+    assert len(found({"main.tf": text}, "OPS080", "can't process")) == consumers
 
 
 def application(name, helm):
@@ -289,11 +289,14 @@ objects:
 @pytest.mark.parametrize(
     ("files", "words"),
     [
-        ({"web.prod.param": "NAME=web\nREPLICAS=3", "web.dev.param": "REPLICAS=2"}, "web stops all of its 3 replicas"),
-        ({"web.param": "NAME=web\nREPLICAS=2", "params/prod.env": "REPLICAS='4'"}, "web stops all of its 4 replicas"),
-        ({"web.prod.param": "NAME=web\n# REPLICAS=3"}, "web stops its only instance"),
-        ({"web.param": "NAME=web", "db.prod.param": "REPLICAS=3"}, "web stops all of its instances"),
-        ({}, "name stops all of its instances"),
+        (
+            {"web.prod.param": "NAME=web\nREPLICAS=3", "web.dev.param": "REPLICAS=2"},
+            "'web' stops all 3 replicas",
+        ),
+        ({"web.param": "NAME=web\nREPLICAS=2", "params/prod.env": "REPLICAS='4'"}, "'web' stops all 4 replicas"),
+        ({"web.prod.param": "NAME=web\n# REPLICAS=3"}, "'web' stops its only instance"),
+        ({"web.param": "NAME=web", "db.prod.param": "REPLICAS=3"}, "'web' stops all its instances"),
+        ({}, "'name' stops all its instances"),
     ],
 )
 def test_a_template_of_openshift_gets_the_parameters_of_production(found, files, words):
@@ -338,7 +341,7 @@ def test_an_autoscaler_on_a_tiny_request(found, cpu, expected):
     spec = "{scaleTargetRef: {name: web}, minReplicas: 2, maxReplicas: 9, targetCPUUtilizationPercentage: 50}"
     scaler = f"---\napiVersion: autoscaling/v1\nkind: HorizontalPodAutoscaler\nmetadata: {{name: web}}\nspec: {spec}\n"
     files = {"web.yaml": pods(container=f"resources: {{requests: {{cpu: {cpu}}}}}", spec="") + scaler}
-    assert found(files, "LIM190", "gets more replicas from") == expected
+    assert found(files, "LIM190", "scales out at just") == expected
 
 
 @pytest.mark.parametrize(
@@ -430,7 +433,7 @@ resource "aws_ecs_service" "web" {
 
 @pytest.mark.parametrize(
     ("volume", "expected"),
-    [("persistentVolumeClaim: {claimName: data}", "quiet hours"), ("emptyDir: {}", "in parallel")],
+    [("persistentVolumeClaim: {claimName: data}", "off-peak hours"), ("emptyDir: {}", "in parallel")],
 )
 def test_a_claim_that_no_file_describes_explains_recreate(found, volume, expected):
     web = pods(spec="strategy: {type: Recreate}") + f"      volumes: [{{name: data, {volume}}}]\n"
@@ -455,7 +458,7 @@ def test_values_in_the_environments_of_github(found):
         ".github/environments/values.prod.yaml": "replicaCount: 5\n",
         ".github/environments/values.dev.yaml": "replicaCount: 2\n",
     }
-    assert found(files, "LIM190", "all of its 5 replicas") == ["info"]
+    assert found(files, "LIM190", "evict its 5 replicas") == ["info"]
 
 
 DATABASE = 'resource "aws_db_instance" "orders" {\n  engine = "postgres"\n  %s\n}\n'
@@ -616,8 +619,8 @@ def test_the_runtime_of_a_serverless_service(found, own, expected):
 def test_a_dump_that_names_its_database(found, command, lacking):
     text = DATABASE % "backup_retention_period = 0"
     files = {"main.tf": text + text.replace("orders", "wiki"), "backup/run.sh": command}
-    assert len(found(files, "OPS010", "wiki has no backup")) == lacking
-    assert found(files, "OPS010", "orders has no backup") == []
+    assert len(found(files, "OPS010", "'wiki' has no backup")) == lacking
+    assert found(files, "OPS010", "'orders' has no backup") == []
 
 
 @pytest.mark.parametrize(
@@ -634,7 +637,7 @@ def test_a_dump_that_names_its_database(found, command, lacking):
 )
 def test_the_version_of_a_store_with_an_image_of_its_own(found, files, expected):
     store = pods("postgres", "shop/db:${TAG}", "ports: [{containerPort: 5432}]", "replicas: 1")
-    assert found({"db/k8s/store.yaml": store, **files}, "OPS103", "postgres runs") == expected
+    assert found({"db/k8s/store.yaml": store, **files}, "OPS103", "'postgres' runs") == expected
 
 
 @pytest.mark.parametrize(

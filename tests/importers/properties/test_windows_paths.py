@@ -171,7 +171,7 @@ def test_a_module_on_a_drive_or_above_the_repository_is_outside(source):
 def test_a_note_says_that_kustomize_needs_windows():
     files, _ = CASES["Kustomize"]
     notes = [remark.message for remark in imported(files).remarks]
-    assert r"Kustomize finds `..\base` only on Windows; write forward slashes" in notes
+    assert r"the Kustomize path `..\base` only works on Windows. Use forward slashes" in notes
 
 
 def test_argo_cd_does_not_find_values_behind_a_backslash():
@@ -181,4 +181,4 @@ def test_argo_cd_does_not_find_values_behind_a_backslash():
     )
     draft = imported(CHART | {"web.yaml": application, "charts/web/a/b.yaml": "replicas: 7"})
     (refused,) = (unread for unread in draft.inventory.of("unread") if unread.is_refused)
-    assert "Linux does not find it with a backslash" in refused.reason
+    assert "has a backslash, which doesn't work on Linux" in refused.reason

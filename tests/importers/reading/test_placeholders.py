@@ -57,7 +57,7 @@ def test_statements_and_comments_add_nothing():
 
 
 def test_an_error_quotes_nothing():
-    with pytest.raises(SourceError, match=r"^the text is not valid YAML$"):
+    with pytest.raises(SourceError, match=r"^it isn't valid YAML$"):
         read("a: {{ b }}\n  password: [hunter2\n")
 
 

@@ -94,12 +94,12 @@ def test_an_alias_bomb_is_refused_with_its_place() -> None:
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("a: &x [*x]", "stands inside what it names"),
+        ("a: &x [*x]", "is used inside its own anchor"),
         ("a: *x", "a.yaml"),
         ("[" * 5000, "deeper|closed|nest"),
-        ("- " * 200 + "x", "nested deeper than 100 levels"),
+        ("- " * 200 + "x", "nested more than 100 levels deep"),
         ("a: [", ""),
-        ("a: 'x", "never closed"),
+        ("a: 'x", "missing closing quote"),
         ("{\n" + '"a": ' * 3, ""),
     ],
 )
@@ -107,7 +107,7 @@ def test_what_is_no_yaml_is_refused(text: str, message: str) -> None:
     with pytest.raises(SourceError) as caught:
         read(text)
     assert caught.value.file == "a.yaml"
-    assert caught.value.place is not None or "deeper" in str(caught.value)
+    assert caught.value.place is not None or "levels deep" in str(caught.value)
 
 
 def test_bytes_that_are_no_text_are_refused() -> None:
@@ -143,7 +143,7 @@ def test_yaml_in_braces_is_no_json() -> None:
 
 
 def test_json_that_is_none_says_where() -> None:
-    with pytest.raises(SourceError, match="not JSON") as caught:
+    with pytest.raises(SourceError, match="invalid JSON") as caught:
         read('{"a": 1,\n "b": }}\n')
     assert caught.value.place is not None
     assert caught.value.place.line == 2

@@ -193,4 +193,4 @@ def test_an_unread_deployment_replaces_a_project_only_if_it_may_run_its_code(sea
 
 def test_the_file_named_for_development_is_not_offered_as_production(searched, archlint):
     searched({"vercel.json": "{}", "compose.yml": BASE, "compose-dev.yml": BASE, "compose.override.yml": BASE})
-    assert "Set aside: compose.yml." in archlint("check", "--from", "auto", ".").out
+    assert "If compose.yml deploys to production, list it" in archlint("check", "--from", "auto", ".").out

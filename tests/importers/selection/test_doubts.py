@@ -58,8 +58,10 @@ def verdicts(report):
     """Whether each old store is warned of."""
     found = [finding for finding in report.findings if finding.code == "OPS103"]
     for finding in found:
-        assert (finding.severity == INFO) == ("may not hold for production" in finding.full_message)
-    assert any("information only" in note for note in report.notes) == any(own.severity == INFO for own in found)
+        assert (finding.severity == INFO) == ("may not apply to production" in finding.full_message)
+    assert any("findings there are info only" in note for note in report.notes) == any(
+        own.severity == INFO for own in found
+    )
     return {finding.component.rpartition(".")[2]: finding.severity > INFO for finding in found}
 
 

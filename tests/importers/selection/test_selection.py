@@ -241,8 +241,8 @@ def test_a_variable_file(check):
 def test_a_stated_role_ends_a_doubt(check):
     files = {"api/a.yaml": A, "api/README.md": "This service is deprecated.\n"}
     assert rules_of(check(files)) == {"api/a.yaml": "deprecated"}
-    assert "may not hold for production" in check(files, {}, "--objective", "99.9%", format="concise")
-    assert "may not hold" not in check(files, {"api": "deploys"}, "--objective", "99.9%", format="concise")
+    assert "may not apply to production" in check(files, {}, "--objective", "99.9%", format="concise")
+    assert "may not apply" not in check(files, {"api": "deploys"}, "--objective", "99.9%", format="concise")
 
 
 def test_the_command_line_wins_over_the_configuration(check):
@@ -260,7 +260,9 @@ def test_a_stated_environment_is_offered(check):
 
 
 def test_mistakes_in_roles_are_told(check):
-    assert check({"a.yaml": A}, {"k9s": "unused"})["notes"] == ["`k9s` in `roles` of the configuration matches no file"]
+    assert check({"a.yaml": A}, {"k9s": "unused"})["notes"] == [
+        "the `roles` pattern `k9s` in the configuration matches no files"
+    ]
     assert "deploys" in check({"a.yaml": A}, {"a.yaml": "deploy"}, format="concise")
 
 

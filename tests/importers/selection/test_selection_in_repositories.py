@@ -105,7 +105,7 @@ def test_of_clusters_with_names_of_their_own_the_largest_is_read(archlint, repos
     repository({"clusters/bee/api.yaml": workload("api", 4), "clusters/base/dns.yaml": workload("dns", 5)})
     assert replicas(archlint) == {"web": 3, "api": 4, "dns": 5}
     assert (
-        "Read bee: 3 files, 3 components. Other environments (--env): ant."
+        "Read environment 'bee': 3 files, 3 components. Other environments (`--env`): ant."
         in archlint("check", "--from", "auto", ".").out
     )
     assert replicas(archlint, "--env", "ant") == {"web": 2, "dns": 5}
@@ -157,7 +157,9 @@ class TestEnvironments:
 
     def test_the_first_line_names_the_one_that_was_taken_and_the_others(self, archlint):
         out = archlint("check", "--from", "auto", ".").out
-        assert out.startswith("Read prod-eu: 1 file, 1 component. Other environments (--env): prod-us, staging, dev.\n")
+        assert out.startswith(
+            "Read environment 'prod-eu': 1 file, 1 component. Other environments (`--env`): prod-us, staging,\n  dev.\n"
+        )
 
     @pytest.mark.parametrize(("name", "count"), [("prod-us", 5), ("staging", 2), ("stg", 2), ("dev", 1), ("prod", 6)])
     def test_the_option_chooses_another(self, archlint, name, count):
@@ -168,7 +170,7 @@ class TestEnvironments:
         Path("archlint.toml").write_text('env = "staging"\n')
         assert replicas(archlint) == {"web": 2}
         assert replicas(archlint, "--env", "dev") == {"web": 1}
-        assert "Read staging, which is not production" in archlint("check", "--from", "auto", ".").out
+        assert "Read environment 'staging' (not production)" in archlint("check", "--from", "auto", ".").out
         archlint("init")
         assert "# Environment: staging" in Path("archlint.yaml").read_text()
         assert archlint("drift", "archlint.yaml", "--against", "auto", ".").code == 0
@@ -177,7 +179,7 @@ class TestEnvironments:
     def test_one_that_is_not_there_is_wrong_usage(self, archlint):
         result = archlint("check", "--from", "auto", ".", "--env", "moon")
         assert result.code == 2
-        assert "no environment `moon` was found; choose one of prod-eu, prod-us, staging, dev" in result.err
+        assert "environment 'moon' was not found; choose one of prod-eu, prod-us, staging, dev" in result.err
 
     def test_a_folder_that_is_named_is_meant(self, archlint):
         assert "replicas: 2" in archlint("import", "auto", "k8s/staging").out
@@ -186,13 +188,13 @@ class TestEnvironments:
         assert "--env=staging" in archlint("baseline", "write", "--from", "auto", "--env", "staging").out
 
     def test_the_option_needs_a_source(self, archlint):
-        assert "--values goes with --from" in archlint("check", "--values", __file__).err
+        assert "--values requires --from" in archlint("check", "--values", __file__).err
 
 
 def test_without_production_the_nearest_is_read_and_named(archlint, repository):
     repository({"k8s/staging/web.yaml": workload("web", 2), "k8s/dev/web.yaml": workload("web", 1)})
     assert replicas(archlint) == {"web": 2}
-    assert "Read staging, which is not production" in archlint("check", "--from", "auto", ".").out
+    assert "Read environment 'staging' (not production)" in archlint("check", "--from", "auto", ".").out
 
 
 def test_files_for_developers_alone_give_no_verdict(archlint, repository):
@@ -274,9 +276,9 @@ def test_a_broken_file_of_production_is_an_error_and_one_of_tests_is_not(archlin
 def test_the_starter_describes_nothing_until_it_is_filled_in(archlint, repository):
     archlint("init")
     result = archlint("check")
-    assert (result.code, "no findings" in result.out, "describes nothing yet" in result.out) == (0, False, True)
+    assert (result.code, "no findings" in result.out, "unedited template" in result.out) == (0, False, True)
     Path("archlint.yaml").write_text(Path("archlint.yaml").read_text().replace("# replicas: 3", "replicas: 3"))
-    assert "describes nothing" not in archlint("check").out
+    assert "template" not in archlint("check").out
 
 
 @pytest.mark.tier("ci")
@@ -304,7 +306,8 @@ def test_a_figure_that_a_manifest_cannot_say_costs_only_itself(archlint, reposit
     repository({"all.yaml": workload("api", 2).replace('"replicas"', rollout) + f"{head}spec: {scaler}\n"})
     result = archlint("check", "--from", "auto", ".")
     assert (result.code, "OPS093" in result.out.splitlines()[2]) == (0, True)
-    assert "`500%` is above 100%); left out" in result.err
+    assert "ignored `services.api.deploy.max_unavailable`" in result.err
+    assert "expected at most 100%, got `500%`)" in result.err
 
 
 def test_a_mistake_stands_before_a_choice(archlint, repository):

@@ -115,7 +115,7 @@ def test_of_routes_the_one_for_all_requests_holds(tmp_path: Path) -> None:
     found = imported(tmp_path, rule("VirtualService", spec))
     assert call(found) == {"timeout": "1s"}
     assert [remark.message for remark in found.remarks] == [
-        "VirtualService cart says other things for some requests to cart; left out"
+        "VirtualService 'cart' has routes to 'cart' with different settings, but only one was imported"
     ]
 
 
@@ -141,7 +141,7 @@ def test_what_nobody_calls_and_what_nobody_knows_is_told(tmp_path: Path) -> None
         SHOP + "---\napiVersion: v1\nkind: Service\nmetadata: {name: web, namespace: shop}\nspec: {selector: {}}\n"
     )
     messages = [remark.message for remark in imported(tmp_path, text, objects).remarks]
-    assert messages[-1].startswith("rules of Istio are about calls to web.shop, ghost, which no other source describes")
+    assert messages[-1].startswith("ignored the Istio rules for 'web.shop' and 'ghost', which no other file defines")
 
 
 def test_without_other_sources_hosts_are_services(tmp_path: Path) -> None:

@@ -44,7 +44,9 @@ def test_a_workload_that_is_not_there(tmp_path: Path) -> None:
         HEAD + "metadata: {name: one}\ncontainers: {c: {image: .}}\nresources: {o: {type: service, params: {name: x}}}"
     )
     found = imported(tmp_path, text)
-    assert [remark.message for remark in found.remarks] == ["the workload `x` is in no file that was read; left out"]
+    assert [remark.message for remark in found.remarks] == [
+        "ignored the workload 'x' because it isn't defined in these files"
+    ]
 
 
 @pytest.mark.parametrize(

@@ -25,7 +25,7 @@ def test_a_workspace_with_two_containers_of_one_name_is_refused(tmp_path: Path) 
     containers = [{"id": "2", "name": "A"}, {"id": "3", "name": "A"}]
     model = {"softwareSystems": [{"id": "1", "name": "S", "containers": containers}]}
     imported = drafted("structurizr", {"model": model}, tmp_path)
-    assert errors(imported) == ["two containers of `S` are named `A`"]
+    assert errors(imported) == ["two containers in 'S' are named 'A'"]
     assert imported.components == 0
 
 
@@ -33,7 +33,7 @@ def test_a_view_of_a_relationship_that_there_is_not_is_refused(tmp_path: Path) -
     model = {"softwareSystems": [{"id": "1", "name": "S"}]}
     views = {"systemContextViews": [{"key": "ctx", "relationships": [{"id": "9"}]}]}
     imported = drafted("structurizr", {"model": model, "views": views}, tmp_path)
-    assert errors(imported) == ["ctx shows the relationship 9, which the model does not have"]
+    assert errors(imported) == ["ctx shows relationship 9, which isn't in the model"]
 
 
 def test_systems_without_containers_anywhere_are_services(tmp_path: Path) -> None:
@@ -58,7 +58,7 @@ def test_several_environments_without_a_live_one_say_nothing_of_counts(tmp_path:
 def test_a_pattern_of_calm_is_refused(tmp_path: Path) -> None:
     pattern: dict[str, Any] = {"properties": {"nodes": {"prefixItems": []}, "relationships": {"prefixItems": []}}}
     assert errors(drafted("calm", pattern, tmp_path)) == [
-        "a pattern of CALM is a template, not an architecture: generate one from it"
+        "this is a CALM pattern, not an architecture; generate an architecture from it first"
     ]
 
 

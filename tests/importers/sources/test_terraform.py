@@ -146,8 +146,8 @@ def test_types_that_are_not_understood_are_told_once_each(tmp_path: Path) -> Non
     unknown = [resource("aws_finspace_kx_cluster", f"x{at}", {}) for at in range(3)]
     silent = [resource("aws_iam_role", "r", {}), resource("aws_vpc", "v", {}), resource("random_id", "i", {})]
     imported = imported_of(plan(*unknown, *silent), tmp_path)
-    assert [remark.message for remark in imported.remarks if "understood" in remark.message] == [
-        "aws_finspace_kx_cluster is not understood: x0, and 2 more"
+    assert [remark.message for remark in imported.remarks if "doesn't support" in remark.message] == [
+        "ignored 'x0' and 2 more because archlint doesn't support `aws_finspace_kx_cluster`"
     ]
 
 
@@ -232,7 +232,7 @@ def test_services_with_an_address_of_their_own_are_entries(tmp_path: Path) -> No
 def test_the_log_of_a_plan_is_told_from_a_plan(tmp_path: Path) -> None:
     log = '{"@level": "info", "@module": "terraform.ui", "terraform": "1.9.0"}\n' * 2
     (error,) = imported_of(log, tmp_path).errors
-    assert "give what `terraform show -json PLAN` prints" in error.message
+    assert "pass the output of `terraform show -json PLAN`" in error.message
 
 
 @pytest.mark.parametrize(
@@ -248,7 +248,7 @@ def test_what_terraform_has_to_print_first_is_answered_with_the_command(
     (found,) = import_sources([Asked("terraform", (str(tmp_path),))]).remarks
     assert command in found.message
     assert name in found.message
-    with pytest.raises(UsageError, match=r"describes a component: .*show -json"):
+    with pytest.raises(UsageError, match=r"no components found in .*: .*show -json"):
         check_from([Asked("terraform", (str(tmp_path),))], Request(today=datetime.date(2026, 11, 15)))
     (tmp_path / "plan.json").write_text(json.dumps(plan(resource("aws_sqs_queue", "mails", {}))), encoding="utf-8")
     both = import_sources([Asked("terraform", (str(tmp_path),))])

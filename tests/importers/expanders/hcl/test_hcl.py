@@ -152,7 +152,7 @@ def test_a_syntax_error_costs_its_block_and_is_named(searched):
     imported = searched({"cache.tf": CACHE, "db.tf": broken})
     assert nodes_of(imported) == {"sessions": 1}
     assert "nodes" not in imported.finished.data["datastores"]["orders"]
-    assert unread_of(imported) == [("db.tf", "Terraform file", "a syntax error in line 3")]
+    assert unread_of(imported) == [("db.tf", "Terraform file", "it has a syntax error on line 3")]
 
 
 @pytest.mark.parametrize(
@@ -246,10 +246,10 @@ def test_what_runs_and_cannot_be_drafted_is_recorded(searched):
     resource "pagerduty_service" "web" {}
     """
     assert [reason for _, _, reason in unread_of(searched({"main.tf": text}))] == [
-        "`mailer` is not in this repository",
-        "`rotator` is not in this repository",
-        "`docker_container` is not understood",
-        "`kubernetes_replication_controller_v1` is not understood",
+        "module 'mailer' is not in this repository",
+        "module 'rotator' is not in this repository",
+        "archlint doesn't support `docker_container`",
+        "archlint doesn't support `kubernetes_replication_controller_v1`",
     ]
 
 

@@ -140,4 +140,4 @@ def test_a_name_of_the_team_can_be_chosen(searched):
 def test_a_missing_module_of_another_environment_is_not_listed_as_not_read(searched):
     text = "".join(call(name, 1, f'env = "{name}"', "acme/shop/aws") for name in ("prod", "dev"))
     unread = searched({"main.tf": text}).inventory.of("unread")
-    assert [entry.reason for entry in unread] == ["`prod` is not in this repository"]
+    assert [entry.reason for entry in unread] == ["module 'prod' is not in this repository"]

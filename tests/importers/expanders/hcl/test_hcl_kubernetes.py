@@ -215,5 +215,7 @@ def test_only_the_root_of_production_is_deployed(searched):
 
 def test_what_is_not_drafted_is_named(searched):
     files = {"main.tf": WEB % ("", POD % "", "") + 'resource "kubectl_manifest" "more" { yaml_body = data.other.a.b }'}
-    assert [entry.reason for entry in searched(files).inventory.of("unread")] == ["the object of `more` is not known"]
+    assert [entry.reason for entry in searched(files).inventory.of("unread")] == [
+        "archlint can't tell which object 'more' creates"
+    ]
     assert {entry.advice for entry in searched(files, "terraform").inventory.of("unread")} == {"use `--from auto`"}

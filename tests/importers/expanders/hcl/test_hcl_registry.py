@@ -156,7 +156,7 @@ def test_a_module_that_is_elsewhere_is_drafted_from_usual_inputs_without_default
     drafted = imported.finished.data[section]
     assert list(drafted) == ["orders"]
     assert {key: drafted["orders"].get(key) for key in expected} == expected
-    assert [entry.reason for entry in imported.inventory.of("unread")] == ["`orders` is not in this repository"]
+    assert [entry.reason for entry in imported.inventory.of("unread")] == ["module 'orders' is not in this repository"]
 
 
 @pytest.mark.parametrize(

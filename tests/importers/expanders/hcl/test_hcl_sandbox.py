@@ -106,23 +106,23 @@ def doubled(step: str, times: int = 60) -> str:
         ({"main.tf": doubled('"${@}${@}"')}, "a value has more than"),
         ({"main.tf": doubled("[@, @]")}, "steps"),
         ({"main.tf": doubled('replace(@, "a", @)')}, "a value has more than"),
-        ({"main.tf": doubled("lower(@)", 600)}, "expressions wait for each other"),
+        ({"main.tf": doubled("lower(@)", 600)}, "expressions depend on each other"),
         ({"main.tf": QUEUE % "length(setproduct(range(999), range(999), range(999)))"}, "a value has more than"),
         ({"main.tf": QUEUE % "[for a in range(999) : sum([for b in range(999) : 1])]"}, "steps"),
         ({"main.tf": QUEUE % f'regex("(a+)+$", "{"a" * 60}b")'}, "a regular expression may take too long"),
         ({"main.tf": QUEUE % '"a"\ncount = 1000000000'}, "more than 1,000 instances"),
-        ({"main.tf": 'module "a" { source = "./" }\n' + QUEUE % '"a"'}, "modules call each other"),
+        ({"main.tf": 'module "a" { source = "./" }\n' + QUEUE % '"a"'}, "modules are nested more than"),
         ({"main.tf": 'module "a" {\n  source = "./"\n  count = 99\n}\n'}, "steps"),
         (
             {"main.tf": QUEUE % 'templatefile("a", {})', "a": '${templatefile("a", {})}'},
-            "expressions wait for each other",
+            "expressions depend on each other",
         ),
         (
             {
                 "main.tf": QUEUE % "var.name",
                 "terragrunt.hcl": 'inputs = read_terragrunt_config("terragrunt.hcl").inputs',
             },
-            "read each other",
+            "Terragrunt file references are nested",
         ),
     ],
 )

@@ -128,10 +128,10 @@ def test_what_a_missing_helper_would_print_is_unknown_and_not_absent(tmp_path):
 @pytest.mark.parametrize(
     ("template", "reason"),
     [
-        ("{{ if }}", "does not accept"),
-        ("{{ nosuchfunction 1 }}", "does not accept"),
+        ("{{ if }}", "invalid Helm template syntax"),
+        ("{{ nosuchfunction 1 }}", "invalid Helm template syntax"),
         ('{{- template "shop.secret" . }}', "helper"),
-        ("a: b: {{ 1 }}", "no YAML"),
+        ("a: b: {{ 1 }}", "doesn't render to valid YAML"),
         (b"\x00GITCRYPT\x00", "encrypted"),
     ],
 )

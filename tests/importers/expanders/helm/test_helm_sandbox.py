@@ -115,7 +115,7 @@ def test_no_dependency_leads_out_of_the_repository(tmp_path):
         ('{{ $a := "a" }}{{ range 99 }}{{ $a = print $a $a }}{{ end }}', "steps"),
         ("{{ $a := list 1 }}{{ range 99 }}{{ $a = concat $a $a }}{{ end }}", "steps"),
         ("{{ $a := list 1 }}{{ range 60 }}{{ $a = list $a $a }}{{ end }}{{ toYaml $a }}", "steps"),
-        ('{{ $a := dict }}{{ set $a "a" $a }}', "nested deeper"),
+        ('{{ $a := dict }}{{ set $a "a" $a }}', "data is nested more than"),
         ('{{ define "a" }}{{ include "a" . }}{{ end }}{{ include "a" . }}', "levels deep"),
         ('{{ define "a" }}{{ template "a" . }}{{ end }}{{ template "a" . }}', "levels deep"),
         ('{{ $a := "{{ tpl . . }}" }}{{ tpl $a $a }}', "levels deep"),
@@ -169,7 +169,7 @@ def test_an_archive_is_read_in_memory_and_without_its_links(tmp_path):
 
 @pytest.mark.parametrize(
     ("archive", "reason"),
-    [(gzip.compress(bytes(2 << 20), mtime=0), "more than 1 MiB"), (b"no archive", "no archive")],
+    [(gzip.compress(bytes(2 << 20), mtime=0), "more than 1 MiB"), (b"no archive", "isn't a chart archive")],
     ids=["large", "broken"],
 )
 def test_an_archive_has_limits(tmp_path, monkeypatch, archive, reason):

@@ -153,7 +153,7 @@ def test_named_workloads_and_subcharts_of_a_chart_elsewhere(tmp_path):
 
 def test_a_chart_that_installs_nothing_by_default_is_not_taken_for_read(tmp_path):
     files = {"chart/Chart.yaml": CHART, "chart/templates/web.yaml": f"{{{{ if .Values.web }}}}{WEB}{{{{ end }}}}"}
-    assert "switch off" in Rendered(tmp_path, files).unread["chart"]
+    assert "disable all workloads" in Rendered(tmp_path, files).unread["chart"]
 
 
 def test_controllers_of_app_template(tmp_path):

@@ -121,7 +121,7 @@ def test_variables_that_never_end_are_refused(searched, monkeypatch, custom):
     doubling = {f"v{at}": f"${{self:custom.v{at + 1}}}" * 2 for at in range(1, 30)}
     service = {"service": "a", "provider": {"name": "aws"}, "functions": "${self:custom.v0}"}
     imported = searched({"serverless.json": json.dumps({**service, "custom": custom | doubling})})
-    assert "refer to each other" in imported.inventory.of("unread")[0].reason
+    assert "variables are circular" in imported.inventory.of("unread")[0].reason
 
 
 def test_a_service_can_be_named(searched):

@@ -1148,12 +1148,12 @@ def test_deliveries(files, expected, searched):
 
 def test_deliveries_that_a_job_may_change_are_offered(searched):
     imported = searched(SIDEKIQ | {"app/jobs/mail.rb": "sidekiq_options retry: 2"})
-    assert "26 tries" in imported.offers["services.web.consumes[sidekiq-queues/web].dead_letter"]
+    assert "26 attempts" in imported.offers["services.web.consumes[sidekiq-queues/web].dead_letter"]
     assert not any("Sidekiq" in remark.message for remark in imported.remarks)
 
 
 def test_of_the_defaults_of_sidekiq_only_its_time_to_stop_is_a_warning(searched):
-    own = [one for one in checked(searched, SIDEKIQ).findings if "default of Sidekiq" in one.full_message]
+    own = [one for one in checked(searched, SIDEKIQ).findings if "Sidekiq's default" in one.full_message]
     assert {one.code for one in own if one.severity.name != "INFO"} == {"OPS096"}  # 25s, and Compose gives 10s
 
 
@@ -1162,8 +1162,10 @@ def test_drivers_without_a_timeout_are_one_information(searched):
     files["compose.yaml"] += f"  other: {{build: ., ports: ['81:80'], environment: {{DATABASE_URL: '{DB}'}}}}\n"
     (finding,) = (one for one in checked(searched, files).findings if one.code == "PRM092")
     assert finding.severity.name == "INFO"
-    assert "default of pgJDBC" in finding.full_message
-    assert any("other may wait" in related.message or "web may wait" in related.message for related in finding.related)
+    assert "pgJDBC's default" in finding.full_message
+    assert any(
+        "'other' may wait" in related.message or "'web' may wait" in related.message for related in finding.related
+    )
 
 
 @pytest.mark.parametrize(("command", "pool"), [(["bin/rails", "purge"], 5), (["psql", "-c", "vacuum"], None)])
@@ -1275,8 +1277,8 @@ def test_the_tries_of_the_aws_sdk_for_java(version, service, tries, searched):
 
 def test_a_default_that_is_no_fact_is_offered(searched):
     imported = searched(CASES["a data source that is built in code has no default"][0])
-    assert "is 10 by default" in imported.offers["services.web.calls[db].pool.size"]
-    assert any("Db.java may change it" in remark.message for remark in imported.remarks)
+    assert "defaults to 10" in imported.offers["services.web.calls[db].pool.size"]
+    assert any("Db.java may override it" in remark.message for remark in imported.remarks)
 
 
 def test_the_limit_of_a_store_in_its_mounted_file_counts(searched):
@@ -1347,7 +1349,7 @@ def test_an_ingress_that_repeats_writes(searched):
 
 
 @pytest.mark.tier("ci")
-@pytest.mark.parametrize(("folder", "said"), [("src/booking", "processes: 4"), ("src/typo", "is no folder")])
+@pytest.mark.parametrize(("folder", "said"), [("src/booking", "processes: 4"), ("src/typo", "is not a folder")])
 def test_the_configuration_names_the_folder(folder, said, searched):
     files = {f"src/booking/{name}": text for name, text in python("uvicorn app --workers 4", "uvicorn").items()}
     searched(pod({}) | files | {"archlint.toml": f'applications = {{web = "{folder}"}}\n'})

@@ -82,9 +82,9 @@ def test_an_api_leads_from_its_consumer_to_its_provider(tmp_path: Path) -> None:
         "web": {"calls": [{"to": "old"}, {"to": "orders"}]},
     }
     assert messages(found) == [
-        "note: `apiConsumedBy` of API old is no field of Backstage's model; read all the same",
-        "note: web needs `gone`, which no file describes; left out",
-        "note: no component provides or consumes the API nobody; left out",
+        "note: API 'old' sets `apiConsumedBy`, which isn't a Backstage field. It was read anyway",
+        "note: 'web' depends on 'gone', which isn't defined in any file, so the dependency is ignored",
+        "note: ignored APIs that no component provides or consumes: 'nobody'",
     ]
 
 
@@ -112,13 +112,14 @@ def test_the_technology_of_a_resource(tmp_path: Path, type_: str, more: str, tec
 
 def test_what_a_template_fills_in_is_no_component(tmp_path: Path) -> None:
     found = imported(tmp_path, entity("Component", "'${{ values.name }}'", "{type: service}"))
-    assert messages(found) == ["note: `${{ values.name }}` is to be filled in from a template; left out"]
+    assert messages(found) == ["note: ignored `${{ values.name }}` because it contains a template placeholder"]
 
 
 def test_an_entity_that_stands_twice_is_told(tmp_path: Path) -> None:
     found = imported(tmp_path, entity("Component", "web", "{type: service}") * 2)
     assert messages(found) == [
-        f"note: Component `web` stands in {tmp_path.as_posix()}/catalog-info.yaml:4 already; the first is kept"
+        f"note: Component 'web' is already defined in {tmp_path.as_posix()}/catalog-info.yaml:4, "
+        "so this duplicate is ignored"
     ]
 
 
@@ -126,11 +127,11 @@ def test_what_backstage_refuses_is_told(tmp_path: Path) -> None:
     text = entity("Component", "''") + entity("Component", "a b", "{type: service}") + entity("Skill", "x") * 2
     text += entity("Component", "web", "{}", ", annotations: {backstage.io/source-location: 'https://example.org'}")
     assert messages(imported(tmp_path, text)) == [
-        "error: an entity of kind Component has no `metadata.name`; left out",
-        "error: an entity of kind Component has a name that Backstage does not take: `a b`; left out",
-        "note: Component web has no `spec.type`, which Backstage asks for",
-        "note: `backstage.io/source-location` of Component web has no type, such as `url:`",
-        "note: 2 entities of kind Skill, which says nothing of components; left out",
+        "error: skipped an entity of kind Component because it has no `metadata.name`",
+        "error: skipped an entity of kind Component because it has a name that Backstage rejects: `a b`",
+        "note: Component 'web' doesn't set `spec.type`, which Backstage requires",
+        "note: `backstage.io/source-location` on Component 'web' is missing a type prefix such as `url:`",
+        "note: ignored 2 entities of kind Skill, which doesn't describe components",
     ]
 
 
@@ -144,9 +145,9 @@ def test_locations_are_followed_within_the_folder(tmp_path: Path) -> None:
     found = imported(tmp_path / "in", text)
     assert list(found.finished.data["services"]) == ["more"]
     assert messages(found) == [
-        "note: the location `../out.yaml` is not read: `../out.yaml` lies outside the folder; "
-        "give the folder that holds both",
-        "note: locations that lie elsewhere, or are patterns, are not read",
+        "note: skipped the location `../out.yaml` (`../out.yaml` is outside the input folder; "
+        "pass a folder that contains both files)",
+        "note: skipped locations that are remote or use wildcards",
     ]
 
 

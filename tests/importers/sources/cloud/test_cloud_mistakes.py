@@ -85,7 +85,7 @@ def notifying(key):
     ("text", "expected"),
     [
         (alarm(ERRORS, BALANCER), None),
-        (alarm(ERRORS), "exists only by LoadBalancer"),
+        (alarm(ERRORS), "is only published per `LoadBalancer`"),
         (alarm(ERRORS, None, 'treat_missing_data = "breaching"'), None),
         (alarm(ERRORS, None, "actions_enabled = false"), None),
         (alarm(ERRORS, None, "dimensions = var.hidden"), None),
@@ -93,38 +93,41 @@ def notifying(key):
         (alarm(ERRORS, "(var.hidden) = 1"), None),
         (alarm(ERRORS, "LoadBalancer = null"), None),
         (alarm(ERRORS, "LoadBalancer = var.hidden"), None),
-        (alarm(ERRORS, f"{BALANCER}, {GROUP}"), "has no dimension TargetGroup"),
-        (alarm(ERRORS, "LoadBalancer = aws_lb.web.arn"), "LoadBalancer is an ARN"),
-        (alarm(ERRORS, "LoadBalancer = aws_lb.web.id"), "LoadBalancer is an ARN"),
-        (alarm(ERRORS, "LoadBalancer = aws_lb.web.name"), "LoadBalancer is a name"),
+        (alarm(ERRORS, f"{BALANCER}, {GROUP}"), "has no `TargetGroup` dimension"),
+        (alarm(ERRORS, "LoadBalancer = aws_lb.web.arn"), "`LoadBalancer` dimension is set to an ARN"),
+        (alarm(ERRORS, "LoadBalancer = aws_lb.web.id"), "`LoadBalancer` dimension is set to an ARN"),
+        (alarm(ERRORS, "LoadBalancer = aws_lb.web.name"), "`LoadBalancer` dimension is set to a name"),
         (alarm(ERRORS, 'LoadBalancer = "app/web/50dc6c495c0c9188"'), None),
         (alarm(ERRORS, 'LoadBalancer = replace(aws_lb.web.arn, "/.*:loadbalancer./", "")'), None),
         (alarm(ERRORS, 'LoadBalancer = split("loadbalancer/", aws_lb.web.arn)[1]'), None),
         (alarm(ERRORS, 'LoadBalancer = element(split("loadbalancer/", aws_lb.web.arn), 1)'), None),
         (alarm(ERRORS, 'LoadBalancer = regex("app/.*", aws_lb.web.id)'), None),
-        (alarm(ERRORS, BALANCER, statistic="Average"), "Use the statistic Sum"),
+        (alarm(ERRORS, BALANCER, statistic="Average"), "Use the `Sum` statistic"),
         (alarm(ERRORS, BALANCER, statistic="Average", threshold=0), None),
-        (alarm("AWS/ApplicationELB/UnhealthyHostCount", f"{BALANCER}, {GROUP}"), "metric is AWS/ApplicationELB/UnH"),
+        (
+            alarm("AWS/ApplicationELB/UnhealthyHostCount", f"{BALANCER}, {GROUP}"),
+            "metric is named `AWS/ApplicationELB/UnH",
+        ),
         (alarm("AWS/ApplicationELB/TargetResponseTime", BALANCER, statistic="p95", threshold=500), "at most 60"),
         (alarm("AWS/Lambda/Errors"), None),
-        (alarm("AWS/Lambda/Errors", 'Function = "mailer"'), "has no dimension Function,"),
+        (alarm("AWS/Lambda/Errors", 'Function = "mailer"'), "has no `Function` dimension,"),
         (alarm("AWS/Lambda/Duration", FUNCTION, statistic="Maximum", threshold=60000), "at most 30,000"),
         (alarm("AWS/Lambda/Duration", FUNCTION, statistic="Maximum", threshold=30000), None),
         (alarm("AWS/States/ExecutionsFailed", 'StateMachineArn = "arn:aws:states:eu-west-1:1:stateMachine:a"'), None),
-        (alarm(DEPTH, "QueueName = aws_sqs_queue.work.id"), "QueueName is a URL"),
-        (alarm(SENT, 'QueueName = "failed"'), "does not count messages that a redrive policy moves"),
+        (alarm(DEPTH, "QueueName = aws_sqs_queue.work.id"), "`QueueName` dimension is set to a URL"),
+        (alarm(SENT, 'QueueName = "failed"'), "doesn't count messages that a redrive policy moves"),
         (alarm(SENT, 'QueueName = "work"'), None),
         (alarm(DISK, DATABASE, threshold=10, side="LessThan"), "only 10 bytes"),
         (alarm(DISK, DATABASE, threshold="10 * 1024 * 1024 * 1024", side="LessThan"), None),
         (alarm(DISK, DATABASE, threshold="var.hidden", side="LessThan"), None),
-        (BY_ID + provider("~> 5.40"), "is the resource ID"),
+        (BY_ID + provider("~> 5.40"), "is set to the resource ID"),
         (BY_ID + provider(">= 4.0, < 6"), None),
         (BY_ID, None),
         (log_filter() + alarm("Shop/Failures", None, 'unit = "Count"'), "published without a unit"),
         (log_filter('unit = "Count"') + alarm("Shop/Failures", None, 'unit = "Count"'), None),
-        (log_filter() + alarm("Shop/Failures", statistic="Maximum"), "Use the statistic Sum"),
+        (log_filter() + alarm("Shop/Failures", statistic="Maximum"), "Use the `Sum` statistic"),
         (alarm("Shop/Failures", None, 'unit = "Count"', statistic="Maximum"), None),
-        (notifying('"alias/aws/sns"'), "warning: The alarm watch reaches nobody"),
+        (notifying('"alias/aws/sns"'), "warning: Alarm 'watch' notifies nobody"),
         (notifying("var.hidden"), None),
     ],
 )
@@ -132,7 +135,7 @@ def test_alarms_of_terraform(found, text, expected):
     says(found("main.tf", SHOP + text, "OPS120"), expected)
 
 
-@pytest.mark.parametrize(("others", "expected"), [(3, "info: The alarm watch reaches nobody"), (2, None)])
+@pytest.mark.parametrize(("others", "expected"), [(3, "info: Alarm 'watch' notifies nobody"), (2, None)])
 def test_an_alarm_without_an_action(found, others, expected):
     paging = (alarm(ERRORS, BALANCER, "alarm_actions = [var.hidden]", name=f"other{at}") for at in range(others))
     says(found("main.tf", SHOP + alarm(ERRORS, BALANCER) + "".join(paging), "OPS120"), expected)
@@ -150,11 +153,11 @@ BY_URL, BY_NAME = "{Name: QueueName, Value: !Ref Work}", "{Name: QueueName, Valu
     ("metrics", "expected"),
     [
         (query(BY_NAME), None),
-        (query(BY_URL), "QueueName is a URL"),
-        (query(""), "exists only by QueueName"),
+        (query(BY_URL), "`QueueName` dimension is set to a URL"),
+        (query(""), "is only published per `QueueName`"),
         (query('{Name: QueueName, Value: !Select [5, !Split [":", !GetAtt Work.Arn]]}'), None),
         (query("!ImportValue dimension"), None),
-        (f"{query(BY_URL)}, {{Id: e, Expression: m * 2}}", "QueueName is a URL"),
+        (f"{query(BY_URL)}, {{Id: e, Expression: m * 2}}", "`QueueName` dimension is set to a URL"),
         (f"{query(BY_URL)}, {query(BY_NAME)}, {{Id: e, Expression: SUM(METRICS())}}", None),
         ("{Id: e, Expression: 'SELECT MAX(Errors) FROM SCHEMA(Shop)'}", None),
     ],
@@ -170,8 +173,8 @@ def test_alarms_of_a_stack(found, metrics, expected):
     ("text", "expected"),
     [
         (alarm(DEPTH, 'QueueName = "failed"'), None),
-        (alarm(SENT, 'QueueName = "failed"'), "Also: nothing watches the dead letters in failed"),
-        (alarm(DEPTH, 'QueueName = "work"') + DASHBOARD, "it has no alert"),
+        (alarm(SENT, 'QueueName = "failed"'), "Same cause: no alert on dead-letter queue 'failed'"),
+        (alarm(DEPTH, 'QueueName = "work"') + DASHBOARD, "but has no alert"),
     ],
 )  # fmt: skip
 def test_only_an_alarm_that_works_watches_dead_letters(found, text, expected):
@@ -186,12 +189,15 @@ OTHERS = "".join(alarm(ERRORS, BALANCER, name=f"other{at}") for at in range(3))
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
-        (SHOP + OTHERS, "warning: No alert comes before the disk of orders is full, and the disk does not grow"),
+        (SHOP + OTHERS, "warning: 'orders' has no disk space alert and no storage autoscaling"),
         (SHOP + alarm(ERRORS, BALANCER), None),
         (SHOP.replace("allocated_storage = 50", "allocated_storage = 50\nmax_allocated_storage = 99") + OTHERS, None),
         (SHOP + OTHERS + alarm(DISK, DATABASE, threshold=5e9, side="LessThan"), None),
         (SHOP + OTHERS + alarm(DISK, "DBInstanceIdentifier = var.hidden", threshold=5e9, side="LessThan"), None),
-        (SHOP + OTHERS + alarm(DISK, DATABASE, threshold=5, side="LessThan"), "Also: the disk of orders"),
+        (
+            SHOP + OTHERS + alarm(DISK, DATABASE, threshold=5, side="LessThan"),
+            "Same cause: 'orders' has no disk space alert",
+        ),
         (SHOP + block("aws_autoscaling_policy", "up") + OTHERS.replace("threshold =", SCALES), None),
         (SHOP + OTHERS + block("aws_db_event_subscription", "all"), None),
     ],
@@ -211,9 +217,9 @@ def destination(arn):
 @pytest.mark.parametrize(
     ("lines", "expected"),
     [
-        ((), "warning: mailer retries a bad record of its stream until that expires"),
-        (("maximum_retry_attempts = 2",), "when 3 tries have failed"),
-        (("maximum_record_age_in_seconds = 600",), "when it is too old"),
+        ((), "warning: 'mailer' retries a bad stream record until the record expires"),
+        (("maximum_retry_attempts = 2",), "after 3 failed attempts"),
+        (("maximum_record_age_in_seconds = 600",), "once it is too old"),
         (("maximum_retry_attempts = var.hidden",), None),
         (("maximum_record_age_in_seconds = var.hidden",), None),
         (("maximum_retry_attempts = 2", destination("aws_sqs_queue.failed.arn")), None),
@@ -232,11 +238,12 @@ def test_records_of_a_stream_that_fail(found, source, lines, expected):
 def test_a_stream_whose_function_is_in_other_files(found):
     ends = ("event_source_arn = aws_dynamodb_table.carts.stream_arn", 'function_name = "theirs"')
     text = block("aws_dynamodb_table", "carts") + block("aws_lambda_event_source_mapping", "poll", *ends)
-    says(found("main.tf", text, "OPS080"), "`destination_config`, and set `maximum_retry_attempts: 5`")
+    says(found("main.tf", text, "OPS080"), "`destination_config` at it, and set `maximum_retry_attempts: 5`")
 
 
 @pytest.mark.parametrize(
-    ("more", "expected"), [("", "when 1 try has failed"), (', destination_arn_on_failure = "arn:aws:s3:::lost"', None)]
+    ("more", "expected"),
+    [("", "after 1 failed attempt and"), (', destination_arn_on_failure = "arn:aws:s3:::lost"', None)],
 )
 def test_a_stream_of_the_module_for_functions(found, more, expected):
     poll = f"{{ event_source_arn = aws_kinesis_stream.clicks.arn, maximum_retry_attempts = 0{more} }}"
@@ -249,7 +256,7 @@ def test_a_stream_of_the_module_for_functions(found, more, expected):
 @pytest.mark.parametrize(
     ("more", "expected"),
     [
-        ("maximumRecordAgeInSeconds: 60", "when it is too old"),
+        ("maximumRecordAgeInSeconds: 60", "once it is too old"),
         ("maximumRetryAttempts: 2, destinations: {onFailure: 'arn:aws:sqs:eu-west-1:1:lost'}", None),
     ],
 )
@@ -304,7 +311,7 @@ Resources:
 @pytest.mark.parametrize(
     ("policies", "properties", "expected"),
     [
-        ("DeletionPolicy: Retain", "", "warning: Carts is kept when it leaves its stack"),
+        ("DeletionPolicy: Retain", "", "warning: 'Carts' is retained when removed from its stack"),
         ("DeletionPolicy: Retain", "PointInTimeRecoverySpecification: {PointInTimeRecoveryEnabled: true}", "info: "),
         ("DeletionPolicy: Retain", "DeletionProtectionEnabled: true", None),
         ("DeletionPolicy: Retain, UpdateReplacePolicy: Retain", "", None),
@@ -350,5 +357,5 @@ Resources:
   Work: {Type: AWS::SQS::Queue, Properties: {RedrivePolicy: {deadLetterTargetArn: !GetAtt Failed.Arn}}}
   Busy: {Type: AWS::CloudWatch::Alarm, Properties: {Namespace: AWS/EC2, MetricName: CPUUtilization}}
 """
-    says(found("template.yaml", text, "OPS080"), "it has no alert")
+    says(found("template.yaml", text, "OPS080"), "but has no alert")
     says(found("template.yaml", text + "  Full: {Type: AWS::CloudWatch::Alarm, Condition: HasTopic}\n", "OPS080"), None)

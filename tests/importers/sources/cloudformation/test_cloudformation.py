@@ -306,7 +306,7 @@ def test_functions_of_custom_resources_serve_no_request(tmp_path: Path) -> None:
     custom = {"Type": "Custom::Seed", "Properties": {"ServiceToken": {"Fn::GetAtt": ["Seeder", "Arn"]}}}
     imported = drafted({"Resources": {"Seeder": function, "Seed": custom, "Api": function}}, tmp_path)
     assert list(imported.finished.data["services"]) == ["Api"]
-    assert "Seeder serves CloudFormation alone" in str(imported.remarks[0])
+    assert "ignored 'Seeder' because it only backs CloudFormation" in str(imported.remarks[0])
 
 
 def test_containers_run_on_the_group_that_joins_their_cluster(tmp_path: Path) -> None:

@@ -198,7 +198,7 @@ def test_the_files_that_dotenv_asks_for(tmp_path: Path) -> None:
     )
     imported = imported_from(tmp_path)
     assert list(imported.finished.data["services"]) == ["tools", "web", "worker"]
-    assert messages(imported, "note")[0] == "x starts only with a profile (y); left out"
+    assert messages(imported, "note")[0] == "ignored 'x', which only starts with a Compose profile (y)"
 
 
 def test_where_everything_has_a_profile_all_of_it_is_drafted(tmp_path: Path) -> None:
@@ -223,7 +223,9 @@ services:
     )
     imported = imported_from(tmp_path)
     assert edges(imported.finished.data) == ["api -> db", "web -> api"]
-    assert messages(imported, "note") == ["web names `db`, but they share no network; left out"]
+    assert messages(imported, "note") == [
+        "'web' refers to 'db', but they don't share a network, so the call is ignored"
+    ]
 
 
 def test_what_lives_in_the_network_of_another_has_its_networks(tmp_path: Path) -> None:
@@ -406,8 +408,8 @@ def test_extends_in_a_circle_names_the_services(tmp_path: Path) -> None:
     )
     imported = imported_from(tmp_path)
     assert set(messages(imported, "error")) == {
-        "extends: services extend one another without an end: a -> b -> c -> d -> b",
-        "extends: services extend one another without an end: b -> c -> d -> b",
+        "failed to resolve `extends` (the chain is circular or too long: a -> b -> c -> d -> b)",
+        "failed to resolve `extends` (the chain is circular or too long: b -> c -> d -> b)",
     }
     assert sizes(imported.finished.data) == {"services": 2}
 
@@ -427,11 +429,14 @@ services:
     )
     errors = messages(imported_from(tmp_path / "in"), "error")
     assert errors == [
-        "extends: a extends `no`, which is not there",
-        "extends: `../out.yaml`: `../out.yaml` lies outside the folder; give the folder that holds both",
-        "extends: `gone.yaml`: cannot be read: No such file or directory",
-        "extends: `extends` does not say which service",
-        "extends: the file that `extends` names depends on a variable without a value",
+        "failed to resolve `extends` ('a' extends 'no', which doesn't exist)",
+        (
+            "failed to resolve `extends` (`../out.yaml`: `../out.yaml` is outside the input folder; "
+            "pass a folder that contains both files)"
+        ),
+        "failed to resolve `extends` (`gone.yaml`: can't read the file: No such file or directory)",
+        "failed to resolve `extends` (no service is specified)",
+        "failed to resolve `extends` (the file path depends on an unset variable)",
     ]
 
 
@@ -460,9 +465,9 @@ def test_includes(tmp_path: Path) -> None:
     assert imported.finished.data["services"]["a"]["replicas"] == 7
     assert edges(imported.finished.data) == ["b -> a"]
     circle, outside, gone = messages(imported, "error")
-    assert circle.startswith("include `../compose.yaml`: files include one another without an end: ")
-    assert "lies outside the folder" in outside
-    assert gone == "include `gone.yaml`: cannot be read: No such file or directory"
+    assert circle.startswith("failed to include `../compose.yaml` (includes are circular or nested too deeply: ")
+    assert "is outside the input folder" in outside
+    assert gone == "failed to include `gone.yaml` (can't read the file: No such file or directory)"
 
 
 def test_an_alias_bomb_is_refused(tmp_path: Path) -> None:

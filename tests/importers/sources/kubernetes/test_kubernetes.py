@@ -392,25 +392,25 @@ def test_memory_is_that_of_the_container_that_serves(tmp_path: Path) -> None:
         (
             "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: h, namespace: shop}\n"
             "spec: {scaleTargetRef: {kind: Deployment, name: gone}, maxReplicas: 3}\n",
-            "HorizontalPodAutoscaler h scales what these files do not describe",
+            "HorizontalPodAutoscaler 'h' targets a workload that isn't defined in these files",
         ),
         (
             "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: h, namespace: shop}\n"
             "spec: {scaleTargetRef: {kind: Deployment, name: web}, minReplicas: 3, maxReplicas: 3}\n",
-            "HorizontalPodAutoscaler h never scales: its bounds are one number",
+            "HorizontalPodAutoscaler 'h' never scales because its maximum isn't above its minimum",
         ),
         (
             deployment("odd", spec="strategy: {type: Sometimes}, "),
-            "Deployment odd has a strategy of deployment that Kubernetes does not know, and so is never updated",
+            "Deployment 'odd' has an invalid deployment strategy, so Kubernetes never updates it",
         ),
         (
             deployment("odd").replace("labels: {app: odd}", "labels: {app: even}"),
-            "Deployment odd selects labels that its own pods do not have",
+            "Deployment 'odd' has a selector that doesn't match its own pod labels",
         ),
         (
             "apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: i, namespace: shop}\n"
             "spec: {defaultBackend: {service: {name: gone, port: {number: 80}}}}\n",
-            "Ingress i leads to a Service that these files do not describe",
+            "Ingress 'i' routes to a Service that isn't defined in these files",
         ),
     ],
 )
@@ -433,7 +433,7 @@ def test_of_a_base_and_its_patch_the_fuller_is_read(tmp_path: Path) -> None:
     found = drafted(tmp_path, patch, deployment("web", spec="replicas: 2, "))
     assert found.finished.data["services"]["web"]["replicas"] == 2
     assert [note.partition(".yaml:")[0] for note in notes(found)] == [
-        f"Deployment web is described twice, also in {tmp_path.as_posix()}/1"
+        f"Deployment 'web' is also defined in {tmp_path.as_posix()}/1"
     ]
 
 
@@ -447,20 +447,20 @@ def test_templates_are_left_out_with_one_note(tmp_path: Path) -> None:
     found = drafted(tmp_path, deployment("web"))
     assert sizes(found) == {"services": 1}
     assert len(notes(found)) == 1
-    assert notes(found)[0].startswith("2 files, such as ")
+    assert notes(found)[0].startswith("skipped 2 unrendered templates, such as ")
     assert found.errors == ()
 
 
 def test_a_template_that_is_named_is_an_error(tmp_path: Path) -> None:
     path = tmp_path / "a.yaml"
     path.write_text("metadata: {name: {{ .Values.name }}}\n")
-    assert [error.message[:40] for error in imported(path).errors] == ["a template, which is no data yet: render"]
+    assert [error.message[:42] for error in imported(path).errors] == ["the file is an unrendered template; render"]
 
 
 def test_kinds_that_nobody_knows_make_one_note_each(tmp_path: Path) -> None:
     widget = "apiVersion: example.com/v1\nkind: Widget\nmetadata: {{name: w{0}}}\n---\n"
     found = drafted(tmp_path, deployment("web") + "".join(map(widget.format, range(3))))
-    assert notes(found) == ["objects of kind Widget (example.com) are not understood; 3 objects left out"]
+    assert notes(found) == ["ignored 3 objects of the unsupported kind Widget (example.com)"]
 
 
 @pytest.mark.parametrize(
@@ -591,4 +591,4 @@ def test_the_default_backoff_limit_repeats_a_known_write(tmp_path: Path, limit: 
     text = json.dumps({**data, "externals": {"bank": {}}})
     report = run(Request(today=datetime.date(2026, 11, 1), paths=("-",), stdin=text.encode(), select=("PRM070",)))
     assert [finding.severity for finding in report.findings] == severities
-    assert all("default of Kubernetes" in finding.full_message for finding in report.findings)
+    assert all("the Kubernetes default" in finding.full_message for finding in report.findings)

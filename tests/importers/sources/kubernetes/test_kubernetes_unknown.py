@@ -132,7 +132,11 @@ def judged(documents, folder):
         (route[1:2], tuple(key.replace("nodes", "replicas") for key in route[2:]), value)
         for route, value in facts(data)
     }
-    findings = {(finding.code, finding.summary) for finding in report.findings if finding.severity > INFO}
+    findings = {
+        (finding.code, finding.summary.replace("1 node", "1 replica"))
+        for finding in report.findings
+        if finding.severity > INFO
+    }
     return stated, findings
 
 

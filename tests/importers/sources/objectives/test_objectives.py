@@ -27,7 +27,7 @@ def test_a_quantile_that_the_manifest_does_not_know_is_said(tmp_path: Path) -> N
         "- {name: latency, objective: 97, sli: {events: {error_query: 'x_seconds_bucket{le=\"0.4\"}', total_query: x}}}"
     )
     found = imported("sloth", tmp_path, SLOTH + goal)
-    assert "a latency for 97% of requests" in str(found.remarks[0])
+    assert "its latency target covers 97% of requests" in str(found.remarks[0])
     assert found.finished.data["flows"] == {"use-shop": {"entry": "shop"}}
 
 

@@ -201,7 +201,7 @@ def test_each_call_site_is_one_finding_at_its_line(searched):
     found = duplicates()
     assert [(one.file, one.place.line) for one in found] == [("app/jobs/pay_job.rb", 5), ("app/jobs/pay_job.rb", 6)]
     assert {(one.severity, one.related[0].place.line) for one in found} == {(INFO, 3)}
-    assert "PayJob creates a transfer" in found[1].message
+    assert "'PayJob' job creates a transfer" in found[1].message
 
 
 def test_stated_harm_makes_a_payment_a_warning(searched):
