@@ -71,13 +71,13 @@ def _is_missed(key: str, workload: Workload, in_place: set[str]) -> bool:
 
 
 def _intended_key(key: str, valid_keys: tuple[str, ...], workload: Workload) -> str | None:
-    """Return the key that was probably meant, such as "replicas of a Deployment", or None."""
+    """Return the key that was probably meant, such as "the replicas field in a Deployment", or None."""
     home = _PROPER_PLACES[key]
     if home in ("a Deployment", "a StatefulSet"):
         home = f"a {workload.kind}"
         if key not in _KEYS[home]:
             return next((other for other in valid_keys if other.lower().endswith(key[-8:].lower())), None)
-    return f"{key} of {home}"
+    return f"the {key} field in {home}"
 
 
 def _places(workload: Workload) -> Iterator[tuple[str, Part]]:

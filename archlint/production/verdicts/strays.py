@@ -8,6 +8,7 @@ from difflib import get_close_matches
 from typing import Generic, TypeVar
 
 from archlint.production.certainty import is_certain
+from archlint.production.naming import name_object
 from archlint.production.objects import Object, Objects
 from archlint.production.placement import anti_affinities, is_placement_certain, kept_apart
 from archlint.production.selectors import Labelled, Selector, selector_of
@@ -39,7 +40,7 @@ class Strays(Generic[W]):
         )
         if intended is None:
             return None
-        instead = f"the {intended.item.plain_kind} {intended.item.name}"
+        instead = name_object(intended.item)
         return intended, NoEffect("scaleTargetRef", "no-target", target["name"].origin, instead)
 
     def budget(
