@@ -159,14 +159,14 @@ WRONG = [
     ("severity: error", "severity: warning", "expected .*'warning'"),
     ("services.web.replicas", "services.web", "expected .*'services.web', 4"),
     ("message: has 13", "message: has 14", "does not contain 'has 14'"),
-    ("message", "massage", "risky.expected.yaml: finding 1 has the unknown key `massage`; a finding states"),
-    ("    line: 4\n", "", "risky.expected.yaml: finding 1 has no `line`; a finding states"),
+    ("message", "massage", "risky.expected.yaml: finding 1 has the unknown key `massage`; required keys"),
+    ("    line: 4\n", "", "risky.expected.yaml: finding 1 has no `line`; required keys"),
     (RIGHT, "findings: [a text]", "finding 1 is not a mapping"),
     (RIGHT, "findings:", "its .expected.yaml is missing, or expects no finding"),
-    ("findings:", "today: 2026-11-15\nfindngs:", "has something other than"),
+    ("findings:", "today: 2026-11-15\nfindngs:", "expected a mapping with only"),
     (RIGHT, "", "its .expected.yaml is missing, or expects no finding"),
     (RIGHT, "findings: []", "its .expected.yaml is missing, or expects no finding"),
-    (RIGHT, "- a list", "has something other than"),
+    (RIGHT, "- a list", "expected a mapping with only"),
 ]
 
 
@@ -200,8 +200,8 @@ def test_every_finding_of_the_check_is_expected(fixtures: Fixtures) -> None:
         ("safe.yaml", HEAD + "  web: {replcas: 3}\n", "the safe manifest has errors: .*MAN002"),
         ("safe.yaml", HEAD + "  fail: {replicas: 3}\n", "ACM002 failed on service `fail`: RuntimeError: on cue"),
         ("risky.yaml", RISKY, "its .expected.yaml is missing"),
-        ("other.yaml", RISKY, "a fixture is named risky"),
-        ("safe2.expected.yaml", RIGHT, "no fixture has this name"),
+        ("other.yaml", RISKY, "fixtures must be named risky"),
+        ("safe2.expected.yaml", RIGHT, "no matching fixture"),
     ],
 )
 def test_a_fixture_that_says_nothing(fixtures: Fixtures, name: str, text: str, message: str) -> None:
@@ -213,7 +213,7 @@ def test_a_fixture_that_says_nothing(fixtures: Fixtures, name: str, text: str, m
 @pytest.mark.parametrize("folder", ["ACM009", "too-many-replicas"])
 def test_a_folder_of_no_check(fixtures: Fixtures, folder: str) -> None:
     fixtures.write("safe.yaml", HEAD + "  web: {replicas: 3}\n", code=folder)
-    with pytest.raises(Mismatch, match=f"there is no check {folder}"):
+    with pytest.raises(Mismatch, match=f"unknown check {folder}"):
         fixtures.verify()
 
 
@@ -243,9 +243,9 @@ def test_documentation_has_its_sections_and_examples(registry: Registry) -> None
     assert list(undocumented(whole)) == []
     assert list(examples_fail(whole, registry)) == []
     assert len(list(undocumented(bare))) == 8
-    assert "the summary is no sentence" in list(undocumented(bare))
+    assert "the summary must end with a full stop" in list(undocumented(bare))
     failures = list(examples_fail(bare, registry))
-    assert failures[0].startswith("`Risky:` is no valid manifest: ['MAN002 ")
+    assert failures[0].startswith("`Risky:` is not a valid manifest: ['MAN002 ")
     assert "`Risky:` does not fire" in failures
 
 
@@ -255,7 +255,7 @@ def test_the_command_verifies_folders_with_rules(capsys: pytest.CaptureFixture[s
     assert main(["--rules", str(example / "archlint_example" / "rules.yaml"), str(folder)]) == 1
     lines = capsys.readouterr().out.splitlines()
     assert lines[-2:] == ["passed: EXM101-risky", "passed: EXM101-safe"]
-    assert lines[0] == "failed: EXM001-risky: there is no check EXM001"
+    assert lines[0] == "failed: EXM001-risky: unknown check EXM001"
 
 
 def test_the_command_prints_what_a_check_says_now(capsys: pytest.CaptureFixture[str]) -> None:

@@ -75,7 +75,7 @@ def test_the_example_finds_with_its_options(environment: Environment, project: P
 def test_the_block_of_the_example_is_validated(environment: Environment, project: Path) -> None:
     (project / "archlint.yaml").write_text(MANIFEST.replace("monthly", "montly"))
     run = environment.archlint("check", "--format", "full", cwd=project)
-    assert "`montly` is not a field here; did you mean `monthly`? (`x-cost` of archlint-example-plugin)" in run.stdout
+    assert "Unknown field `montly`; did you mean `monthly`? (`x-cost` from archlint-example-plugin)" in run.stdout
     assert "archlint.yaml:10:27" in run.stdout
     assert run.returncode == exit_codes.FINDINGS
 
@@ -124,31 +124,32 @@ RAISES_AT_IMPORT = "raise RuntimeError('no licence')"
 CLASHES = CHECK.replace("BAD001", "LAW020")
 FAULTS = {
     "raises at import": (
-        RAISES_AT_IMPORT, exit_codes.USAGE, "plug-in own of archlint-bad 1.0 failed: RuntimeError: no licence",
+        RAISES_AT_IMPORT, exit_codes.USAGE, "plug-in own from archlint-bad 1.0 failed: RuntimeError: no licence",
     ),
-    "clashes": (CLASHES, exit_codes.USAGE, f"failed: `LAW020` is already a check of archlint {VERSION}"),
+    "clashes": (CLASHES, exit_codes.USAGE, f"failed: `LAW020` is already a check in archlint {VERSION}"),
     "clashes with another plug-in": (
         CHECK.replace("BAD001", "EXM001"), exit_codes.USAGE,
-        "plug-in example of archlint-example-plugin 1.0.0 failed: `EXM001` is already a check of archlint-bad 1.0",
+        "plug-in example from archlint-example-plugin 1.0.0 failed: `EXM001` is already a check in archlint-bad 1.0",
     ),
     "raises": (
         CHECK + "    raise KeyError('x')\n", exit_codes.INTERNAL,
-        "check BAD001 of archlint-bad 1.0 failed: failed on service `reports`: KeyError: 'x'",
+        "check BAD001 from archlint-bad 1.0 failed: failed on service `reports`: KeyError: 'x'",
     ),
     "changes the model": (
         CHECK + "    service.spec.zones.append('b')\n", exit_codes.INTERNAL,
-        "check BAD001 of archlint-bad 1.0 failed: changes the model, which is put back: a list of 1, now of 2",
+        "check BAD001 from archlint-bad 1.0 failed: modified the model: a list of 1, now of 2",
     ),
     "hangs": (
         CHECK + "    time.sleep(600)\n", exit_codes.INTERNAL,
-        "check BAD001 of archlint-bad 1.0 failed: took longer than 1.5 s and was stopped",
+        "check BAD001 from archlint-bad 1.0 failed: took longer than 1.5 s and was stopped",
     ),
     "ends the process": (
-        CHECK + "    raise SystemExit(0)\n", exit_codes.INTERNAL, "check BAD001 of archlint-bad 1.0 failed: failed on",
+        CHECK + "    raise SystemExit(0)\n", exit_codes.INTERNAL,
+        "check BAD001 from archlint-bad 1.0 failed: failed on",
     ),
     "is for another API": (
         "api_version = '9.0'\n" + CHECK.replace("from __future__ import annotations\n", ""), exit_codes.USAGE,
-        "plug-in own of archlint-bad 1.0 failed: `archlint_bad` is written for version 9.0 of the plug-in API",
+        "plug-in own from archlint-bad 1.0 failed: `archlint_bad` requires plugin API 9.0",
     ),
 }  # fmt: skip
 
@@ -175,7 +176,7 @@ def test_a_bad_plug_in_is_named_and_the_others_run(
 def test_bad_plug_ins_are_faults_of_the_listing(environment: Environment, site: Site, project: Path) -> None:
     site.plug_in("archlint-bad", RAISES_AT_IMPORT)
     run = environment.archlint("plugins", cwd=project, site=site.folder)
-    assert "fault: plug-in own of archlint-bad 1.0 failed: RuntimeError: no licence" in run.stdout
+    assert "fault: plug-in own from archlint-bad 1.0 failed: RuntimeError: no licence" in run.stdout
     assert run.returncode == exit_codes.USAGE
 
 
@@ -183,4 +184,4 @@ def test_a_rule_file_with_mistakes_is_wrong_usage(environment: Environment, proj
     (project / "rules.yaml").write_text(Path(RULES).read_text().replace("size(zones) >=", "size(zons) >="))
     run = environment.archlint("check", "--rules", "rules.yaml", cwd=project)
     assert (run.returncode, run.stdout) == (exit_codes.USAGE, "")
-    assert run.stderr == "error: rules.yaml:8:21: no variable `zons` here; did you mean `zones`?\n"
+    assert run.stderr == "error: rules.yaml:8:21: unknown variable `zons`; did you mean `zones`?\n"

@@ -126,17 +126,20 @@ def folder(tmp_path, monkeypatch):
 
 @pytest.mark.parametrize("traits", [Trait.PRACTICE, ("practice",), [], None])
 def test_what_is_no_tuple_of_traits_is_refused(traits):
-    with pytest.raises(ValueError, match="ACM001: `traits` is a tuple of members of `Trait`"):
+    with pytest.raises(ValueError, match="ACM001: `traits` must be a tuple of `Trait` members"):
         check("ACM001", "odd", severity=WARNING, traits=traits)
     report = lint(
         whole("services: {web: {replicas: 1}}"), registry=plug_in(by_replicas("ACM001", {1: {"traits": traits}}))
     )
-    assert "`traits` is a tuple of members of `Trait`" in report.faults[0].message
+    assert "`traits` must be a tuple of `Trait` members" in report.faults[0].message
 
 
 @pytest.mark.parametrize(
     ("declared", "message"),
-    [({"limit_kind": "soft"}, "`limit_kind` is one of hard, quota, "), ({"asks": "load"}, "`asks` is one of access, ")],
+    [
+        ({"limit_kind": "soft"}, "`limit_kind` must be one of hard, quota, "),
+        ({"asks": "load"}, "`asks` must be one of access, "),
+    ],
 )
 def test_an_unknown_word_is_refused(declared, message):
     with pytest.raises(ValueError, match=message):
@@ -185,7 +188,7 @@ datastores: {db: {}}
 """
     report = lint(whole(manifest), registry=plug_in(busy_store(*only_if(has_trait, Trait.GROWS_WITH_LOAD))))
     found = [(finding.exposure, finding.also_assumes) for finding in report.findings]
-    assert found == ([(3, ("only the load that is stated",))] if has_trait else [])
+    assert found == ([(3, ("no load beyond what is declared",))] if has_trait else [])
 
 
 @with_and_without
@@ -197,7 +200,9 @@ datastores: {db: {shards: 4, partition_key: {name: show, hottest: 50%}}}
 """
     judge = busy_store(Trait.GROWS_WITH_LOAD, *only_if(has_trait, Trait.PARTITION_LOAD))
     report = lint(whole(manifest), registry=plug_in(judge))
-    assert [finding.assumes for finding in report.findings] == (["web must serve its whole peak"] if has_trait else [])
+    assert [finding.assumes for finding in report.findings] == (
+        ["'web' must serve its full peak load"] if has_trait else []
+    )
 
 
 # Questions
@@ -395,7 +400,7 @@ def test_a_weakening_repeats_the_edit_of_another_finding_only_if_it_risks_data(h
 def test_a_weakening_of_unknown_effect_is_not_judged(traits, severity, is_judged):
     report = gate(EDITED, on_each_change("ACM001", *traits, severity=severity, finding={"severity": INFO}))
     advice = [verdict.advice for verdict in report.not_judged]
-    assert advice == ([] if is_judged else ["check it manually, see `archlint explain ACM001`"])
+    assert advice == ([] if is_judged else ["review it manually (see `archlint explain ACM001`)"])
 
 
 @with_and_without
@@ -422,7 +427,10 @@ def test_compose_has_no_key_against_a_single_instance(has_trait):
     findings = {1: {"remedy": "Run " + edit("replicas", 2) + " replicas."}}
     single = by_replicas("ACM001", findings, *only_if(has_trait, Trait.SINGLE_INSTANCE))
     (finding,) = lint(LIVE + COMPOSE, registry=plug_in(single)).findings
-    assert ("No key of Compose does that" in finding.remedy, not finding.advised) == (has_trait, has_trait)
+    assert ("Compose can't run replicas on multiple hosts" in finding.remedy, not finding.advised) == (
+        has_trait,
+        has_trait,
+    )
 
 
 # Ignores, waivers and baselines

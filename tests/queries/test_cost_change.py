@@ -65,7 +65,7 @@ def comment(tmp_path, monkeypatch, capsys):
 def test_the_total_before_and_after(comment, manifest):
     """730h x (5.696 - 0.152) = 4,047 USD more."""
     text = comment(STACK.replace("db.m6g.large", "db.m7i.16xlarge"), manifest=manifest)
-    assert "\nCost a month: 243 USD → 4,290 USD (+4,047 USD, most of it loans).\n" in text
+    assert "\nMonthly cost: 243 USD → 4,290 USD (+4,047 USD, mostly 'loans').\n" in text
 
 
 @pytest.mark.parametrize("manifest", [None, LIVE], ids=["files", "live"])
@@ -74,12 +74,12 @@ def test_a_second_production_has_its_own_line(comment, manifest):
         Path(name).mkdir()
         Path(name, "main.tf").write_text(STACK)
     text = comment(STACK.replace("= 2", "= 1"), manifest=manifest, file="prod-us/main.tf")
-    assert "Cost of prod-us a month: 243 USD → 183 USD" in text
-    assert text.count("Cost ") == 1
+    assert "Monthly cost of 'prod-us': 243 USD → 183 USD" in text
+    assert text.count("Monthly cost") == 1
 
 
 def test_a_real_saving_is_shown(comment):
-    assert "243 USD → 183 USD (-60.21 USD, most of it desk)" in comment(STACK.replace("= 2", "= 1"))
+    assert "243 USD → 183 USD (-60.21 USD, mostly 'desk')" in comment(STACK.replace("= 2", "= 1"))
 
 
 @pytest.mark.parametrize(
@@ -95,26 +95,26 @@ def test_a_real_saving_is_shown(comment):
     ],
 )
 def test_a_lost_price_is_named_and_is_no_saving(comment, old, new, part):
-    line = next(line for line in comment(STACK.replace(old, new)).splitlines() if line.startswith("Cost"))
-    assert line.startswith("Cost a month: 243 USD → not known. No price now: ")
+    line = next(line for line in comment(STACK.replace(old, new)).splitlines() if line.startswith("Monthly cost"))
+    assert line.startswith("Monthly cost: 243 USD → unknown. Unpriced after this change: ")
     assert part in line
 
 
 def test_a_lost_price_saves_nothing_for_a_flow_or_a_budget(comment):
     text = comment(STACK.replace("db.m6g.large", "db.z9.16xlarge"), manifest=TWO_FLOWS)
-    assert re.search(r"\| \d+ → not known \|", text)
+    assert re.search(r"\| \d+ → unknown \|", text)
     assert not re.search(r"\| \d+ → \d+ \|", text)
     assert "fixed" not in text
 
 
 def test_a_price_that_becomes_known_is_no_difference(comment):
     text = comment(STACK, before=STACK.replace("db.m6g", "db.z9"))
-    assert "→ 243 USD. No price before: loans (no list has a price of db.z9.large)." in text
+    assert "→ 243 USD. Unpriced before this change: 'loans' (no list has a price of db.z9.large)." in text
 
 
 def test_a_rename_costs_nothing(comment):
     before = STACK.replace("db.m6g", "db.z9")
-    assert "Cost a month" not in comment(before.replace('"loans"', '"lending"'), before=before)
+    assert "Monthly cost" not in comment(before.replace('"loans"', '"lending"'), before=before)
 
 
 def test_a_larger_size_of_each_family_costs_more():
@@ -139,7 +139,7 @@ def test_aurora_does_not_get_the_lower_price_of_rds(comment):
     manifest = "archlint: 1\nsystem: {name: library}\ndatastores:\n"
     manifest += "  loans: {technology: aurora, nodes: 2, settings: {instance_class: db.r6g.large}}"
     text = comment(manifest.replace("r6g", "r6gd"), manifest=manifest, file="archlint.yaml")
-    assert "→ not known. No price now: loans" in text
+    assert "→ unknown. Unpriced after this change: 'loans'" in text
 
 
 def test_the_cost_of_the_only_flow_is_not_said_twice(comment):
@@ -148,11 +148,11 @@ def test_the_cost_of_the_only_flow_is_not_said_twice(comment):
 
 def test_only_a_large_change_of_cost_is_in_the_open(comment):
     shown, _, folded = comment(STACK.replace("= 100", "= 110")).partition("<details>")
-    assert "Cost" not in shown
-    assert "Cost a month: 243 USD → 24" in folded
+    assert "Monthly cost" not in shown
+    assert "Monthly cost: 243 USD → 24" in folded
 
 
 def test_equal_sums_are_not_printed(comment):
     text = comment(STACK + 'module "store" {\n  source = "acme/store/aws"\n}\n')
-    assert "Cost a month: no price for " in text
+    assert "Monthly cost: no price for " in text
     assert "243" not in text

@@ -212,7 +212,7 @@ def test_the_system_that_sends_the_load_sets_the_month(tmp_path: Path) -> None:
     [
         ("load: {mean: 50/s}", "May be full earlier, because the peak is not fully known: web"),
         ("load: {peak: 190/s}", "The figures are of 2026-01-01: by the stated growth, web is full by now."),
-        ("ceilings: [{name: files, max: 10, use: 11}]", "whatever the load: web uses 11 of 10 files (LIM007)"),
+        ("ceilings: [{name: files, max: 10, use: 11}]", "whatever the load: 'web' uses 11 of 10 files (LIM007)"),
         ("load: {peak: 200/s}", "web is full at the stated peak."),
     ],
 )

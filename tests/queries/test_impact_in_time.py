@@ -288,12 +288,12 @@ def test_the_advice_for_a_full_pool_is_a_shorter_wait(ask):
 @pytest.mark.parametrize(
     ("name", "message"),
     [
-        ("web:0", "write how many instances fail, such as web:1"),
-        ("web:", "write how many"),
-        ("web:-1", "write how many"),
-        ("web:3", "web has only 2 at peak"),
-        ("db:1", "state the `nodes` of db"),
-        ("x:1", "only what has `replicas` or `nodes`"),
+        ("web:0", "expected the number of failed instances, such as web:1"),
+        ("web:", "expected the number of failed instances"),
+        ("web:-1", "expected the number of failed instances"),
+        ("web:3", "'web' runs only 2 instances at peak"),
+        ("db:1", "set `nodes` on 'db' first"),
+        ("x:1", "requires a component with `replicas` or `nodes`"),
         ("wep:1", "did you mean `web`"),
     ],
 )

@@ -108,7 +108,7 @@ def test_check_knows_that_a_full_memory_stops_the_flow(repair, is_reported):
     text = (SHOP % ("", "redis, memory: 360MB", "")).replace("peak: 50/s", "peak: 50/s, slo: 99.99%")
     text = text.replace("replicas: 4, runs_on: [vm]", f"replicas: 1, own: {{failures: 4/year, repair: {repair}}}")
     findings = lint(whole(text), select=("LAW120",)).findings
-    assert any(finding.component == "worker" and "refuses" in finding.message for finding in findings) == is_reported
+    assert any(finding.component == "worker" and "rejects" in finding.message for finding in findings) == is_reported
 
 
 @pytest.mark.parametrize(

@@ -238,7 +238,7 @@ def test_a_result_counts_only_for_its_claim(obligations, name, old, new):
     edit(old, new)
     assert states(obligations, name) == {name: "stale"}
     code, said = obligations("--record", "journal.json")
-    assert (code, "is of another claim" in said) == (2, True)
+    assert (code, "tested a claim that has since changed" in said) == (2, True)
     edit("proven: 2026-11-14", "proven: 2026-11-15")  # tested again by hand
     assert states(obligations, name) == {name: "proven"}
 
@@ -278,7 +278,7 @@ def test_a_run_without_all_steps_proves_nothing(obligations):
 def test_an_experiment_of_the_last_release_can_only_fail(obligations):
     old = Path(__file__).parents[2] / "cli" / "guard" / "written_by_0.1" / "proofs" / "failover-db.json"
     Path("p/old.json").write_text(old.read_text())
-    assert "of an older archlint" in obligations("--record", journal("old"))[1]
+    assert "came from an older archlint" in obligations("--record", journal("old"))[1]
     assert "failed: 2026-11-14" in obligations("--record", journal("old", ABORTED))[1]
 
 
@@ -347,7 +347,7 @@ def test_a_load_test_counts_only_with_the_limits_of_today(obligations):
     edit("p(99)<400", "p(99)<4000", "p/load-shop.js")
     assert "does not tell whether p99 <= 400ms for browse" in obligations("--record", summary())[1]
     edit("99.5%", "99.95%")
-    assert "is of another claim" in obligations("--record", summary())[1]
+    assert "tested a claim that has since changed" in obligations("--record", summary())[1]
 
 
 @pytest.mark.parametrize(

@@ -77,14 +77,14 @@ def test_regular_expressions_of_prometheus_are_taken(run, pattern):
 @pytest.mark.parametrize(
     ("line", "message"),
     [
-        ("convention = 'isto'", "archlint.toml:2:14: `isto` is no convention of metrics; did you mean `istio`?"),
+        ("convention = 'isto'", "archlint.toml:2:14: unknown metrics convention `isto`; did you mean `istio`?"),
         ("components.web.convention = 'isto'", "did you mean `istio`?"),
-        ("service = 'app=web'", '`app=web` is no value of `metrics.service`; write, for example, \'app="$name"'),
-        ("""failed = 'code=~"5(.."'""", "`5(..` in `metrics.failed` is no regular expression of Prometheus"),
-        ("""flows.buy = 'a="(", route=~"(?!/health).*"'""", "it cannot look ahead or behind"),
-        ("requests = 'a b'", "`a b` is no value of `metrics.requests`"),
+        ("service = 'app=web'", 'invalid value `app=web` for `metrics.service`; expected something like \'app="$name"'),
+        ("""failed = 'code=~"5(.."'""", "invalid Prometheus regex `5(..` in `metrics.failed`"),
+        ("""flows.buy = 'a="(", route=~"(?!/health).*"'""", "lookahead and lookbehind aren't supported"),
+        ("requests = 'a b'", "invalid value `a b` for `metrics.requests`"),
         ("histogramm = 'a'", "unknown key `histogramm`; did you mean `histogram`?"),
-        ("components = 5", "`metrics.components` takes a table, not an integer"),
+        ("components = 5", "`metrics.components` must be a table, got an integer"),
     ],
 )
 def test_a_mistake_in_the_mapping_is_named(run, line, message):

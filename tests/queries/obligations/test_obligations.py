@@ -149,7 +149,7 @@ def test_files_that_are_there_stay(folder, capsys):
     (folder / "proofs" / "failover-db.json").write_text("mine")
     _, out, err = run(capsys, "--write", "proofs")
     assert "wrote 5 files" in out
-    assert "kept 1 that may be edited by hand" in err
+    assert "kept 1 file that may have manual edits" in err
     assert (folder / "proofs" / "failover-db.json").read_text() == "mine"
 
 
@@ -167,7 +167,7 @@ def test_a_journal_becomes_a_date_of_the_manifest(folder, capsys):
     code, out, err = run(capsys, "--record", result)
     assert (code, (folder / "archlint.yaml").read_text()) == (0, SHOP)
     (new,) = re.findall(r"\+    failover: {automatic: true, (time: 25s, proven: 2026-11-14, fingerprint: \S+})", out)
-    assert "nothing is written; --apply changes archlint.yaml" in err
+    assert "dry run; use --apply to update archlint.yaml" in err
     run(capsys, "--record", result, "--apply")
     changed = SHOP.replace("time: 25s}", new)
     assert (folder / "archlint.yaml").read_text() == changed
@@ -183,7 +183,7 @@ def test_what_did_not_finish_shows_nothing(folder, capsys):
     run(capsys, "--write", "proofs")
     code, _, err = run(capsys, "--record", journal(folder, "failover-db", status="interrupted"))
     assert code == 2
-    assert "shows nothing: the experiment ended as `interrupted`; run it again" in err
+    assert "is inconclusive: the experiment ended as `interrupted`; run it again" in err
 
 
 @pytest.mark.parametrize("text", ["", "[]", "{}", '{"experiment": 1}', '{"archlint": {"proves": 3}, "metrics": 1}'])

@@ -43,7 +43,7 @@ def test_a_stated_availability_is_the_only_downtime(ask, own):
         f"{flow('99.9%')}services: {{web: {{replicas: 3, calls: [db]}}}}\ndatastores: {{db: {{nodes: 1, own: {own}}}}}"
     )
     (finding,) = (one for one in ask(text, "check")["findings"] if one["code"] == "LAW120")
-    assert "4.38h a year, 50% of the error budget" in finding["message"]  # 0.05% of 8,766h
+    assert "4.38h per year, or 50% of the error budget" in finding["message"]  # 0.05% of 8,766h
 
 
 @pytest.mark.parametrize(("failover", "loses_entries"), [(", failover: {automatic: true}", False), ("", True)])
@@ -52,7 +52,7 @@ def test_a_cache_that_fails_over_loses_no_entries_with_a_node(ask, failover, los
 caches: {{cards: {{technology: redis, nodes: 2, backed_by: db, hit_ratio: 96%{failover}}}}}
 datastores: {{db: {{nodes: 2, capacity: {{reads: 1500/s}}}}}}"""
     messages = [one["message"] for one in ask(text, "check")["findings"]]
-    assert any("50% of the entries" in message for message in messages) == loses_entries
+    assert any("50% of cache entries" in message for message in messages) == loses_entries
 
 
 @pytest.mark.parametrize(("rate", "used"), [("500/s", 0.25), ("3000/s", 1.5)])  # a shard takes 1,000 records a second

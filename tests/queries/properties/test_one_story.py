@@ -281,7 +281,7 @@ def test_a_region_that_stops_a_critical_flow_is_reported_without_an_objective():
     assert not lint(json.dumps(manifest), select=("LAW122",)).findings
     manifest["flows"]["buy"]["tier"] = "critical"
     assert [
-        "region north" in finding.message for finding in lint(json.dumps(manifest), select=("LAW122",)).findings
+        "region 'north'" in finding.message for finding in lint(json.dumps(manifest), select=("LAW122",)).findings
     ] == [True]
 
 
@@ -322,7 +322,7 @@ services: {web: {own: {availability: 100%}, calls: [{to: bank, share: 25%, timeo
 externals: {bank: {sla: 99.9%}}
 """)
     (finding,) = lint(text, select=("LAW120",)).findings
-    assert "2.19h a year, counting only the share of requests that need it" in finding.message
+    assert "2.19h of downtime per year (weighted by the share of requests that need it)" in finding.message
     table = ranking_text(ranking(Story(text).analyses))
     assert "8.8h" in table
     assert "the error budget counts only requests that fail" in table

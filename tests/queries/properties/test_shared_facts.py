@@ -138,7 +138,7 @@ datastores: {{db: {{capacity: {{reads: 150/s, writes: {writes}}}}}}}
 def test_a_single_point_names_the_stated_downtime_that_the_ranking_counts(ask):
     manifest = with_store("nodes: 1, own: {availability: 99.9%, repair: 1h}")
     (finding,) = ask(manifest, "check", "--select", "LAW120")["findings"]
-    assert "expected downtime is 8.77h a year" in finding["message"]
+    assert "Expected downtime is 8.77h per year" in finding["message"]
     assert ask(manifest, "impact")["sets"][0]["down"][0] == pytest.approx(8.766 * 3600, rel=0.01)
 
 

@@ -114,7 +114,7 @@ def test_text_of_users_stays_text(folder, capsys):
 
 def test_an_unknown_component_is_answered_with_those_that_are_there(folder, capsys):
     assert main(["runbook", "--of", "dbb"]) == 2
-    assert capsys.readouterr().err == "error: no component dbb; there are db, prices, psp, web\n"
+    assert capsys.readouterr().err == "error: unknown component 'dbb'; expected one of db, prices, psp, web\n"
 
 
 def test_a_service_is_judged_by_what_its_users_see(pages):
@@ -130,7 +130,7 @@ def test_a_service_goes_back_before_it_grows(pages):
 
 def test_weak_points_that_the_checks_report_stand_on_the_page(pages):
     (risk,) = (text for text in texts(pages["db"], "risks") if "LAW120" in text)
-    assert risk.startswith("db has 1 node")
+    assert risk.startswith("'db' has only 1 node")
 
 
 def test_a_manual_takeover_says_what_it_costs(folder, capsys):

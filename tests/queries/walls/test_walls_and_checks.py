@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime
 import random
-import re
 from functools import cache
 from pathlib import Path
 
@@ -51,7 +50,7 @@ def reports(request, wall, at):
     report = run(replace(request, select=hiding(wall.code), scale_load=f"{at:.9f}x"))
     report = replace(report, findings=[one for one in report.findings if one.code == wall.code])
     if wall.code == "LAW022":
-        found = (one for one in report.findings if re.search(f" to {wall.component}[ ,;]", one.message))
+        found = (one for one in report.findings if f" to '{wall.component}'" in one.message)
         return any(one.path.endswith("pool.size") or not wall.by_load for one in found)
     if wall.resource == "connections":
         return any(one.component == wall.component and "connections" in one.message for one in report.findings)
