@@ -587,7 +587,9 @@ RENAMED: dict[str, dict[str, str]] = {
     "archlint.checks.single_points": {
         "domain_finding": "archlint.checks.laws.failures.single_points.messages.domain_finding",
         "is_run_here": "archlint.checks.laws.failures.single_points.causes.is_run_here",
+        "listed": "archlint.compat.single_points.listed",
         "severity_of": "archlint.checks.laws.failures.single_points.severities.severity_of",
+        "what_it_stops": "archlint.compat.single_points.what_it_stops",
     },
     "archlint.checks.skew": {
         "FAIR": "archlint.checks.limits.partitions.keys.FAIR",
