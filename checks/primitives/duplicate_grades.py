@@ -166,7 +166,7 @@ SEVERITIES: tuple[Grade[Duplicate], ...] = (
         "the job may never run",
         lambda duplicate: isinstance(duplicate.cause, JobRetry),
     ),
-    Grade(WARNING, "a keyed write comes first, and states no `guard`", "it may stop the repeat", _may_be_guarded),
+    Grade(WARNING, "a keyed write comes first, with `guard` not set", "it may stop the repeat", _may_be_guarded),
     Grade(
         WARNING,
         "a stated protection falls short",

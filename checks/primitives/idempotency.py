@@ -70,7 +70,7 @@ def retry_without_idempotency(call: Call, analyses: Analyses) -> Iterator[Findin
     | warning  | only a default repeats it                                | the default may be changed  |
     | warning  | a fallback, another provider, a conflict, or a lost lock | it takes a rare failure     |
     | warning  | a resent request or a timer, and the harm is not known   | most of these change little |
-    | warning  | a keyed write comes first, and states no `guard`         | it may stop the repeat      |
+    | warning  | a keyed write comes first, with `guard` not set          | it may stop the repeat      |
     | warning  | a stated protection falls short                          | it stops some duplicates    |
     | warning  | the protection is not stated                             | the code may have one       |
     | error    | the protection is `none`                                 | the write will happen twice |
@@ -151,7 +151,7 @@ def duplicate_delivery_unhandled(consume: Consume, analyses: Analyses) -> Iterat
     | warning  | all stated calls only read                                             | it may do more than that    |
     | warning  | only a default repeats it                                              | the default may be changed  |
     | warning  | a job's payment in the source, with `duplicates: harmful`              | the job may never run       |
-    | warning  | a keyed write comes first, and states no `guard`                       | it may stop the repeat      |
+    | warning  | a keyed write comes first, with `guard` not set                        | it may stop the repeat      |
     | warning  | a stated protection falls short                                        | it stops some duplicates    |
     | warning  | the protection is not stated                                           | the code may have one       |
     | error    | the protection is `none`                                               | the write will happen twice |

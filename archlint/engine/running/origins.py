@@ -349,7 +349,7 @@ def _describe_origin(origin: FigureOrigin) -> str:
 def _describe_assumptions(assumed: list[Figure], finding: Finding) -> str:
     """Return a phrase that lists the assumed figures.
 
-    Example: `an estimate of flows.buy.peak and the default of HikariCP for calls[db].pool.size`.
+    Example: "an estimated value for `flows.buy.peak` and HikariCP's default for `calls[db].pool.size`".
     """
     # If a field of the finding's own call or consumer is listed, leave out the same field of the others.
     fields = tuple(f"].{_short_route(figure, finding)}" for figure in assumed)
