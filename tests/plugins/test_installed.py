@@ -137,7 +137,8 @@ FAULTS = {
     ),
     "changes the model": (
         CHECK + "    service.spec.zones.append('b')\n", exit_codes.INTERNAL,
-        "check BAD001 from archlint-bad 1.0 failed: modified the model: a list of 1, now of 2",
+        "check BAD001 from archlint-bad 1.0 failed: modified the model: a list (length 1, now 2). "
+        "The change was reverted",
     ),
     "hangs": (
         CHECK + "    time.sleep(600)\n", exit_codes.INTERNAL,

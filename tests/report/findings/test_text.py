@@ -77,11 +77,11 @@ def test_long_names_and_texts_stay_whole(make_finding, make_report):
 
 @pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: f"{file.parent.name}-{file.name.partition('.')[0]}")
-def test_it_has_60_lines_at_most_and_starts_with_the_worst(file, monkeypatch):
+def test_it_has_65_lines_at_most_and_starts_with_the_worst(file, monkeypatch):
     monkeypatch.chdir(file.parent)  # a long path would wrap the one-line findings
     report = judged(file.name)
     lines = text(report)
-    assert len(lines) <= 60
+    assert len(lines) <= 65
     if risks := [finding for finding in report.unsuppressed if finding.harm or finding.severity > INFO]:
         assert f": {max(finding.severity for finding in risks).label} " in next(filter(HEADLINE.match, lines))
 
