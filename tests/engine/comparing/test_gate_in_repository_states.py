@@ -193,7 +193,7 @@ def test_a_writer_who_checks_out_only_the_pages_can_commit(archlint, form, is_pa
     monkeypatch.setenv("PRE_COMMIT", "1")
     assert verdict(archlint) == PASSED
     result = archlint(*GATE)
-    assert result.out.endswith("Passed.\n")
+    assert result.out.endswith("Passed: no new findings since HEAD.\n")
     assert "is no longer checked" not in result.err
     assert form.text is MANIFEST or verdict(archlint, "--from", "auto") == PASSED
 

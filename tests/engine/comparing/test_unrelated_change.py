@@ -14,7 +14,7 @@ from archlint.engine import session
 pytestmark = pytest.mark.tier("ci")
 
 HOOK = ("check", "--new-since", "HEAD", "--fail-on", "warning", "--allow-new-ignores")
-PASSED = "no finding is new since HEAD. Passed.\n"
+PASSED = "Passed: no new findings since HEAD.\n"
 MANIFEST = """\
 archlint: 1
 system: {name: shop}

@@ -201,7 +201,7 @@ def test_a_path_counts_in_the_change_that_adds_or_drops_it(company, before, afte
 @pytest.mark.parametrize(
     ("text", "reason"),
     [
-        (None, "was not read"),
+        (None, "wasn't read"),
         (BILLING.replace("archlint: 1", "archlint: 2"), "needs a newer archlint"),
         (BILLING.replace("replicas: 6", "warm_pool: 6"), "is invalid"),
         ("{[", "is invalid"),
