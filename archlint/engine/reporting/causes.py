@@ -18,6 +18,7 @@ from archlint.engine.running.visiting import is_built_in
 from archlint.phrases import abridged
 from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Severity, Topic
 from archlint.production.identity import KUBERNETES
+from archlint.production.naming import name_address
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -250,7 +251,7 @@ def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> 
     Return "" if that is also the place of the finding.
     """
     if repeat.address is not None and (repeat.address.format != KUBERNETES or not repeat.component):
-        return "" if repeat.address == finding.address else str(repeat.address)
+        return "" if repeat.address == finding.address else name_address(repeat.address)
     if repeat.component != finding.component:
         return f"'{repeat.component}'" if repeat.component else ""
     item = repeat.path[: repeat.path.rfind("]") + 1]
