@@ -438,8 +438,8 @@ MODULES = {
             "= var.days\n  kms_key_id = aws_kms_key.db.arn",
             "`aws_kms_key.db` is used in main.tf",
         ),
-        ("db/main.tf", "{}", '{}\nvariable "size" {}', "`db` is missing the required input `size`"),
-        ("main.tf", "  days =", "  size = 1\n  days =", "`db` has no input named `size`"),
+        ("db/main.tf", "{}", '{}\nvariable "size" {}', "module 'db' is missing the required input `size`"),
+        ("main.tf", "  days =", "  size = 1\n  days =", "module 'db' has no input named `size`"),
         ("db/main.tf", "{}", '{}\nvariable "size" { default = null }', ""),
         ("db/main.tf", "= var.days", '= var.days # var.old\n  tags = { note = "see local.old" }', ""),
         ("db/main.tf", "= var.days", "= var.days\n  tags = { for module in [{ a = 1 }] : 1 => module.a }", ""),
@@ -921,10 +921,10 @@ def test_queues_are_named_once_and_without_routes(archlint):
     resources["Send"] = {"Type": "AWS::Serverless::Function", "Properties": function}
     write({"template.json": json.dumps({"Transform": "AWS::Serverless-2016-10-31", "Resources": resources})})
     text = archlint("check", *FILES, "--select", "PRM072,OPS082", "--format", "concise").out
-    assert "this assumes the default of Lambda for batch" in text
+    assert "Assumes Lambda's default for `batch`" in text
     assert "consumes[" not in text
-    assert "Send gets some messages of Mail more than once" in text
-    assert "Also in its messages from Sms\n" in text
+    assert "'Send' sometimes receives duplicate messages from 'Mail'" in text
+    assert "Also applies to its messages from 'Sms'\n" in text
 
 
 def test_an_objective_that_goes_turns_no_warning_into_information(gate):

@@ -212,7 +212,9 @@ def test_an_edit_that_is_equal_in_two_productions_may_harm_only_the_second(gate)
     edit("base/web.yaml", ": 6", ": 4")
     (finding,) = gate(*FILES)
     assert finding["code"] == "LIM190"
-    assert finding["message"].endswith("keeps 4 of 4 replicas, so none of their nodes can be drained (in prod-us)")
+    assert finding["message"].endswith(
+        "requires 4 of 4 replicas to stay available, so none of their nodes can be drained (in 'prod-us')"
+    )
 
 
 def application_files(*names: str) -> dict[str, str]:
