@@ -192,8 +192,16 @@ def partitions_of(component: Component) -> int | None:
     if count is None and isinstance(component, Topic) and behaves(component, "calls-partitions-shards"):
         count = stated(component.broker.spec, "shards")
     if count is None and does(component, "writes-on-every-node") and (nodes := stated(component.spec, "nodes")):
-        count = nodes // (stated(component.spec, "replication.factor") or 1)  # a key is on that many nodes of the ring
+        count = nodes // (_replication_factor(component) or 1)  # a key is on that many nodes of the ring
     return count if isinstance(count, int) else _shards_of_cluster(component)
+
+
+def _replication_factor(component: Component) -> int | None:
+    """Return the declared number of replicas of each key. It is 1 with `replication: none`."""
+    factor = stated(component.spec, "replication.factor")
+    if factor is None:
+        return None
+    return 1 if factor == NONE else int(factor)
 
 
 def _shards_of_cluster(cache: Component) -> int | None:
@@ -205,7 +213,7 @@ def _shards_of_cluster(cache: Component) -> int | None:
         return nodes
     if mode_of(cache) != "cluster" or not (isinstance(cache, Cache) or behaves(cache, "commits-by-partition")):
         return None
-    copies = stated(cache.spec, "replication.factor")
+    copies = _replication_factor(cache)
     return max(1, nodes // copies) if copies else max(nodes // 2, min(nodes, _FEWEST_SHARDS))
 
 
