@@ -10,7 +10,7 @@ from archlint.testing import lint
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 HEAD = "archlint: 1\nsystem: {name: shop}\n"
-BY_DEFAULT = re.compile(r"(?<!reserved )by default|the default|\(default\)|default of")
+BY_DEFAULT = re.compile(r"(?<!reserved )by default|(?:[Tt]he|\ba|'s) default|\(default\)|default of|defaults to")
 
 
 @pytest.mark.tier("ci")

@@ -160,4 +160,4 @@ def test_each_fix_names_a_queue_by_its_short_label(monkeypatch) -> None:
 
 def test_a_drafted_queue_has_the_name_of_its_file() -> None:
     remedies = [finding.remedy for finding in lint(DRAFTED_QUEUE, registry=REGISTRY).findings]
-    assert "Set the `message_retention_seconds` of dead to 864000 or more." in remedies
+    assert "Set `message_retention_seconds` on 'dead' to 864000 or more." in remedies

@@ -16,7 +16,7 @@ from archlint.knowledge import parsing
 ENGINE = Path(engine.__file__).parent
 ERRORS = "findings/manifest_errors.py"
 CODE = re.compile(r"\b[A-Z]{3}[0-9]{3}\b")
-ADVICE = ("configuration/keys.py", "LIM005 alone looks ahead: state its `months` under `checks`")
+ADVICE = ("configuration/keys.py", "only LIM005 forecasts growth, so set its `months` option under `checks`")
 """A message that tells users where an option is. Nothing is decided by it."""
 
 

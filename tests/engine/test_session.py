@@ -148,7 +148,7 @@ def test_two_systems_of_one_name(registry: Registry) -> None:
     report = run(registry)
     assert [c for c in codes(report) if c[0] != "ACM002"] == [("MAN003", "b.archlint.yaml", 2)]
     (second,) = [finding for finding in report.findings if finding.code == "MAN003"]
-    assert second.message == "Two systems are named `shop`; the first is in a.archlint.yaml"
+    assert second.message == "Duplicate system name 'shop'; first defined in a.archlint.yaml"
     (related,) = second.related
     assert (related.file, related.place.line, related.place.column) == ("a.archlint.yaml", 2, 16)
     assert {finding.file for finding in report.findings if finding.code == "ACM002"} == {"a.archlint.yaml"}
@@ -159,13 +159,13 @@ def test_standard_input(registry: Registry) -> None:
     assert {finding.file for finding in report.findings} == {"<stdin>"}
     report = run(registry, "-", stdin=SHOP.encode(), stdin_filename="a/b.yaml")
     assert {finding.file for finding in report.findings} == {"a/b.yaml"}
-    with pytest.raises(UsageError, match="takes no further path"):
+    with pytest.raises(UsageError, match="can't be combined with other paths"):
         run(registry, "-", "x.yaml", stdin=b"")
 
 
 def test_nothing_found(registry: Registry) -> None:
     Path("other.yaml").write_text(SHOP)
-    with pytest.raises(UsageError, match=r"^no manifest below \.: a manifest is named archlint\.yaml or"):
+    with pytest.raises(UsageError, match=r"^no manifest found in \.: expected archlint\.yaml or"):
         run(registry)
     report = run(registry, allow_empty=True)
     assert (report.findings, report.summary.files, exit_code(report)) == ((), 0, exit_codes.CLEAN)
@@ -193,7 +193,7 @@ def test_workspace_widens_to_the_repository(registry: Registry, monkeypatch: pyt
 
 
 def test_an_unknown_profile_is_wrong_usage(registry: Registry) -> None:
-    with pytest.raises(UsageError, match="`lenient` is no profile; choose one of starter, standard, strict"):
+    with pytest.raises(UsageError, match="unknown profile `lenient`; expected one of starter, standard, strict"):
         run(registry, profile="lenient")
 
 

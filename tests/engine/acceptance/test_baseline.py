@@ -341,21 +341,24 @@ def good(old: str = "", new: str = "") -> str:
 @pytest.mark.parametrize(
     ("rows", "message"),
     [
-        ("[", r":2:1: no JSON: expecting value"),
-        (f"[\n{GOOD}\n<<<<<<< ours\n{GOOD}]", r":3:1: no JSON: expecting ',' delimiter \(a conflict of a merge\?\)"),
-        (f"[\n{GOOD},\n  3]", r":3:3: an entry is a mapping"),
-        (f"[{GOOD},\n{GOOD}]", r":2:1: v1:1 stands twice"),
-        (f"[\n  {good('exposure', 'exposre')}]", r":2:3: `exposre` is no key of an entry; did you mean `exposure`"),
-        (f"[{good(': 1,', ': -1,')}]", r":1:29: `exposure` is a number from 0, or null, not -1"),
-        (f"[{good(': 1,', ': true,')}]", r":1:29: `exposure` is a number from 0, or null, not true"),
-        (f"[{good(': 1,', ': 1e999,')}]", r":1:29: `exposure` is a number from 0, or null, not Infinity"),
-        (f"[{good(': 1,', ': NaN,')}]", r":1:1: no baseline: NaN is no number of JSON"),
-        (f"[{good('info', 'fatal')}]", r"`severity` is one of error, warning, info, not \"fatal\""),
-        (f"[{good('null', '3')}]", r"`reason` is a text, or null, not 3"),
+        ("[", r":2:1: invalid JSON: expecting value"),
+        (
+            f"[\n{GOOD}\n<<<<<<< ours\n{GOOD}]",
+            r":3:1: invalid JSON: expecting ',' delimiter \(unresolved merge conflict\?\)",
+        ),
+        (f"[\n{GOOD},\n  3]", r":3:3: each entry must be an object"),
+        (f"[{GOOD},\n{GOOD}]", r":2:1: duplicate fingerprint v1:1"),
+        (f"[\n  {good('exposure', 'exposre')}]", r":2:3: unknown key `exposre` in an entry; did you mean `exposure`"),
+        (f"[{good(': 1,', ': -1,')}]", r":1:29: `exposure` must be a non-negative number or null, got -1"),
+        (f"[{good(': 1,', ': true,')}]", r":1:29: `exposure` must be a non-negative number or null, got true"),
+        (f"[{good(': 1,', ': 1e999,')}]", r":1:29: `exposure` must be a non-negative number or null, got Infinity"),
+        (f"[{good(': 1,', ': NaN,')}]", r":1:1: invalid baseline: NaN is not a valid JSON number"),
+        (f"[{good('info', 'fatal')}]", r"`severity` must be one of error, warning, info, got \"fatal\""),
+        (f"[{good('null', '3')}]", r"`reason` must be a string or null, got 3"),
         ("[" + good('"system": "s", ') + "]", r"`system` is missing"),
-        ("[" + good('"C"', "7") + "]", r"`code` is a text, not 7"),
-        ("{}", r':1:1: no baseline: it is a mapping with "version" and "findings"'),
-        ("[" * 100_000, r": no (JSON|baseline): "),
+        ("[" + good('"C"', "7") + "]", r"`code` must be a string, got 7"),
+        ("{}", r':1:1: expected an object with "version" and "findings"'),
+        ("[" * 100_000, r": invalid (JSON|baseline): "),
     ],
 )
 def test_a_malformed_file_is_refused_with_its_place(rows: str, message: str) -> None:
@@ -367,17 +370,17 @@ def test_a_malformed_file_is_refused_with_its_place(rows: str, message: str) -> 
 @pytest.mark.parametrize(
     ("content", "message"),
     [
-        (b"", r":1:1: no JSON: expecting value"),
-        (b"[]", r":1:1: no baseline: it is a mapping"),
-        (b'{"version": 2, "findings": []}', r":1:1: version 2 is none that this archlint reads \(1\)"),
-        (b'{"version": true, "findings": []}', r":1:1: version true is none"),
-        (b'{"version": 1, "findings": [], "x": 1}', r":1:1: `x` is no key of a baseline"),
-        (b'{"version": 1,\n "\xff": []}', r":2:3: not UTF-8"),
+        (b"", r":1:1: invalid JSON: expecting value"),
+        (b"[]", r":1:1: expected an object"),
+        (b'{"version": 2, "findings": []}', r":1:1: unsupported baseline version 2 \(expected 1\)"),
+        (b'{"version": true, "findings": []}', r":1:1: unsupported baseline version true"),
+        (b'{"version": 1, "findings": [], "x": 1}', r":1:1: unknown key `x`"),
+        (b'{"version": 1,\n "\xff": []}', r":2:3: invalid UTF-8"),
     ],
 )
 def test_what_is_no_baseline_is_refused_with_its_place(content: bytes, message: str) -> None:
     Path(FILE).write_bytes(content)
-    with pytest.raises(UsageError, match=rf"^{FILE}{message}.*; fix it, or delete it and create a new one$"):
+    with pytest.raises(UsageError, match=rf"^{FILE}{message}.*[.?] Fix the baseline, or delete and recreate it$"):
         read_baseline(FILE, load_registry())
 
 
@@ -389,7 +392,7 @@ def test_a_mark_of_the_byte_order_and_other_ends_of_lines_are_read(encoding: str
 
 def test_a_baseline_that_is_named_and_absent_is_wrong_usage(registry: Registry) -> None:
     write(shop=SHOP)
-    with pytest.raises(UsageError, match=r"^nowhere\.json: no such baseline; make one with"):
+    with pytest.raises(UsageError, match=r"^nowhere\.json: baseline not found; create one with"):
         run(registry, baseline="nowhere.json")
     Path("folder").mkdir()
     with pytest.raises(UsageError, match=r"^folder: cannot be read: (Is a directory|Permission denied)"):

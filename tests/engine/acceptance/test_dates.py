@@ -24,7 +24,7 @@ services:
 def test_a_date_gets_a_note_and_the_ignore_holds(reason, date):
     report = lint(SHOP.replace("REASON", reason.format(date)), name="a.yaml")
     assert report.notes == (
-        f"a.yaml:7: an ignore has no end, so it also holds after {date}; a waiver with `until` ends on its date",
+        f"a.yaml:7: ignore comments never expire, so this one still applies after {date}; use a waiver with `until`",
     )
     assert "LAW130" not in {finding.code for finding in report.unsuppressed}
 

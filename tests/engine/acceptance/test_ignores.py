@@ -138,21 +138,21 @@ def test_what_follows_the_brackets_is_the_reason(comment: str, reason: str | Non
 @pytest.mark.parametrize(
     ("comment", "messages"),
     [
-        ("# archlint: ignore", ["The ignore names no check in brackets"]),
-        ("# archlint: ignore[ , ]", ["The ignore names no check in its brackets"]),
-        ("# archlint: ignore [PRM092]", ["There is a space between `ignore` and its brackets"]),
-        ("# archlint: ignore[PRM092", ["The ignore has no closing bracket"]),
-        ("# archlint: ignore[[PRM092]]", ["The ignore has brackets inside its brackets"]),
-        ("# archlint: ignore-file[PRM092]", ["`ignore-file[PRM092]` is not an archlint command"]),
-        ("# archlint:", ["There is no command after `archlint:`"]),
-        ("# archlint : ignore[PRM092]", ["`archlint :` is not how an archlint comment begins"]),
-        ("# archlint: ignore[PRM092, LAW]", ["`LAW` matches many checks"]),
-        ("# archlint: ignore[PRM092, law121]", ["`law121` is not a check or a limit"]),
-        ("# archlint: ignore[LAW121 PRM092]", ["`LAW121 PRM092` is not a check or a limit"]),
-        ("# archlint: ignore[PRM092, unknown-reference]", ["`unknown-reference` cannot be ignored"]),
-        *[(f"# archlint: ignore[PRM092, MAN0{n:02}]", [f"`MAN0{n:02}` cannot be ignored"])
+        ("# archlint: ignore", ["Expected a check code or name in brackets after `ignore`"]),
+        ("# archlint: ignore[ , ]", ["The ignore comment doesn't list any checks"]),
+        ("# archlint: ignore [PRM092]", ["Unexpected space between `ignore` and `[`"]),
+        ("# archlint: ignore[PRM092", ["The ignore comment has no closing bracket"]),
+        ("# archlint: ignore[[PRM092]]", ["The ignore comment has nested brackets"]),
+        ("# archlint: ignore-file[PRM092]", ["Unknown archlint directive `ignore-file[PRM092]`"]),
+        ("# archlint:", ["Expected a directive after `archlint:`"]),
+        ("# archlint : ignore[PRM092]", ["An archlint comment must start with `archlint:`, not `archlint :`"]),
+        ("# archlint: ignore[PRM092, LAW]", ["`LAW` is a prefix, not a single check"]),
+        ("# archlint: ignore[PRM092, law121]", ["Unknown check or limit `law121`"]),
+        ("# archlint: ignore[LAW121 PRM092]", ["Unknown check or limit `LAW121 PRM092`"]),
+        ("# archlint: ignore[PRM092, unknown-reference]", ["`unknown-reference` can't be ignored"]),
+        *[(f"# archlint: ignore[PRM092, MAN0{n:02}]", [f"`MAN0{n:02}` can't be ignored"])
           for n in (1, 2, 3, 4, 5, 6, 11, 12, 13, 14, 15, 16)],
-        ("# archlint: ignore[PRM092, x, y]", ["`x` is not a check or a limit", "`y` is not a check or a limit"]),
+        ("# archlint: ignore[PRM092, x, y]", ["Unknown check or limit `x`", "Unknown check or limit `y`"]),
     ],
 )  # fmt: skip
 def test_what_is_malformed_is_a_finding_at_the_comment(comment: str, messages: list[str]) -> None:
@@ -167,11 +167,11 @@ def test_what_is_malformed_is_a_finding_at_the_comment(comment: str, messages: l
         ("PRM0922", "Did you mean `PRM092`?"),
         ("no-timeuot", "Did you mean `no-timeout`?"),
         ("prm092", "Did you mean `PRM092`?"),
-        ("qqqqqq", "Use a code or slug from `archlint catalog checks`."),
-        ("MAN002", "Fix what `MAN002` reports."),
-        ("MAN014", "Fix what `MAN014` reports."),
-        ("MAN015", "Fix what `MAN015` reports. Or use a waiver."),
-        ("PRM", "Name each check by its code or slug."),
+        ("qqqqqq", "Use a code or name from `archlint catalog checks`."),
+        ("MAN002", "Fix the problem that `MAN002` reports."),
+        ("MAN014", "Fix the problem that `MAN014` reports."),
+        ("MAN015", "Fix the problem that `MAN015` reports. Or use a waiver."),
+        ("PRM", "List each check by its code or name."),
     ],
 )
 def test_a_wrong_name_comes_with_what_to_do(name: str, remedy: str) -> None:
@@ -181,8 +181,8 @@ def test_a_wrong_name_comes_with_what_to_do(name: str, remedy: str) -> None:
 def test_each_name_is_unused_by_itself() -> None:
     report = lint(with_comment(6, "# archlint: ignore[OPS020, no-timeout, LAW124] so"))
     assert hygiene(report, "MAN014") == [
-        ("MAN014", 6, "The ignore of `LAW124` matches no finding on line 6"),
-        ("MAN014", 6, "The ignore of `OPS020` matches no finding on line 6"),
+        ("MAN014", 6, "The ignore comment for `LAW124` matches no finding on line 6"),
+        ("MAN014", 6, "The ignore comment for `OPS020` matches no finding on line 6"),
     ]
     assert ignored(report) == [CHECKOUT]
 
@@ -262,13 +262,13 @@ def test_what_judges_ignores_cannot_be_ignored(registry_from: MakeRegistry) -> N
             yield Finding(at=ignore, message="; ".join(mistake.message for mistake in ignore.mistakes))
     """)
     report = lint(with_comment(4, "# archlint: ignore[no-ignores]"), registry=registry)
-    assert [(f.message, f.suppressed) for f in report.findings] == [("`no-ignores` cannot be ignored", None)]
+    assert [(f.message, f.suppressed) for f in report.findings] == [("`no-ignores` can't be ignored", None)]
 
 
 def test_a_name_may_belong_to_a_plug_in_that_did_not_load() -> None:
     registry = replace(load_registry(), faults=(Fault("plug-in", "acme", "ImportError: x", "acme 1.0"),))
     text = with_comment(6, "# archlint: ignore[ACM001, PRM]")
-    assert hygiene(lint(text, registry=registry)) == [("MAN016", 6, "`PRM` matches many checks")]
+    assert hygiene(lint(text, registry=registry)) == [("MAN016", 6, "`PRM` is a prefix, not a single check")]
 
 
 LIMITED = """\
@@ -305,7 +305,7 @@ def test_an_option_asks_for_a_reason() -> None:
     registry = load_registry()
     asks = Settings(registry.checks, options={"MAN016": MalformedIgnore(require_reason=True)})
     report = check_sources([Source("a.yaml", text.encode())], Request(today=TODAY), lambda name: asks, registry)
-    assert hygiene(report) == [("MAN016", 6, "The ignore of `PRM092` gives no reason")]
+    assert hygiene(report) == [("MAN016", 6, "The ignore comment for `PRM092` gives no reason")]
     assert ignored(report) == [CHECKOUT, SEARCH]
     assert hygiene(lint(text)) == []
 

@@ -92,7 +92,7 @@ def test_what_stood_there_is_suppressed_and_what_is_new_is_not(registry: Registr
     report = run(registry)
     assert new(report) == [("shop", "services.api.load.peak")]
     (old,) = [finding for finding in report.findings if finding.suppressed]
-    assert old.suppressed == Suppressed("new-since", f"stood at main ({base[:10]})")
+    assert old.suppressed == Suppressed("new-since", f"already existed at main ({base[:10]})")
     assert (report.summary.warning, report.summary.suppressed) == (1, 1)
 
 
@@ -277,14 +277,14 @@ def test_what_is_no_revision_does_not_reach_git(
         raise AssertionError(arguments)
 
     monkeypatch.setattr(Repository, "_git", refuse)
-    with pytest.raises(UsageError, match="is no revision of git"):
+    with pytest.raises(UsageError, match="invalid git revision"):
         run(registry, since=revision)
 
 
 @pytest.mark.parametrize("revision", ["nowhere", "main..HEAD", "main:shop.archlint.yaml", "^main", "0" * 40])
 def test_a_revision_that_is_unknown_says_how_to_get_it(registry: Registry, revision: str) -> None:
     commit(shop=SHOP)
-    with pytest.raises(UsageError, match=r"git knows no revision `.*` here; `git branch --all` .* `git fetch` gets"):
+    with pytest.raises(UsageError, match=r"unknown git revision `.*`; run `git fetch` .* `git branch --all`"):
         run(registry, since=revision)
 
 
@@ -295,7 +295,7 @@ def test_a_branch_that_only_a_remote_has_is_found(registry: Registry) -> None:
     assert run(registry, since="release").since.revision == "origin/release"
     git("remote", "add", "upstream", ".")
     git("update-ref", "refs/remotes/upstream/release", "HEAD")
-    with pytest.raises(UsageError, match=r"name one of `origin/release`, `upstream/release`$"):
+    with pytest.raises(UsageError, match=r"use one of `origin/release`, `upstream/release`$"):
         run(registry, since="release")
     git("branch", "release")
     assert run(registry, since="release").since.revision == "release"
@@ -311,10 +311,10 @@ def test_a_shallow_clone_without_a_common_commit_says_how_to_get_it(registry: Re
     git("clone", "-q", "--depth=1", "--no-single-branch", repository.as_uri(), str(clone))
     os.chdir(clone)
     with pytest.raises(
-        UsageError, match=r"no common commit of `origin/main` and HEAD in this shallow clone.*fetch-depth: 0"
+        UsageError, match=r"`origin/main` and HEAD have no merge base in this shallow clone.*fetch-depth: 0"
     ):
         run(registry, since="origin/main")
-    with pytest.raises(UsageError, match=r"git knows no revision `HEAD~1` here.*fetch-depth: 0"):
+    with pytest.raises(UsageError, match=r"unknown git revision `HEAD~1`.*fetch-depth: 0"):
         run(registry, since="HEAD~1")
 
 
@@ -322,7 +322,7 @@ def test_histories_without_a_common_commit(registry: Registry) -> None:
     commit(shop=SHOP)
     git("checkout", "-q", "--orphan", "other")
     commit(shop=SHOP + MORE)
-    with pytest.raises(UsageError, match=r"^`main` and HEAD have no commit in common$"):
+    with pytest.raises(UsageError, match=r"^`main` and HEAD have no common ancestor$"):
         run(registry)
 
 
@@ -330,7 +330,7 @@ def test_a_repository_without_a_commit(registry: Registry) -> None:
     write(shop=SHOP)
     report = run(registry, since="HEAD")
     assert (new(report), len(report.findings)) == ([], 1)
-    assert "there is no commit yet" in report.notes[0]
+    assert "there is no commit to compare with yet" in report.notes[0]
 
 
 def test_outside_of_a_repository(registry: Registry, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -338,7 +338,7 @@ def test_outside_of_a_repository(registry: Registry, tmp_path: Path, monkeypatch
     (tmp_path / "outside").mkdir()
     os.chdir(tmp_path / "outside")
     write(shop=SHOP)
-    with pytest.raises(UsageError, match=r"outside is in no working tree of git: not a git repository"):
+    with pytest.raises(UsageError, match=r"outside is not in a git working tree: not a git repository"):
         run(registry)
 
 
@@ -358,14 +358,14 @@ def test_paths_in_two_repositories(registry: Registry) -> None:
     Path("inner").mkdir()
     git("init", "-q", "inner")
     write(**{"shop": SHOP, "inner/pay": PAY})
-    with pytest.raises(UsageError, match="the paths are in several"):
+    with pytest.raises(UsageError, match="requires all paths to be in the same repository"):
         run(registry, ".", "inner")
 
 
 def test_without_git(registry: Registry, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     write(shop=SHOP)
     monkeypatch.setenv("PATH", str(tmp_path))
-    with pytest.raises(UsageError, match="git is needed to compare with a revision"):
+    with pytest.raises(UsageError, match="comparing with a revision requires git"):
         run(registry)
 
 

@@ -89,7 +89,7 @@ def test_it_hides_nothing_of_another_place_and_a_run_there_keeps_it(archlint, na
     (old,) = take(LAST, name)
     assert reasons(archlint, *other) == [None]
     for action in ("prune", "write"):
-        assert "1 of them not judged" in archlint("baseline", action, *other, *SELECT).out
+        assert "1 of them not checked" in archlint("baseline", action, *other, *SELECT).out
         assert old in entries()
 
 
@@ -103,7 +103,7 @@ def test_an_entry_is_gone_once_no_production_has_its_finding(archlint):
     take(LAST, "chart")
     prune = ("baseline", "prune", "--from", "auto", "search", *OBJECTIVE, *SELECT)
     Path("search/chart/values-prod-eu.yaml").write_text("replicaCount: 3\n")
-    assert "kept 1 of a production that was not judged" in archlint(*prune).out
+    assert "kept 1 from a production environment that wasn't checked" in archlint(*prune).out
     Path("search/chart/values-prod-us.yaml").write_text("replicaCount: 3\n")
     assert "1 removed; 0 entries" in archlint(*prune).out
 
@@ -112,5 +112,5 @@ def test_an_entry_is_kept_while_a_folder_of_the_same_name_may_have_its_finding(a
     take(LAST, "roots")
     Path("search/infra").mkdir()
     Path("search/infra/main.tf").write_text('resource "aws_db_instance" "index" { backup_retention_period = 7 }\n')
-    assert "kept 1 of a project" in archlint("baseline", "prune", "--from", "auto", "search/infra", *SELECT).out
-    assert "kept 1 of a project" in archlint("baseline", "prune", *SELECT).out
+    assert "kept 1 from a project" in archlint("baseline", "prune", "--from", "auto", "search/infra", *SELECT).out
+    assert "kept 1 from a project" in archlint("baseline", "prune", *SELECT).out

@@ -185,7 +185,7 @@ def test_a_project_is_gone_when_it_is_deleted_and_not_when_it_is_not_checked_out
     )
     baseline(archlint, "write", *files_of("a"))
     shutil.rmtree("a")
-    assert "kept 1 of a project that was not judged: a\n" in baseline(archlint, "prune", *files_of("."))
+    assert "kept 1 from a project that wasn't checked: a\n" in baseline(archlint, "prune", *files_of("."))
     Path(".gitmodules").unlink()
     assert "1 removed" in baseline(archlint, "prune", *files_of("."))
 
@@ -196,7 +196,7 @@ def test_next_to_a_missing_module_only_what_was_read_is_gone(archlint):
     shutil.rmtree(".terraform")
     edit("main.tf", "= 0", "= 7")
     assert baseline(archlint, "prune", *files_of(".")).endswith(
-        "1 removed; 1 entry, 1 of them not judged by this run\nkept 1 whose files were not all read: main.tf\n"
+        "1 removed; 1 entry, 1 of them not checked in this run\nkept 1 whose files were not all read: main.tf\n"
     )
 
 
@@ -333,7 +333,7 @@ BETWEEN_TEAMS = ("--select", "LAW130")
 def test_a_system_that_is_only_read_keeps_its_entries(archlint):
     write({"shop/archlint.yaml": CALLER, "billing/archlint.yaml": PROVIDER})
     baseline(archlint, "write", "billing", "--reason", "known")
-    assert "kept 1 of a project that was not judged: billing" in baseline(archlint, "prune", "shop")
+    assert "kept 1 from a project that wasn't checked: billing" in baseline(archlint, "prune", "shop")
 
 
 def test_what_an_own_call_does_to_another_team_is_an_own_entry(archlint):

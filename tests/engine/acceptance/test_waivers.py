@@ -228,11 +228,11 @@ def test_a_waiver_waives_in_its_own_manifest_only() -> None:
 def test_what_judges_waivers_cannot_be_waived() -> None:
     report = lint(with_waivers({"check": "MAN011", **WHOLE}, {"check": "unknown-technology", **WHOLE}))
     assert [(f.code, f.path, f.message) for f in report.findings if f.code == "MAN011"] == [
-        ("MAN011", "waivers[MAN011].check", "The waiver has no effect: `MAN011` cannot be waived"),
+        ("MAN011", "waivers[MAN011].check", "The waiver has no effect. `MAN011` can't be waived"),
         (
             "MAN011",
             "waivers[unknown-technology]",
-            "The waiver of `unknown-technology` matches no finding in this manifest",
+            "The waiver for `unknown-technology` matches no finding in this manifest",
         ),
     ]
 

@@ -35,8 +35,13 @@ def mistakes(result):
     ]
 
 
+def quoted_values(explanation):
+    """Return what is in backticks, except for the name of another field to set."""
+    return [value for verb, value in re.findall("(set )?`([^`]*)`", explanation) if not verb]
+
+
 def choices(line):
-    return [line.value, *re.findall("`([^`]*)`", line.explanation)]
+    return [line.value, *quoted_values(line.explanation)]
 
 
 def web(call="{to: db, access: write}", more="replicas: 12", rest=DB):
@@ -68,7 +73,7 @@ def test_each_explanation_names_its_other_values_by_placeholder():
     # A literal value would not be fitted to a short form.
     for route, words in field_questions().items():
         placeholders = [f"{{{number}}}" for number in range(1, len(words.values))]
-        assert sorted(re.findall("`([^`]*)`", words.explanation)) == placeholders, route
+        assert sorted(quoted_values(words.explanation)) == placeholders, route
         explanation = words.explanation.format(*words.values)
         assert all(f"`{value}`" in explanation for value in words.values[1:]), route
 
@@ -82,14 +87,14 @@ def test_a_question_for_yes_or_no_says_what_to_type_for_both():
     assert questions
     for route, words in questions.items():
         assert len(set(words.values)) > 1, route
-        assert re.fullmatch(r"If no, write `.+\. (If yes|For a).*:", words.explanation), route
+        assert re.fullmatch(r"If not, write `.+\. (If so|If it does|For a).*:", words.explanation), route
 
 
 def test_an_explanation_is_a_sentence_and_speaks_of_yes_only_where_that_is_an_answer():
     for route, words in field_questions().items():
         assert re.fullmatch(r"([A-Z`].+[.:])?", words.explanation), route
-        assert asks_yes_or_no(words.text) or "If yes" not in words.explanation, route
-        assert "for example" not in words.explanation, route
+        assert asks_yes_or_no(words.text) or "If so" not in words.explanation, route
+        assert "for example" not in words.explanation.lower(), route
 
 
 @pytest.mark.tier("ci", one_in=2)
@@ -128,7 +133,7 @@ def test_no_sentence_quotes_the_answer_of_a_trial():
             web("{to: db, access: read, retries: 3}"),
             "retries.backoff",
             "3",
-            "services.web.calls[db].retries: `{attempts: 4, backoff: exponential}` If no, write `{attempts: 4,",
+            "services.web.calls[db].retries: `{attempts: 4, backoff: exponential}` If not, write `{attempts: 4,",
         ),
         (
             store("technology: dynamodb, partition_key: tenant"),

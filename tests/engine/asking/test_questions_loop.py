@@ -15,6 +15,7 @@ from archlint.plugin import INFO
 from archlint.report import RenderOptions, render
 from archlint.report.findings.progress import CLOSING_LINE, ONLY_FINDINGS_LEFT
 from archlint.testing import lint
+from tests.engine.asking.test_question_examples import quoted_values
 
 SCREENS = Path(__file__).parents[2] / "report" / "findings" / "screens"
 PLACEHOLDER = re.compile(r"\b(NEW_\w+|SECOND|THIRD|OTHER)\b")
@@ -55,7 +56,7 @@ def answers_to(screen, choice):
 
 def other_values(question):
     """Return the values that the question's text offers. The one for "no" is printed first, and returned last."""
-    return re.findall("`([^`]*)`", " ".join(question.split()))[::-1]
+    return quoted_values(" ".join(question.split()))[::-1]
 
 
 def rounds_until_closed(manifest, choice):

@@ -101,7 +101,7 @@ def test_an_example_fits_the_declared_values(field, text, example):
 
 def test_a_threshold_in_the_full_list_is_where_the_warning_starts():
     (question,) = listed(store("technology: postgresql"), "capacity.writes")
-    assert question.in_short == "Under 100/s risks overload."  # 70/s is 70% of it
+    assert question.in_short == "Below 100/s, it may be overloaded."  # 70/s is 70% of it
 
 
 def test_only_the_first_line_for_a_list_item_replaces_it():

@@ -1,4 +1,4 @@
-"""One package holds a company's policy, and the gate sees what a change switches off."""
+"""One package holds a company's policy, and the gate sees what a change disables."""
 
 from __future__ import annotations
 
@@ -133,8 +133,8 @@ def test_the_patterns_of_a_package_are_about_the_repository(team):
     ("name", "message"),
     [
         ("plugin:json", "`json` is not installed"),
-        ("plugin:acme-policy>=2", "installed is 1.2"),
-        ("plugin:archlint", "has no archlint.toml"),
+        ("plugin:acme-policy>=2", "but 1.2 is installed"),
+        ("plugin:archlint", "doesn't include archlint.toml"),
         ("acme-policy", "write `plugin:acme-policy`"),
     ],
 )
@@ -184,7 +184,7 @@ def test_what_an_adopted_package_sets_stops_nothing(team):
     settings = SETTINGS + 'ignore = ["ACM001"]\nchecks = {MAN020 = {least = 0.9}}\n'
     team.write({".venv/acme_policy/archlint.toml": settings, "archlint.toml": ""})
     assert team.gate({"archlint.toml": EXTEND}) == []
-    assert team.report["since"]["switched_off"] == ["This change switches off ACM001"]
+    assert team.report["since"]["switched_off"] == ["This change disables ACM001"]
 
 
 def test_what_a_team_switches_off_while_it_adopts_a_package_is_stopped(team):
@@ -195,15 +195,15 @@ def test_what_a_team_switches_off_while_it_adopts_a_package_is_stopped(team):
 @pytest.mark.parametrize(
     ("file", "old", "new", "sentence"),
     [
-        ("archlint.toml", "rules =", 'ignore = ["LAW120", "ACM101"]\nrules =', "switches off ACM101 and LAW120"),
-        ("archlint.toml", "rules =", 'severity = {LAW120 = "info"}\nrules =', "lowers LAW120 to info"),
-        ("archlint.toml", "rules =", 'ignore = ["LIM190/spread"]\nrules =', "switches off LIM190/spread"),
-        ("archlint.toml", "rules =", "checks = {MAN020 = {least = 0.1}}\nrules =", "changes the options of MAN020"),
+        ("archlint.toml", "rules =", 'ignore = ["LAW120", "ACM101"]\nrules =', "disables ACM101 and LAW120"),
+        ("archlint.toml", "rules =", 'severity = {LAW120 = "info"}\nrules =', "downgrades LAW120 to info"),
+        ("archlint.toml", "rules =", 'ignore = ["LIM190/spread"]\nrules =', "disables LIM190/spread"),
+        ("archlint.toml", "rules =", "checks = {MAN020 = {least = 0.1}}\nrules =", "modifies the options of MAN020"),
         ("archlint.toml", "rules =", 'profile = "starter"\nrules =', "lowers `profile` from standard to starter"),
-        ("archlint.toml", 'rules = "own.yaml"', "", "switches off OWN101"),
-        ("own.yaml", ">= 3", ">= 0", "changes the rule OWN101"),
-        ("own.yaml", "select:", "severity: info, select:", "lowers OWN101 to info"),
-        ("own.yaml", "select:", "default: false, select:", "switches off OWN101"),
+        ("archlint.toml", 'rules = "own.yaml"', "", "disables OWN101"),
+        ("own.yaml", ">= 3", ">= 0", "modifies the rule OWN101"),
+        ("own.yaml", "select:", "severity: info, select:", "downgrades OWN101 to info"),
+        ("own.yaml", "select:", "default: false, select:", "disables OWN101"),
         ("own.yaml", "too few", "not enough", None),
         ("archlint.toml", "rules =", 'severity = {OWN101 = "error"}\nrules =', None),
     ],
@@ -214,7 +214,7 @@ def test_another_check_is_named_and_stops_nothing(team, file, old, new, sentence
     assert team.report["since"]["switched_off"] == ([f"This change {sentence}"] if sentence else [])
     for format in ("text", "markdown") if sentence else ():
         shown = team.archlint("check", "--new-since", "HEAD", "--format", format).out
-        assert "less is checked from now on" in shown
+        assert "this change relaxes the checks" in shown
         assert sentence.split()[-1] in shown
 
 
@@ -224,7 +224,7 @@ def test_a_dropped_plugin_that_is_not_installed_is_not_judged(team):
     assert [file["file"] for file in team.report["since"]["files"] if file["status"] == "not-judged"] == [
         "archlint.toml"
     ]
-    assert team.report["since"]["switched_off"] == ["This change no longer requires the plug-in other-policy"]
+    assert team.report["since"]["switched_off"] == ["This change no longer requires the plugin 'other-policy'"]
 
 
 def test_a_plugin_that_is_extended_stays_required(team):
@@ -235,7 +235,7 @@ def test_a_plugin_that_is_extended_stays_required(team):
 
 def test_the_fix_of_a_required_check_advises_no_ignore(team):
     (finding,) = team.gate({"archlint.yaml": MANIFEST.replace("rota: shop", "team: shop")})
-    assert (finding["code"], finding["remedy"]) == ("ACM001", "State it. Or take the edit back.")
+    assert (finding["code"], finding["remedy"]) == ("ACM001", "State it. Or revert the edit.")
 
 
 def test_a_question_of_a_plugin_is_asked(team):
@@ -243,7 +243,7 @@ def test_a_question_of_a_plugin_is_asked(team):
     assert "ACM001" not in codes(team.check())
     (question,) = (question for question in team.report["questions"] if "ACM001" in question["codes"])
     assert question["path"] == "services.web.x-pager"
-    assert "services.web.x-pager: State its rota; who is paged for web?" in team.archlint("check").out
+    assert "Who is paged for web? State its rota.\n    services.web.x-pager\n" in team.archlint("check").out
 
 
 def test_a_finding_on_a_block_stands_in_the_manifest(team):

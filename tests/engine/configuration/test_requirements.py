@@ -42,14 +42,14 @@ def test_no_condition(wanted: str) -> None:
 
 def test_names_are_those_of_indexes() -> None:
     assert parse_requirement("Acme_Checks >= 1.2").name == "acme-checks"
-    with pytest.raises(RequirementError, match="names no distribution"):
+    with pytest.raises(RequirementError, match="expected a requirement such as"):
         parse_requirement(">=1")
 
 
 def test_missing_plugins() -> None:
     there = {"acme": "1.1", "other": "2"}
     assert list(missing_plugins(["acme", "ACME>=1.0", "other>=3", "none", "acme 1"], there)) == [
-        (2, "requires `other` >=3; installed is 2"),
-        (3, "the plug-in `none` is not installed"),
-        (4, "`1` is no condition on a version; write one as `>=0.1` or `>=0.1, <2`"),
+        (2, "requires `other` >=3, but 2 is installed"),
+        (3, "the plugin `none` is not installed"),
+        (4, "expected a version constraint such as `>=0.1` or `>=0.1, <2`, got `1`"),
     ]

@@ -72,7 +72,7 @@ def test_another_tools_pyproject_is_not_even_parsed() -> None:
 def test_two_in_one_folder_are_an_error(pair: tuple[str, str]) -> None:
     for name in pair:
         Path(name).write_text("[tool.archlint]\n" if name == "pyproject.toml" else "")
-    assert refused() == [f"{pair[0]} and {pair[1]} both configure archlint for one folder; keep one of them"]
+    assert refused() == [f"{pair[0]} and {pair[1]} both configure archlint for the same folder; keep only one"]
 
 
 def test_a_pyproject_without_the_table_is_no_second_one() -> None:
@@ -110,7 +110,7 @@ def test_one_file_for_everything() -> None:
     assert names(configurations.of_run()) == names(configurations.of_manifest("a/archlint.yaml")) == ["other.toml"]
     with pytest.raises(UsageError, match=r"^nowhere\.toml: cannot be read: No such file or directory$"):
         Configurations("nowhere.toml").of_run()
-    with pytest.raises(UsageError, match=r"^pyproject\.toml: has no table \[tool\.archlint\]$"):
+    with pytest.raises(UsageError, match=r"^pyproject\.toml: missing \[tool\.archlint\] table$"):
         Configurations("pyproject.toml").of_run()
 
 
@@ -145,11 +145,11 @@ def test_what_a_file_extends_may_extend_another_and_have_any_name() -> None:
 @pytest.mark.parametrize(
     ("files", "message"),
     [
-        ({"archlint_toml": 'extend = "no.toml"'}, "archlint.toml:1:10: `no.toml` is no file"),
+        ({"archlint_toml": 'extend = "no.toml"'}, "archlint.toml:1:10: `no.toml` is not a file"),
         ({"archlint_toml": 'extend = "a.toml"', "a_toml": 'extend = "archlint.toml"'},
-         "a.toml:1:10: a.toml extends itself, through archlint.toml"),
+         "a.toml:1:10: a.toml extends itself through archlint.toml"),
         ({"archlint_toml": 'extend = "pyproject.toml"', "pyproject_toml": ""},
-         "archlint.toml:1:10: `pyproject.toml` has no table [tool.archlint]"),
+         "archlint.toml:1:10: `pyproject.toml` has no [tool.archlint] table"),
         ({"archlint_toml": 'extend = "a.toml"', "a_toml": "x = 1"}, "a.toml:1:1: unknown key `x`"),
     ],
 )  # fmt: skip
@@ -174,14 +174,14 @@ def test_an_underscore_for_a_hyphen_is_seen() -> None:
 
 def test_a_key_like_no_other_gets_the_list_of_keys() -> None:
     write(archlint_toml="zzz = 1")
-    assert refused() == [f"archlint.toml:1:1: unknown key `zzz`; choose one of {', '.join(BY_NAME)}"]
+    assert refused() == [f"archlint.toml:1:1: unknown key `zzz`; expected one of {', '.join(BY_NAME)}"]
 
 
 def test_in_a_pyproject_places_are_those_of_the_table() -> None:
     write(pyproject_toml='[project]\nselct = 1\n[tool.archlint]\nselct = ["LAW"]\n[tool.other]\nselct = 1\n')
     assert refused() == ["pyproject.toml:4:1: unknown key `selct`; did you mean `select`?"]
     write(pyproject_toml="[tool]\narchlint = 1\n")
-    assert refused() == ["pyproject.toml:2:1: `tool.archlint` is a table"]
+    assert refused() == ["pyproject.toml:2:1: `tool.archlint` must be a table"]
 
 
 @pytest.mark.parametrize("key", ["jobs", "horizon"])
@@ -193,23 +193,24 @@ def test_a_key_that_nothing_serves_yet_is_refused(key: str) -> None:
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ('select = "LAW"', '1:10: `select` takes a list of strings, not a string; write ["LAW"]'),
-        ("select = 1", "1:10: `select` takes a list of strings, not an integer"),
-        ('ignore = ["LAW", 2]', "1:18: item 2 of `ignore` takes a string, not an integer"),
-        ('ignore = [\n  "",\n]', "2:3: item 1 of `ignore` is empty; leave it out"),
-        ('profile = "stricct"', "1:11: `stricct` is no value of `profile`; did you mean `strict`?"),
-        ('profile = "x"', "1:11: `x` is no value of `profile`; choose one of starter, standard, strict"),
-        ("profile = true", "1:11: `profile` takes a string, not a boolean"),
-        ("format = 1.5", "1:10: `format` takes a string, not a float"),
-        ('fail-on = "warnings"', "1:11: `warnings` is no value of `fail-on`; did you mean `warning`?"),
-        ("output = 1979-05-27", "1:10: `output` takes a string or a list of strings, not a date or time"),
-        ("severity = []", "1:12: `severity` takes a table, not a list"),
-        ('[severity]\nLAW = "fatal"', "2:7: `fatal` is no value of `severity.LAW`; choose one of error, warning, info"),
-        ("[per-file-ignores]\n'a b' = 1", "2:9: `per-file-ignores.a b` takes a list of strings, not an integer"),
-        ("checks = 1", "1:10: `checks` takes a table, not an integer"),
-        ("[checks]\nMAN020 = 1", "2:10: `checks.MAN020` takes a table, not an integer"),
-        ('baseline = ""', "1:12: `baseline` is empty; leave it out"),
-        ('extend = ["a"]', "1:10: `extend` takes a string, not a list"),
+        ('select = "LAW"', '1:10: `select` must be a list of strings, got a string; write ["LAW"]'),
+        ("select = 1", "1:10: `select` must be a list of strings, got an integer"),
+        ('ignore = ["LAW", 2]', "1:18: item 2 of `ignore` must be a string, got an integer"),
+        ('ignore = [\n  "",\n]', "2:3: item 1 of `ignore` is empty; remove it"),
+        ('profile = "stricct"', "1:11: invalid value `stricct` for `profile`; did you mean `strict`?"),
+        ('profile = "x"', "1:11: invalid value `x` for `profile`; expected one of starter, standard, strict"),
+        ("profile = true", "1:11: `profile` must be a string, got a boolean"),
+        ("format = 1.5", "1:10: `format` must be a string, got a float"),
+        ('fail-on = "warnings"', "1:11: invalid value `warnings` for `fail-on`; did you mean `warning`?"),
+        ("output = 1979-05-27", "1:10: `output` must be a string or a list of strings, got a date or time"),
+        ("severity = []", "1:12: `severity` must be a table, got a list"),
+        ('[severity]\nLAW = "fatal"',
+         "2:7: invalid value `fatal` for `severity.LAW`; expected one of error, warning, info"),
+        ("[per-file-ignores]\n'a b' = 1", "2:9: `per-file-ignores.a b` must be a list of strings, got an integer"),
+        ("checks = 1", "1:10: `checks` must be a table, got an integer"),
+        ("[checks]\nMAN020 = 1", "2:10: `checks.MAN020` must be a table, got an integer"),
+        ('baseline = ""', "1:12: `baseline` is empty; remove it"),
+        ('extend = ["a"]', "1:10: `extend` must be a string, got a list"),
     ],
 )  # fmt: skip
 def test_a_wrong_type_or_value_is_an_error_at_the_value(text: str, message: str) -> None:
@@ -232,11 +233,11 @@ def test_all_mistakes_of_a_file_are_told_in_its_order_each_with_its_line() -> No
 @pytest.mark.parametrize(
     ("content", "message"),
     [
-        (b"a = \n", "archlint.toml:1:5: is not TOML: invalid value"),
-        (b"a = 1\nb", "archlint.toml:2:2: is not TOML: expected '=' after a key in a key/value pair"),
-        (b"a = 1\na = 2\n", "archlint.toml:2:6: is not TOML: cannot overwrite a value"),
-        (b"a = 1\n\xff", "archlint.toml:2:1: is not UTF-8"),
-        (b"a = " + b"[" * 100_000, "archlint.toml: is nested too deep"),
+        (b"a = \n", "archlint.toml:1:5: invalid TOML: invalid value"),
+        (b"a = 1\nb", "archlint.toml:2:2: invalid TOML: expected '=' after a key in a key/value pair"),
+        (b"a = 1\na = 2\n", "archlint.toml:2:6: invalid TOML: cannot overwrite a value"),
+        (b"a = 1\n\xff", "archlint.toml:2:1: invalid UTF-8"),
+        (b"a = " + b"[" * 100_000, "archlint.toml: nested too deeply"),
     ],
 )
 def test_what_is_no_toml(content: bytes, message: str) -> None:
@@ -253,11 +254,13 @@ def test_a_byte_order_mark_and_windows_lines_count_for_nothing(encoding: str) ->
 def test_the_required_version_is_asked_before_all_else() -> None:
     write(archlint_toml='required-version = ">=3, <4"\nof-the-future = 1\n')
     (message,) = refused()
-    assert message.startswith("archlint.toml:1:20: requires archlint >=3, <4; this is ")
+    assert message.startswith("archlint.toml:1:20: requires archlint >=3, <4, but ")
     write(archlint_toml='required-version = ">=0"\n')
     assert names(nearest()) == ["archlint.toml"]
     write(archlint_toml='required-version = "new"\n')
-    assert refused()[0].startswith("archlint.toml:1:20: `new` is no condition on a version; write one as `>=0.1`")
+    assert refused()[0].startswith(
+        "archlint.toml:1:20: expected a version constraint such as `>=0.1` or `>=0.1, <2`, got `new`"
+    )
 
 
 def test_a_backslash_in_a_path_separates_folders(folder: Path) -> None:
@@ -269,4 +272,4 @@ def test_a_backslash_in_a_path_separates_folders(folder: Path) -> None:
 @pytest.mark.parametrize("line", [r"baseline = '..\a.json'", r"output = 'json=a\..\..\b'", r"exclude = ['..\a']"])
 def test_a_backslash_does_not_lead_out_of_the_repository(line: str) -> None:
     write(archlint_toml=line)
-    assert "lies outside" in refused()[0]
+    assert "is outside" in refused()[0]

@@ -176,20 +176,23 @@ def test_options_of_extended_files_go_together() -> None:
         ('ignore = ["single-zome"]', "1:11: no check matches the selector `single-zome`; did you mean `single-zone`?"),
         ('[per-file-ignores]\n"a" = ["PRM071"]', "2:8: no check matches the selector `PRM071`; did you mean `PRM070`?"),
         ('[severity]\nLAW9 = "info"', "2:1: no check matches the selector `LAW9`"),
-        ('[severity]\nMAN001 = "info"', "2:1: `MAN001` is an error in the manifest itself, which has one severity"),
-        ("[checks.LAW122]", "1:9: no check `LAW122`; did you mean `LAW121`?"),
+        ('[severity]\nMAN001 = "info"', "2:1: `MAN001` is a manifest error, so its severity can't be changed"),
+        ("[checks.LAW122]", "1:9: unknown check `LAW122`; did you mean `LAW121`?"),
         ("[checks.MAN001]", "1:9: `MAN001` has no options"),
         ("[checks]\nLAW121.leest = 1", "2:8: LAW121 single-zone has no option `leest`; did you mean `least`?"),
         ("checks.LAW121.share_off = 1", "1:15: LAW121 single-zone has no option `share_off`; did you mean `share-of`?"),
         ("checks.PRM070.least = 1", "1:15: PRM070 retry-unsafe has no options"),
-        ("[checks]\nLAW121 = {}\nsingle-zone = {}", "3:1: `LAW121` and `single-zone` are one check; keep one table"),
-        ("[checks.LAW121]\nleast = 1.5", "2:9: `least` of LAW121 takes an integer, not 1.5"),
-        ("[checks.LAW121]\nleast = true", "2:9: `least` of LAW121 takes an integer, not a boolean"),
-        ('[checks.LAW121]\nshare-of = "x"', "2:12: `share-of` of LAW121 takes a number, not a string"),
-        ('[checks.LAW121]\nkind = "x"', "2:8: `kind` of LAW121 takes one of zone, region, not a string"),
-        ("[checks.LAW121]\nnamed = [1]", "2:9: `named` of LAW121 takes a string, not a list"),
-        ("[checks.LAW121]\nnamed = 1", "2:9: `named` of LAW121 takes a list, each item a string, not 1"),
-        ("[checks.LAW121]\nlabel = 1", "2:9: `label` of LAW121 takes a string, not 1"),
+        (
+            "[checks]\nLAW121 = {}\nsingle-zone = {}",
+            "3:1: `LAW121` and `single-zone` are the same check; keep only one table",
+        ),
+        ("[checks.LAW121]\nleast = 1.5", "2:9: LAW121 option `least` must be an integer, got 1.5"),
+        ("[checks.LAW121]\nleast = true", "2:9: LAW121 option `least` must be an integer, got a boolean"),
+        ('[checks.LAW121]\nshare-of = "x"', "2:12: LAW121 option `share-of` must be a number, got a string"),
+        ('[checks.LAW121]\nkind = "x"', "2:8: LAW121 option `kind` must be one of zone, region, got a string"),
+        ("[checks.LAW121]\nnamed = [1]", "2:9: LAW121 option `named` must be a string, got a list"),
+        ("[checks.LAW121]\nnamed = 1", "2:9: LAW121 option `named` must be a list where each item is a string, got 1"),
+        ("[checks.LAW121]\nlabel = 1", "2:9: LAW121 option `label` must be a string, got 1"),
         ("[checks.LAW121]\nleast = -1", "1:9: LAW121 single-zone: `least` is -1; it counts zones"),
     ],
 )
@@ -210,7 +213,7 @@ def test_an_error_in_what_is_extended_is_told_there() -> None:
 def test_the_command_line_is_refused_even_where_nothing_is_read() -> None:
     with pytest.raises(UsageError, match="no check matches the selector `LAW9`"):
         finder(given("LAW9"))
-    with pytest.raises(UsageError, match="`lenient` is no profile; choose one of starter, standard, strict"):
+    with pytest.raises(UsageError, match="unknown profile `lenient`; expected one of starter, standard, strict"):
         finder(profile="lenient")
 
 
@@ -230,7 +233,7 @@ def test_an_option_of_a_type_that_no_configuration_can_say() -> None:
 
     check = Check("ODD001", "odd", WARNING, "System", lambda *_: (), options=Odd)
     _, (mistake,) = options_of(check, {"at": "x"})
-    assert mistake.message == "`at` of ODD001 takes nothing that a configuration can say, not a string"
+    assert mistake.message == "ODD001 option `at` must be a type that configuration files don't support, got a string"
 
 
 def test_where_every_value_comes_from() -> None:

@@ -130,7 +130,7 @@ def test_what_a_default_supplied_is_at_the_component_with_the_default_related(sh
         assert located.path == f"services.web.calls[db].{field}"
         assert under_caret(located, call) == "db"
         (related,) = located.related
-        assert (related.file, related.message) == ("archlint.yaml", "the default that states it")
+        assert (related.file, related.message) == ("archlint.yaml", "inherited from this default")
         found = Located("", "", related.place)
         assert (related.place.line, under_caret(found, call)) == (line, text)
 
@@ -182,7 +182,7 @@ def test_what_comes_through_an_alias_is_there_with_the_anchor_related(
     assert (located.path, located.place.line) == (f"services.{name}.{field}", line)
     assert under_caret(located, service) == text
     (related,) = located.related
-    assert related.message == "the anchor that it comes from"
+    assert related.message == "inherited from this anchor"
     assert (related.place.line, under_caret(Located("", "", related.place), service)) == (anchor_line, anchor)
 
 

@@ -23,7 +23,8 @@ services:
 datastores:
   db: {connections: {max: 200}}
 """
-SECOND_CHANGE = "To stay within the connection limit, also lower `pool.size` of web -> db to "
+SECOND_CHANGE = "To stay within the connection limit, also lower `pool.size` to "
+ON_THE_CALL = "on the call from 'web' to 'db'"
 
 
 def report_with(manifest=SHOP, **advice):
@@ -44,7 +45,7 @@ def report_with(manifest=SHOP, **advice):
 def test_a_fix_gets_the_second_change_and_its_edit() -> None:
     finding, notes = report_with(remedy=either("Run " + edit("replicas", 16) + " replicas", "Shed load"))
     replicas, pool = finding.alternatives[0].edits
-    assert finding.remedy == f"Run 16 replicas. {SECOND_CHANGE}{pool.value} (LAW022). Or shed load."
+    assert finding.remedy == f"Run 16 replicas. {SECOND_CHANGE}{pool.value} {ON_THE_CALL} (LAW022). Or shed load."
     assert (replicas.path, pool.path) == ("services.web.replicas", "services.web.calls[db].pool.size")
     assert 16 * int(pool.value) <= 200
     assert not notes
@@ -61,7 +62,7 @@ def test_a_fix_gets_the_second_change_and_its_edit() -> None:
 def test_a_plain_text_is_tried_and_offers_no_edit(remedy: str, end: str) -> None:
     finding, _ = report_with(remedy=remedy, clears=(Clear("replicas", 16, "16", WARNING),))
     assert finding.remedy.startswith(f"{remedy.removesuffix(end)} {SECOND_CHANGE}")
-    assert finding.remedy.endswith(f"(LAW022).{end}")
+    assert finding.remedy.endswith(f"{ON_THE_CALL} (LAW022).{end}")
     assert not any(alternative.edits for alternative in finding.alternatives)
 
 
@@ -70,7 +71,7 @@ def test_a_trial_that_is_refused_is_named_and_its_edits_are_not_offered() -> Non
     assert finding.remedy == "Set `replicas: 16s`."
     assert not finding.advised
     assert notes == (
-        "the Fix of ACM001 at services.web.replicas could not be tried: "
+        "the fix for ACM001 at services.web.replicas couldn't be tested: "
         "the manifest is not valid with services.web.replicas=16s",
     )
 
@@ -97,8 +98,8 @@ def test_the_trial_of_a_lower_objective_needs_no_pydantic(tmp_path) -> None:
     )
     command = [sys.executable, "-X", "importtime", "-m", "archlint", "check", "--no-cache", str(manifest)]
     result = subprocess.run(command, capture_output=True, text=True, check=False)
-    assert "lower the objective of buy" in " ".join(result.stdout.split())
-    assert "could not be tried" not in result.stdout
+    assert "lower the 'buy' SLO" in " ".join(result.stdout.split())
+    assert "couldn't be tested" not in " ".join((result.stdout + result.stderr).split())
     assert "archlint.engine.fixes.trials" in result.stderr
     assert "pydantic" not in result.stderr
 

@@ -85,15 +85,15 @@ EDITS = {
     "payments": [
         KEY,
         (r"Raise `partitions` to (\d+)", "archlint.yaml", r"partitions: \d+", "partitions: <1>"),
-        (r"Run (\d+) or more replicas", "archlint.yaml", r"replicas: \d+", "replicas: <1>"),
+        (r"Run at least (\d+) replicas", "archlint.yaml", r"replicas: \d+", "replicas: <1>"),
     ],
     "bookshop": [
         (r"to (\d+) or more.*`backup_days`", "terraform/production.tfvars", r"= 0", "= <1>"),
-        (r"maxReplicas` of web to (\d+)", VALUES, r"maxReplicas: \d+", "maxReplicas: <1>"),
-        (r"`spec.replicas` under an `if`", TEMPLATE, r"(  replicas: .*\n)",
+        (r"maxReplicas` on 'web' to (\d+)", VALUES, r"maxReplicas: \d+", "maxReplicas: <1>"),
+        (r"`spec.replicas` in an `if`", TEMPLATE, r"(  replicas: .*\n)",
          r"  {{- if not .Values.web.autoscaling.enabled }}\n\1  {{- end }}\n"),
-        (r"`pool.size` of web -> orders to (\d+)", "archlint.yaml", r"size: \d+", "size: <1>"),
-        (r"Pull it from `(\w+/)`", VALUES, r"\Z", "redis: {image: {repository: <1>redis}}\n"),
+        (r"`pool.size` to (\d+) on the call from 'web' to 'orders'", "archlint.yaml", r"size: \d+", "size: <1>"),
+        (r"Pull the image from `(\w+/)`", VALUES, r"\Z", "redis: {image: {repository: <1>redis}}\n"),
         (r"`PodDisruptionBudget`.*`maxUnavailable: (\d)`", TEMPLATE, r"\A", BUDGET),
         (r"maxUnavailable` to (\d) and .*maxSurge` to (\d)", TEMPLATE, r"(?=  template:)",
          "  strategy: {rollingUpdate: {maxUnavailable: <1>, maxSurge: <2>}}\n"),
@@ -105,8 +105,8 @@ EDITS = {
     "tutorial": [
         KEY,
         ONE_HOST,
-        (r"`(restart: [\w-]+)` in a Compose", "compose.yaml", r"(?=    image:)", "    <1>\n"),
-        (r"Mount a persistent volume", "compose.yaml", r"rabbitmq:4\nvolumes: \{",
+        (r"`(restart: [\w-]+)` in Compose", "compose.yaml", r"(?=    image:)", "    <1>\n"),
+        (r"Mount a named, persistent volume", "compose.yaml", r"rabbitmq:4\nvolumes: \{",
          'rabbitmq:4\n    volumes: ["queue:/var/lib/rabbitmq"]\nvolumes: {queue: {}, '),
     ],
 }  # fmt: skip
@@ -156,7 +156,7 @@ def test_the_fix_of_the_stopped_commit_in_the_readme_passes_the_same_gate(risks)
     edit(VALUES, "maxReplicas: 20", "maxReplicas: 12")
     (stop,) = risks(*GATE)
     assert (stop["file"], stop["line"]) == (VALUES, 4)
-    assert re.search(r"to 23\. To stay .* `pool.size` .* to 31 .* To accept it", stop["remedy"])  # 901 x 80% / 23
+    assert re.search(r"to 23\. To avoid .* `pool.size` to 31 .* To suppress it", stop["remedy"])  # 901 x 80% / 23
     follow(stop, "bookshop")
     assert risks(*GATE) == []
 
@@ -216,7 +216,7 @@ def test_an_ignore_with_the_placeholder_says_why_it_does_not_count(archlint) -> 
     write({**CHART, "chart/values.yaml": "least: 3\nmost: 40\n", "archlint.yaml": BUSY})
     commit()
     edit("chart/values.yaml", "most: 40", "most: 4  # archlint: ignore[LAW130] REASON")
-    assert "give a reason in place of REASON" in " ".join(archlint("check", *GATE).out.split())
+    assert "a real reason instead of REASON" in " ".join(archlint("check", *GATE).out.split())
 
 
 def plain(text: str) -> dict[str, str]:
@@ -254,7 +254,7 @@ DATABASE = 'resource "aws_db_instance" "db" {\n  engine = "postgres"\n  instance
 WITH_BUDGET = LIVE.replace("}", ", budget: 200USD/month}")
 SCALED = "services:\n  web:\n    image: shop/web:1\n    scale: 2\n"
 FIXES = [
-    ("PRM032", plain(LATE % "max_lag: 20d"), "^Lower the need.* the limit is 14d"),
+    ("PRM032", plain(LATE % "max_lag: 20d"), r"^Reduce the demand.* limit \(25d > 14d\)"),
     ("PRM074", plain(LATE % "lease: 1h, processing: {mean: 13h}"), "^Split the work(?!.*`lease`)"),
     (
         "LAW120",
@@ -262,10 +262,10 @@ FIXES = [
         r"`true`\. To stay within the budget, [^.]*\(DEC004\)\.$",
     ),
     ("LAW130", {"compose.yaml": SCALED, "archlint.yaml": BUSY}, "Set `scale` to 18"),
-    ("LAW120", store("technology: postgresql, nodes: 1"), "^Run 2 or more nodes"),
-    ("LAW120", store("technology: redis, mode: sentinel, nodes: 1"), "^Run 3 or more nodes"),
-    ("LAW120", store("technology: mongodb, nodes: 1"), "^Run 3 or more nodes"),
-    ("LAW120", store("technology: etcd, nodes: 1"), "^Run 3 or more nodes"),
+    ("LAW120", store("technology: postgresql, nodes: 1"), "^Run at least 2 nodes"),
+    ("LAW120", store("technology: redis, mode: sentinel, nodes: 1"), "^Run at least 3 nodes"),
+    ("LAW120", store("technology: mongodb, nodes: 1"), "^Run at least 3 nodes"),
+    ("LAW120", store("technology: etcd, nodes: 1"), "^Run at least 3 nodes"),
     ("LAW120", {"main.tf": SEARCH}, "Set `instance_count` to 3"),
     ("LAW120", {**CHART, "chart/values.yaml": "least: 1\nmost: 4\n"}, "Set `least` to 2"),
     ("LAW120", {**CHART, "chart/values.yaml": "least: 1\nmost: 1\n"}, "Set `least` and `most` to 2"),
@@ -277,15 +277,15 @@ FIXES = [
     ("OPS095", memory("mongodb", "wiredTigerCacheSizeGB: 1", "256MiB"), r"^Raise `memory.limit` to 2048MiB\.$"),
     ("OPS095", memory("postgresql", "shared_buffers: 1GB"), "`shared_buffers` to 256MB"),
     ("OPS095", memory("mysql", "innodb_buffer_pool_size: 1073741824"), "size` to 805306368"),
-    ("OPS095", memory("elasticsearch", "-Xmx: 2g"), "`-Xmx` to 768m, and `-Xms` too"),
+    ("OPS095", memory("elasticsearch", "-Xmx: 2g"), "`-Xmx` to 768m, along with `-Xms`"),
     ("OPS095", {"compose.yaml": REDIS}, r"`maxmemory` to 768mb\. Or raise `mem_limit` to 4096M\.$"),
     ("OPS096", {"web.yaml": SLEEPS}, r"`terminationGracePeriodSeconds` to \d+ or more"),
     ("LIM180", function("400s"), r"raise `timeout` \(main.tf:3\) to 600 or more"),
-    ("LIM180", function("1800s"), r"behind a queue\.$"),
+    ("LIM180", function("1800s"), r"queue the work for a background worker\.$"),
     (
         "LAW102",
         plain(IN_S3 + "flows: {buy: {entry: web, slo: 99.99%}}"),
-        "^Look up in your monitoring how available(?!.*provider)",
+        "^Check your monitoring for the actual availability(?!.*provider)",
     ),
 ]
 
@@ -304,7 +304,7 @@ def test_the_fix_of_a_missing_probe_names_no_value_that_shares_the_line_of_the_c
     chart = {"chart/Chart.yaml": CHART["chart/Chart.yaml"], "chart/values.yaml": "image: shop/web:1\n"}
     write({"archlint.yaml": LIVE, **chart, "chart/templates/web.yaml": f"{web}---\n{service}\n"})
     (finding,) = risks("--select", "OPS026")
-    assert finding["remedy"] == "Let web-balancer probe each replica (`readinessProbe`)."
+    assert finding["remedy"] == "Configure 'web-balancer' to health-check each replica (`readinessProbe`)."
 
 
 @pytest.mark.parametrize("had_a_probe", [False, True])

@@ -66,18 +66,18 @@ def test_a_check_reads_the_block(site: Site) -> None:
 
 
 WRONG = {
-    "an unknown key": ("{centre: CC1, shore: 1}", "`shore` is not a field here; did you mean `share`?", 27),
-    "a missing key": ("{share: 1}", "`centre` is missing", 5),
-    "another type": ("{centre: 7}", "`7` stands where text is expected", 22),
-    "another kind": ("[CC1]", "A list stands where a mapping is expected", 13),
-    "an unknown word": ("{centre: CC1, kind: fxed}", "`fxed` is not a value here; did you mean `fixed`?", 33),
-    "a far word": ("{centre: CC1, kind: 9}", "`9` is not a value here; write one of fixed, variable", 33),
-    "too large": ("{centre: CC1, share: 3}", "`3` is above the largest value, 1", 34),
-    "too small": ("{centre: CC1, share: -3}", "`-3` is below the least value, 0", 34),
+    "an unknown key": ("{centre: CC1, shore: 1}", "Unknown field `shore`; did you mean `share`?", 27),
+    "a missing key": ("{share: 1}", "Missing field `centre`", 5),
+    "another type": ("{centre: 7}", "Expected a string, got `7`", 22),
+    "another kind": ("[CC1]", "Expected a mapping, got a list", 13),
+    "an unknown word": ("{centre: CC1, kind: fxed}", "`fxed` is not a valid value; did you mean `fixed`?", 33),
+    "a far word": ("{centre: CC1, kind: 9}", "`9` is not a valid value; expected one of fixed, variable", 33),
+    "too large": ("{centre: CC1, share: 3}", "Expected at most 1, got `3`", 34),
+    "too small": ("{centre: CC1, share: -3}", "Expected at least 0, got `-3`", 34),
     "another pattern": ("{centre: C1}", "`C1` does not match the pattern ^CC[0-9]+$", 22),
-    "an item": ("{centre: CC1, tags: [a, 1]}", "`1` stands where text is expected", 37),
-    "an alternative": ("{centre: CC1, either: x}", "`x` fits no alternative of the schema", 35),
-    "nothing": ("{centre: }", "Nothing stands where text is expected", 14),
+    "an item": ("{centre: CC1, tags: [a, 1]}", "Expected a string, got `1`", 37),
+    "an alternative": ("{centre: CC1, either: x}", "`x` doesn't match any form the schema allows", 35),
+    "nothing": ("{centre: }", "Expected a string, got nothing", 14),
 }
 
 
@@ -88,7 +88,7 @@ def test_what_does_not_meet_the_schema_has_a_place(site: Site, case: str) -> Non
     (finding,) = report.findings
     assert (finding.code, finding.place.line, finding.place.column) == ("MAN002", 5, column)
     assert finding.message.startswith(message)
-    assert finding.message.endswith("(`x-cost` of archlint-acme)")
+    assert finding.message.endswith("(`x-cost` from archlint-acme)")
     assert exit_code(report) == exit_codes.FINDINGS
 
 
@@ -114,7 +114,7 @@ def test_a_schema_that_cannot_be_used_is_named(site: Site, schema: str, message:
     report = reported(site, "{centre: CC1}", COST.replace(SCHEMA, schema))
     (fault,) = report.faults
     assert (fault.kind, fault.distribution) == ("plug-in", "archlint-acme 1.2")
-    assert fault.message.startswith("the JSON Schema of `x-cost` cannot be used: ")
+    assert fault.message.startswith("invalid JSON Schema for `x-cost`: ")
     assert message in fault.message
     assert len(report.findings) == 2
     assert exit_code(report) == exit_codes.USAGE
@@ -130,7 +130,7 @@ def test_two_plug_ins_cannot_have_one_block(site: Site) -> None:
     registry = load_registry([entry("acme_one"), entry("acme_two", distribution="archlint-zed", version="3")])
     (fault,) = registry.faults
     assert fault.distribution == "archlint-zed 3"
-    assert fault.message == "`x-cost` is already a block of archlint-acme 1.2"
+    assert fault.message == "`x-cost` is already a block in archlint-acme 1.2"
 
 
 def test_a_plug_in_may_bring_a_block_alone_and_import_it_twice(site: Site) -> None:
@@ -145,16 +145,16 @@ def test_a_plug_in_may_bring_a_block_alone_and_import_it_twice(site: Site) -> No
 
 @pytest.mark.parametrize("name", ["cost", "x-", "x-Cost", "x-cost_centre"])
 def test_a_block_has_a_proper_name(name: str) -> None:
-    with pytest.raises(ValueError, match="is not the name of a block"):
+    with pytest.raises(ValueError, match="invalid block name"):
         Extension(name, {})
 
 
 @pytest.mark.parametrize(
     ("wanted", "message"),
     [
-        ("2.0", "`acme_one` is written for version 2.0 of the plug-in API, this archlint has 1.4"),
-        ("1.7", "`acme_one` is written for version 1.7 of the plug-in API, this archlint has 1.4"),
-        ("new", "`new` is no version of the plug-in API; write such as 1.4"),
+        ("2.0", "`acme_one` requires plugin API 2.0, but this archlint provides 1.4"),
+        ("1.7", "`acme_one` requires plugin API 1.7, but this archlint provides 1.4"),
+        ("new", "expected a plugin API version such as 1.4, got `new`"),
     ],
 )
 def test_a_plug_in_for_another_api_is_refused(site: Site, wanted: str, message: str) -> None:
@@ -178,5 +178,5 @@ def test_quantities_of_ones_own(text: object, value: float) -> None:
 
 @pytest.mark.parametrize("text", ["soon", "7 parsecs", "", None])
 def test_what_is_no_quantity(text: object) -> None:
-    with pytest.raises(ValueError, match="is no quantity"):
+    with pytest.raises(ValueError, match="expected a quantity"):
         quantity(text)

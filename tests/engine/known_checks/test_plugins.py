@@ -69,7 +69,7 @@ def test_an_entry_points_file_that_is_no_text_hurts_nobody(site: Site) -> None:
     (bad,) = find_entry_points([str(site.folder)])
     (fault,) = load_registry([bad]).faults
     assert (fault.kind, fault.distribution) == ("plug-in", "broken 1.0")
-    assert "names no module" in fault.message
+    assert "invalid entry point" in fault.message
 
 
 def test_a_distribution_counts_once_the_first_place_wins(tmp_path: Path) -> None:
@@ -123,21 +123,28 @@ BROKEN = {
     "a syntax error": ("acme_bad", "def", "SyntaxError: "),
     "an attribute that is not there": ("acme_bad:MODULES", "", "AttributeError: "),
     "an attribute that is no list": ("acme_bad:MODULES", "MODULES = 7", "TypeError: 'int' object is not iterable"),
-    "a list of other things": ("acme_bad:MODULES", "MODULES = [7]", "TypeError: 7 is neither a module"),
-    "no module's name": ("acme bad", "", "`acme bad` names no module"),
-    "no check in it": ("acme_bad", "x = 1", "`acme_bad` defines no check"),
-    "a malformed code": ("acme_bad", ACM001.replace("ACM001", "acme-1"), "ValueError: 'acme-1' is not a code"),
-    "a malformed slug": ("acme_bad", ACM001.replace("service-without-runbook", "Runbook"), "ValueError: 'Runbook'"),
-    "no documentation": ("acme_bad", ACM001.replace("A service states no runbook.", ""), "ValueError: ACM001 has no"),
-    "a code of archlint": ("acme_bad", ACM001.replace("ACM001", "MAN001"), "`MAN001` belongs to archlint itself"),
-    "a slug of archlint": (
-        "acme_bad", ACM001.replace("service-without-runbook", "duplicate-key"), "`duplicate-key` belongs to archlint",
+    "a list of other things": (
+        "acme_bad:MODULES", "MODULES = [7]", "TypeError: expected a module or module name, got 7",
     ),
-    "a code twice": ("acme_bad", ACM001 + ACM001.replace("def service", "def a_service"), "`ACM001` is given to two"),
+    "no module's name": ("acme bad", "", "invalid entry point `acme bad`"),
+    "no check in it": ("acme_bad", "x = 1", "`acme_bad` defines no checks"),
+    "a malformed code": ("acme_bad", ACM001.replace("ACM001", "acme-1"), "ValueError: invalid code 'acme-1'"),
+    "a malformed slug": (
+        "acme_bad", ACM001.replace("service-without-runbook", "Runbook"), "ValueError: invalid check name 'Runbook'",
+    ),
+    "no documentation": (
+        "acme_bad", ACM001.replace("A service states no runbook.", ""), "ValueError: ACM001 needs a docstring",
+    ),
+    "a code of archlint": ("acme_bad", ACM001.replace("ACM001", "MAN001"), "`MAN001` is reserved by archlint"),
+    "a slug of archlint": (
+        "acme_bad", ACM001.replace("service-without-runbook", "duplicate-key"),
+        "`duplicate-key` is reserved by archlint",
+    ),
+    "a code twice": ("acme_bad", ACM001 + ACM001.replace("def service", "def a_service"), "`ACM001` is used by two"),
     "a slug twice": (
         "acme_bad",
         ACM001 + ACM001.replace("def service", "def a_service").replace("ACM001", "ACM003"),
-        "`service-without-runbook` is given to two",
+        "`service-without-runbook` is used by two",
     ),
 }  # fmt: skip
 
@@ -167,7 +174,7 @@ def test_a_clash_names_the_newcomer_and_leaves_all_of_it_out(site: Site, clash: 
     registry = load_registry(entries)
     (fault,) = registry.faults
     assert fault.distribution == "archlint-zed 3"
-    assert fault.message == f"`{clash}` is already a check of archlint-acme 1.2"
+    assert fault.message == f"`{clash}` is already a check in archlint-acme 1.2"
     assert [check.code for check in registry.checks] == ["ACM001"]
 
 
@@ -183,5 +190,5 @@ def test_an_installed_plug_in_travels_the_same_road(site: Site) -> None:
 def test_a_registry_for_tests_refuses_clashes_too(site: Site) -> None:
     one, two = site.module("acme_one", ACM001), site.module("acme_two", ACM001)
     assert registry_of(one).find("ACM001") is not None
-    with pytest.raises(Exception, match="`ACM001` is given to two of its checks"):
+    with pytest.raises(Exception, match="`ACM001` is used by two of the plugin's checks"):
         registry_of(one, two)

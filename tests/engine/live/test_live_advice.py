@@ -44,14 +44,14 @@ def test_a_folder_without_workloads_does_not_name_the_production(archlint):
     write({"shop/base/web.yaml": served("web", "shop/web:1"), "quotas/it.yaml": item("ResourceQuota", "it")})
     resources = {"shop/base": "web.yaml", "shop": "base", "shop/overlays/prod": "../../base", "quotas": "it.yaml"}
     write({f"{folder}/kustomization.yaml": f"resources: [{name}]\n" for folder, name in resources.items()})
-    assert "Read prod:" in archlint(*AUDIT).out
+    assert "Read environment 'prod':" in archlint(*AUDIT).out
 
 
 def test_what_must_run_once_gets_no_advice_on_its_replicas(archlint):
     write({"k8s/beat.yaml": served("beat", "shop/web:1", command=["celery", "-A", "shop", "beat"])})
     text = words(archlint(*AUDIT, "--format", "full"))
     assert "OPS098" in text
-    assert not [advice for advice in ("only 2 replicas", "replicas apart", "disruption budget") if advice in text]
+    assert not [advice for advice in ("only 2 replicas", "anti-affinity", "disruption budget") if advice in text]
 
 
 def test_no_fix_changes_what_the_balancer_of_a_provider_has_fixed(archlint):
@@ -60,8 +60,8 @@ def test_no_fix_changes_what_the_balancer_of_a_provider_has_fixed(archlint):
     web = served("web", "shop/web:1", command=["uvicorn", "app:api", "--timeout-keep-alive", "5"])
     write({"k8s/web.yaml": web + item("Ingress", "web", "networking.k8s.io/v1", spec=spec)})
     text = words(archlint(*AUDIT, "--select", "LAW026"))
-    assert "Set `idle_timeout` of web" in text
-    assert "`idle_timeout` of gce-ingress" not in text
+    assert "Set `idle_timeout` on 'web'" in text
+    assert "`idle_timeout` on 'gce-ingress'" not in text
 
 
 @pytest.mark.parametrize(
@@ -81,19 +81,19 @@ COMPOSE = {"compose.prod.yaml": "services:\n  web: {image: 'shop/web:1', ports: 
 def test_the_audit_names_the_command_that_keeps_its_objective(archlint):
     write(COMPOSE)
     audit = archlint(*AUDIT).out
-    assert "(archlint init --live --objective 99.9%)" in audit
+    assert "`archlint init --live --objective 99.9%`" in audit
     archlint("init", "--live", "--objective", "99.9%")
     assert archlint("check").out.splitlines()[-1] == audit.splitlines()[-1]
 
 
 def test_a_live_manifest_without_an_objective_says_so(archlint):
     write(COMPOSE)
-    assert "it states no objective" in words(archlint("init", "--live"))
+    assert "the manifest sets no SLO" in words(archlint("init", "--live"))
     assert "add `slo: 99.9%` here" in Path("archlint.yaml").read_text("utf-8")
-    assert "no objective (`slo`) is stated. Passed." in archlint("check").out.splitlines()[-1]
+    assert "Passed: 1 info; no SLO is set (`slo`)." in archlint("check").out.splitlines()[-1]
 
 
 def test_the_fix_for_an_unknown_technology_says_how_to_state_its_limits(archlint):
     write({"archlint.yaml": "archlint: 1\nsystem: {name: shop}\nexternals: {fax: {technology: quillwire}}\n"})
     result = archlint("check", "--select", "MAN015", "--format", "full")
-    assert "State its limits as `rate_limit` or `ceilings`" in words(result)
+    assert "Declare its limits with `rate_limit` or `ceilings`" in words(result)

@@ -159,10 +159,10 @@ def test_the_section_of_the_manifest_counts(check):
 @pytest.mark.parametrize(
     ("stated", "code", "words"),
     [
-        ("services:\n  a: {deployed: web}\n  b: {deployed: web}\n", "MAN003", "both mean `web`"),
-        ("services:\n  prices: {deployed: web}\n", "MAN003", "the files have a `prices` too"),
+        ("services:\n  a: {deployed: web}\n  b: {deployed: web}\n", "MAN003", "both match 'web'"),
+        ("services:\n  prices: {deployed: web}\n", "MAN003", "the deployment files also define 'prices'"),
         ("services:\n  web: {replicas: many}\n", "MAN005", "many"),
-        ("defaults: {service: {deployed: elsewhere}}\n", "MAN002", "has no default"),
+        ("defaults: {service: {deployed: elsewhere}}\n", "MAN002", "can't be set in `defaults`"),
     ],
 )
 def test_a_mistake_is_named(check, stated, code, words):
@@ -173,21 +173,21 @@ def test_a_mistake_is_named(check, stated, code, words):
 
 def test_deployed_needs_from(check):
     (found,) = check("archlint: 1\nsystem: {name: shop}\nservices:\n  web: {deployed: elsewhere}\n")
-    assert (found["code"], found["message"]) == ("MAN002", "`deployed` needs `from`")
+    assert (found["code"], found["message"]) == ("MAN002", "`deployed` requires `from`")
 
 
 @pytest.mark.parametrize("command", ["check", "headroom", "baseline write"])
 @pytest.mark.parametrize(
     ("sources", "words"),
     [
-        ("{kubernetes: deploy, helm: chart}", "`chart` of `from` does not exist"),
-        ("{kubernetes: [deploy, ../neighbour]}", "`../neighbour` of `from` lies outside"),
-        ("{kubernetes: [deploy, link]}", "`link` of `from` is a link that leads outside"),
-        ("{values: .git/config}", "which is for git alone"),
-        ("{kubernetes: deploy, terraform: empty}", "`empty` of `from` has nothing for the source `terraform`"),
-        ("{terraform: empty}", "`empty` of `from` has nothing"),
-        ("{kubernetes: deploy, terraform: []}", "names no path"),
-        ("{auto: empty}", "nothing that deploys was read"),
+        ("{kubernetes: deploy, helm: chart}", "`chart` in `from` does not exist"),
+        ("{kubernetes: [deploy, ../neighbour]}", "`../neighbour` in `from` is outside"),
+        ("{kubernetes: [deploy, link]}", "`link` in `from` is a symlink that points outside"),
+        ("{values: .git/config}", "which is reserved for git"),
+        ("{kubernetes: deploy, terraform: empty}", "`empty` in `from` contains no files for the `terraform` source"),
+        ("{terraform: empty}", "`empty` in `from` contains no files"),
+        ("{kubernetes: deploy, terraform: []}", "has no paths"),
+        ("{auto: empty}", "no deployment files were read"),
     ],
 )
 def test_half_a_system_never_passes(archlint, command, sources, words):
@@ -352,7 +352,7 @@ def test_check_from_says_that_it_leaves_the_manifest_out(archlint):
     write({"archlint.yaml": HEAD + LOADED})
     result = archlint("check", "--from", "auto", ".", "--format", "concise")
     assert "LAW130" not in result.out
-    assert "archlint.yaml is not read" in result.err
+    assert "--from ignores archlint.yaml" in result.err
 
 
 def test_a_baseline_holds_when_the_manifest_first_names_a_component(archlint, check):

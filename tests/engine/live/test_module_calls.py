@@ -117,7 +117,7 @@ def test_the_gate_asks_for_the_ignore_at_the_new_call(gate, multi_az):
     commit(database(multi_az) | {"main.tf": IGNORE + call("wiki")})
     write({"main.tf": IGNORE + call("wiki") + call("orders")})
     [finding] = gate(*FILES, "--allow-new-ignores")
-    assert "write above main.tf:6:" in finding["remedy"]
+    assert "add this above main.tf:6:" in finding["remedy"]
     write({"main.tf": IGNORE + call("wiki") + IGNORE + call("orders")})
     assert [finding["code"] for finding in gate(*FILES)] == ["LAW120"]
     assert gate(*FILES, "--allow-new-ignores") == []

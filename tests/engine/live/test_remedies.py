@@ -71,7 +71,7 @@ FIXES = [
     ),
     (
         "PRM074",
-        "`visibility_timeout_seconds` to 360,",
+        "`visibility_timeout_seconds` to 360 (",
         terraform("aws_sqs_queue", "visibility_timeout_seconds = <30|360>") + FUNCTION + MAPPING,
     ),
     ("KUB003", "`terminationGracePeriodSeconds` to 90", kubernetes("Deployment", SLEEP)),
@@ -138,7 +138,7 @@ FIXES = [
     ),
     (
         "LAW121",
-        "to another zone. That is `zone` of each machine",
+        "to another zone. Set `zone` on each machine",
         "flows: {buy: {entry: web}}\nservices: {web: {deployed: elsewhere, calls: [{any_of: [db, twin]}]}}\n"
         + terraform("google_compute_instance", 'zone = "a"')
         + resource("google_compute_instance", 'zone = "<a|b>"', name="twin"),
@@ -164,12 +164,18 @@ def test_the_key_and_value_of_a_fix_clear_it_in_the_file(code: str, words: str, 
 @pytest.mark.parametrize(
     ("files", "words"),
     [
-        (kubernetes("Deployment", pod("command: [celery, -A, shop, beat]")), "Only one web may work at a time"),
+        (
+            kubernetes("Deployment", pod("command: [celery, -A, shop, beat]")),
+            "'web', because only one instance may be active",
+        ),
         (
             "--- # compose.yaml\nservices: {web: {image: 'shop:1', command: celery worker -B}}\n",
-            "Only one web may work at a time",
+            "'web', because only one instance may be active",
         ),
-        ("--- # compose.yaml\nservices: {web: {image: 'shop:1', ports: ['80:80']}}\n", "No key of Compose"),
+        (
+            "--- # compose.yaml\nservices: {web: {image: 'shop:1', ports: ['80:80']}}\n",
+            "Compose can't run replicas on multiple hosts",
+        ),
     ],
     ids=["beat", "worker with beat", "one host"],
 )
@@ -203,11 +209,11 @@ spec: {selector: {app: web}}
 """
     files += kubernetes("Deployment", pod().replace("{spec:", "{metadata: {labels: {app: web}}, spec:"))
     (finding,) = (risk for risk in risks(files) if risk.code == "LAW026")
-    assert finding.remedy.startswith("Set `idle_timeout` of web to 75s")
+    assert finding.remedy.startswith("Set `idle_timeout` on 'web' to 75s")
     assert "`upstream-keepalive-timeout`" in finding.remedy
 
 
-@pytest.mark.parametrize(("rate", "words"), [(8, "{maximumThroughputUnits: 10}"), (36, "Use a higher tier")])
+@pytest.mark.parametrize(("rate", "words"), [(8, "{maximumThroughputUnits: 10}"), (36, "Move to a higher tier")])
 @pytest.mark.parametrize("load", ["rate: {}00/s, size: 10kB", "rate: {}000/s, size: 100B"])
 def test_no_more_units_are_advised_than_the_tier_has(load: str, rate: int, words: str) -> None:
     text = "archlint: 1\nsystem: {name: shop}\n"

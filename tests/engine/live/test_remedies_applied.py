@@ -23,10 +23,10 @@ pytestmark = pytest.mark.tier("ci")
 FILES = ("--from", "auto", ".", "--objective", "99.9%")
 RELEASES = dict((*chart_starts.releases_of_known_charts(), *chart_starts.releases_of_local_charts()))
 CALLS = dict((*module_starts.calls_of_remote_modules(), *module_starts.passed_inputs()))
-SET = re.compile(r"(?:`([\w.-]+)` and )?`([\w.-]+)`(?: of [\w-]+)? to `?([\w-]+)")
-MORE = re.compile(r"(?:Raise|Add to the entries of) `([\w.]+)`,")
+SET = re.compile(r"(?:`([\w.-]+)` and )?`([\w.-]+)`(?: (?:of|on) '[\w-]+')? to `?([\w-]+)")
+MORE = re.compile(r"(?:Raise|Add entries to) `([\w.]+)` until")
 ONE_MORE = "one more"
-OTHER_DEPLOYMENT = re.compile("of its chart never take over|move to a second call|Memcached keeps no copies")
+OTHER_DEPLOYMENT = re.compile("chart doesn't support failover|switch to a new module call|Memcached can't replicate")
 
 
 def steps_of(remedy: str) -> dict[str, str]:
@@ -62,7 +62,7 @@ def set_input(finding: dict, key: str, value: str) -> None:
     texts = {path.as_posix(): path.read_text(encoding="utf-8") for path in paths}
     before = rf'variable "{name}" {{\n  default = ' if key != name else rf"\b{name} = "
     assignment = re.compile(before + r'([\[{].*|[\w".]+)')
-    is_for_call = f"`{name}` in this call" in remedy
+    is_for_call = f"`{name}` in this module call" in remedy
     current = assignment.search("".join(texts.values()) if is_for_call else texts[finding["file"]])
     if value == ONE_MORE:
         value = with_one_more(current[1])
@@ -77,7 +77,7 @@ def set_input(finding: dict, key: str, value: str) -> None:
     if section := re.search(r"In `(\w+)`, set", remedy):
         line = f"{section[1]} = {{ {line} }}"
         texts[file] = texts[file].replace(f"  {section[1]} = null\n", "")
-    if "In its entry of" in remedy:
+    if "In its `services` entry" in remedy:
         write({file: texts[file].replace(" } }", f", {line} }} }}")})
     else:
         write({file: re.sub(r'(module "orders"|inputs =) \{\n', rf"\g<0>  {line}\n", texts[file])})
@@ -134,15 +134,15 @@ SAME_BOUNDS = CHART | {
     "chart/templates/scaler.yaml": SCALER.replace("most", "least"),
 }
 SENTENCES = {
-    "one member": (known("mongodb", ONE_MEMBER), r"Set `mongodb.replicaCount` to 3 in the values of the chart\.$"),
-    "another mode": (known("mongodb", {}), "`replicaset` and .* Its pods then get new, empty"),
+    "one member": (known("mongodb", ONE_MEMBER), r"Set `mongodb.replicaCount` to 3 in the chart values\.$"),
+    "another mode": (known("mongodb", {}), "`replicaset` and .* The pods will get new, empty"),
     "the chart's minimum": (known("minio", {"statefulset.replicaCount": "2"}), "replicaCount` to 4"),
-    "another publisher": (known("redis", {"replicas": "1"}, publisher="other"), "use an operator such as"),
+    "another publisher": (known("redis", {"replicas": "1"}, publisher="other"), "or an operator such as"),
     "a cluster of another publisher": (known("opensearch", {"replicas": "1"}, publisher="other"), "replicas` to 3"),
-    "only the name of a chart": (own_chart("redis:7", "redis.replicas"), "use an operator such as"),
+    "only the name of a chart": (own_chart("redis:7", "redis.replicas"), "or an operator such as"),
     "one value for both bounds": (SAME_BOUNDS, r"Set `least` to 2\.$"),
     "an input counts": (counted("count = var.wanted", "1"), r"Set `wanted` to 2\.$"),
-    "an input only creates": (counted("count = var.wanted ? 1 : 0", "true"), r"Add a second `\w+`, in another zone\.$"),
+    "an input only creates": (counted("count = var.wanted ? 1 : 0", "true"), r"Add a second `\w+` in another zone\.$"),
 }
 
 

@@ -51,11 +51,11 @@ def checked(text, *select):
 @pytest.mark.parametrize(
     ("text", "code", "component", "reach"),
     [
-        (HOST, "LAW120", "machine", "Also in db, app"),
-        (CALLERS, "LAW064", "stock", "Also: stock works up to 3s, web waits 1s"),
-        (TWO.replace("a: {A, calls: [b]}", "a: {calls: [b, c]}").replace("B", ANCHORED), "LAW120", "b", "in c"),
-        (SLOTS, "LAW024", "web", "Also in its call to mail"),
-        ("defaults: {service: {replicas: 1}}\n" + TWO.replace("A, ", "").replace("B", "{}"), "LAW120", "b", "in a"),
+        (HOST, "LAW120", "machine", "Also applies to 'db', 'app'"),
+        (CALLERS, "LAW064", "stock", "Same cause: 'web' times out at 1s, but 'stock' can take 3s"),
+        (TWO.replace("a: {A, calls: [b]}", "a: {calls: [b, c]}").replace("B", ANCHORED), "LAW120", "b", "to 'c'"),
+        (SLOTS, "LAW024", "web", "Also applies to its call to 'mail'"),
+        ("defaults: {service: {replicas: 1}}\n" + TWO.replace("A, ", "").replace("B", "{}"), "LAW120", "b", "to 'a'"),
     ],
 )
 def test_one_finding_names_all_that_its_cause_reaches(text, code, component, reach):
@@ -111,9 +111,11 @@ def test_a_milder_cause_never_replaces_a_worse_consequence():
 @pytest.mark.parametrize("form", ["sarif", "gitlab", "github", "concise", "junit"])
 def test_each_format_has_one(form):
     text = render(checked(HOST, "LAW120"), form, RenderOptions())
-    assert "machine has 1 replica" in text
-    assert "Also in db, app" in text
-    assert not any(line.count("app has 1 replica") > line.count("same cause: app has") for line in text.splitlines())
+    assert "'machine' has only 1 replica" in text
+    assert "Also applies to 'db', 'app'" in text
+    assert not any(
+        line.count("'app' has only 1 replica") > line.count("same cause: 'app' has") for line in text.splitlines()
+    )
 
 
 def test_json_has_each_repeat_with_its_fingerprint():
@@ -138,7 +140,7 @@ def test_an_ignore_of_a_repeat_is_used_and_that_of_the_host_accepts_all():
     note = "  # archlint: ignore[LAW120] known\n"
     report = checked(HOST.replace("calls: [db]}\n", f"calls: [db]}}{note}"), "LAW120", "MAN")
     (finding,) = (one for one in distinct_findings(report.findings) if one.severity.label != "info")
-    assert finding.full_message.endswith("Also in db")
+    assert finding.full_message.endswith("Also applies to 'db'")
     report = checked(HOST.replace("machine: {replicas: 1}\n", f"machine: {{replicas: 1}}{note}"), "LAW120")
     assert (report.summary.warning, report.summary.suppressed) == (0, 3)
 
@@ -218,5 +220,5 @@ flows: {buy: {entry: app, through: [edge], slo: 99.9%}}
 
 
 def test_a_check_names_the_owner_of_each_cause():
-    with pytest.raises(ValueError, match=r"component\.NAME"):
+    with pytest.raises(ValueError, match=r"KIND\.NAME, where KIND is component"):
         check("ACM001", "slow", severity=WARNING, causes=("capacity",))

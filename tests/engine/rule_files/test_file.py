@@ -208,7 +208,7 @@ def test_a_message_has_figures_in_units_of_their_fields(rules: Load) -> None:
     )
     report = judged(rules(rule("Service", "false", message, where='service.name == "web"')))
     (finding,) = report.findings
-    assert finding.message == "web: 1.2k/s on 2 in a, b, not stated"
+    assert finding.message == "web: 1.2k/s on 2 in a, b, not set"
     assert {row.name: row.value for row in finding.evidence} == {"service.load.peak": 1200, "instances.least": 2}
     assert finding.formula == "false"
 
@@ -253,23 +253,23 @@ def test_a_rule_that_fails_is_named_with_its_place(rules: Load) -> None:
 
 def test_a_condition_is_true_or_false(rules: Load) -> None:
     (fault,) = judged(rules(rule("Service", "1 + 1"))).faults
-    assert "the value is 2, where true or false is expected" in fault.message
+    assert "expected true or false, got 2" in fault.message
 
 
 WRONG = {
-    "an unknown key": ("rules:\n  - {cod: 1}\n", ["2:6: `cod` is not a field here; did you mean `code`?"]),
-    "no list": ("rules: {}\n", ["1:8: a mapping stands where a list is expected"]),
-    "another key": ("rule: []\n", ["1:1: `rule` is not a field here; did", "1:1: `rules` is missing"]),
-    "nothing": ("", ["1:1: a rule file is a mapping: `rules:` and a list"]),
-    "a list": ("- a\n", ["1:1: a rule file is a mapping: `rules:` and a list"]),
+    "an unknown key": ("rules:\n  - {cod: 1}\n", ["2:6: unknown field `cod`; did you mean `code`?"]),
+    "no list": ("rules: {}\n", ["1:8: expected a list, got a mapping"]),
+    "another key": ("rule: []\n", ["1:1: unknown field `rule`; did", "1:1: missing field `rules`"]),
+    "nothing": ("", ["1:1: a rule file must be a mapping with a `rules` list"]),
+    "a list": ("- a\n", ["1:1: a rule file must be a mapping with a `rules` list"]),
     "no YAML": ("rules: [\n", ["2:1: "]),
-    "an unknown subject": (rule("Servce", "true"), ["4:11: `Servce` is not a value here; did you mean `Service`?"]),
+    "an unknown subject": (rule("Servce", "true"), ["4:11: `Servce` is not a valid value; did you mean `Service`?"]),
     "a malformed code": (rule("Service", "true", code="A1"), ["2:9: `A1` does not match the pattern"]),
-    "a code of archlint": (rule("Service", "true", code="MAN001"), ["2:9: `MAN001` belongs to archlint itself"]),
+    "a code of archlint": (rule("Service", "true", code="MAN001"), ["2:9: `MAN001` is reserved by archlint"]),
     "a field that nobody has": (rule("Service", "true", field="replcas"), ["7:10: `service` has no field `replcas`"]),
-    "no route": (rule("Service", "true", field="a..b"), ["7:10: `a..b` is no field: "]),
-    "an unclosed figure": (rule("Service", "true", "a {{ b"), ["6:14: `{{` is never closed by `}}`"]),
-    "a figure of nothing": (rule("Service", "true", "a {{ servce.name }}"), ["6:17: no variable `servce` here"]),
+    "no route": (rule("Service", "true", field="a..b"), ["7:10: invalid field path `a..b`: "]),
+    "an unclosed figure": (rule("Service", "true", "a {{ b"), ["6:14: unclosed `{{`; expected `}}`"]),
+    "a figure of nothing": (rule("Service", "true", "a {{ servce.name }}"), ["6:17: unknown variable `servce`; did"]),
     "an unknown field": (rule("Service", "service.replcas > 1"), ["5:22: `service` has no field `replcas`"]),
     "a field of an item": (
         rule("Service", "service.calls.all(c, c.timout > 1)"), ["5:37: `service.calls[]` has no field `timout`"],
@@ -278,9 +278,14 @@ WRONG = {
         rule("Service", "service.calls.filter(c, true).all(c, c.timout > 1)"), ["5:53: `service.calls[]` has no field"],
     ),
     "no field": (rule("Service", "service.tier.name == 1"), ["5:27: `service.tier` has no field `name`"]),
-    "a variable of others": (rule("Service", "targets.size() > 1"), ["5:14: no variable `targets` here; there are "]),
-    "no CEL": (rule("Service", "true &&"), ["5:20: no CEL: the expression ends too early"]),
-    "no quantity": (rule("Service", "peak > quantity('7 parsecs')"), ["5:30: '7 parsecs' is no quantity"]),
+    "a variable of others": (
+        rule("Service", "targets.size() > 1"), ["5:14: unknown variable `targets`; expected one of "],
+    ),
+    "no CEL": (rule("Service", "true &&"), ["5:20: invalid CEL: unexpected end of expression"]),
+    "no quantity": (
+        rule("Service", "peak > quantity('7 parsecs')"),
+        ["5:30: expected a quantity such as 450ms, 1.2k/s, 4KiB, 99.9% or 300 USD/month, got '7 parsecs'"],
+    ),
     "no CEL in a block": (
         "rules:\n  - code: ACM101\n    name: own\n    select: Service\n    message: x\n"
         "    condition: |\n      true &&\n        service.teir == 1\n",
@@ -289,7 +294,7 @@ WRONG = {
     "no CEL in a folded text": (
         "rules:\n  - {code: ACM101, name: own, select: Service, message: x, "
         "condition: true\n      && service.teir == 1}\n",
-        ["2:60: `service` has no field `teir`; did you mean `tier`? (line 1, column 17 of the text)"],
+        ["2:60: `service` has no field `teir`; did you mean `tier`? (line 1, column 17 of the string)"],
     ),
 }  # fmt: skip
 
@@ -318,7 +323,7 @@ def test_all_that_is_wrong_is_told_in_order(rules: Load) -> None:
 
 def test_a_code_is_given_once_whoever_gives_it(rules: Load) -> None:
     rules(rule("Service", "true"))
-    with pytest.raises(UsageError, match=r"`ACM101` is already a check of rules\.yaml"):
+    with pytest.raises(UsageError, match=r"`ACM101` is already a check in rules\.yaml"):
         load_registry((), rules=["rules.yaml", "rules.yaml"])
 
 
@@ -432,10 +437,10 @@ def test_a_rule_that_takes_too_long_is_stopped(rules: Load, macro: str) -> None:
 @pytest.mark.parametrize(
     ("condition", "wrong"),
     [
-        ("1" + " == 1" * 30_000, "the expression has 150,001 characters; 50,000 are the most"),
-        ("!" * 2_000 + "true", "the expression has 2,000 operators and brackets; 1,000 are the most"),
-        ("size(" * 3_000, "the expression has 3,000 operators and brackets; 1,000 are the most"),
-        ("service" + ".calls" * 5_000, "the expression has 5,000 operators and brackets; 1,000 are the most"),
+        ("1" + " == 1" * 30_000, "the expression has 150,001 characters; the limit is 50,000"),
+        ("!" * 2_000 + "true", "the expression has 2,000 operators and brackets; the limit is 1,000"),
+        ("size(" * 3_000, "the expression has 3,000 operators and brackets; the limit is 1,000"),
+        ("service" + ".calls" * 5_000, "the expression has 5,000 operators and brackets; the limit is 1,000"),
     ],
 )
 def test_an_expression_that_would_end_the_process_is_refused(rules: Load, condition: str, wrong: str) -> None:
@@ -445,5 +450,5 @@ def test_an_expression_that_would_end_the_process_is_refused(rules: Load, condit
 
 @pytest.mark.parametrize("text", ["{{" * 10_000, "{{a}}" * 2_000, "{{ '" * 500 + "}}"])
 def test_a_message_of_many_brackets_is_refused(rules: Load, text: str) -> None:
-    with pytest.raises(UsageError, match=r"is never closed|no variable `a`|no CEL"):
+    with pytest.raises(UsageError, match=r"unclosed|unknown variable `a`|invalid CEL"):
         rules(rule("Service", "true", text))

@@ -226,7 +226,7 @@ def test_services_alone_fail_by_their_findings_and_never_pass(archlint, folder):
         assert (result.code, "KUB002" in result.out) == (code, True)
     (folder / "shop.yaml").write_text(services.replace("30080", "30081", 1))
     result = archlint(*CHECK)
-    assert (result.code, result.out, "describes a component" in result.err) == (2, "", True)
+    assert (result.code, result.out, "no components found" in result.err) == (2, "", True)
 
 
 @pytest.mark.parametrize(("version", "places"), [("v1beta1", [("chart/crds/carts.yaml", 2)]), ("v1", [])])
@@ -275,7 +275,7 @@ def test_a_wrong_value_that_becomes_a_variable_is_not_fixed(archlint, folder, te
         (folder / "shop.yaml").write_text(text.replace(wrong, value, 1))
         result = archlint("check", "--from", "auto", "--select", "KUB", "--new-since", "HEAD", "--fail-on", "warning")
         assert ("Passed" in result.out) is (value == right)
-        return result.code, "1 fixed" in result.out, "no longer judged" in result.out + result.err
+        return result.code, "1 finding fixed" in result.out, "no longer checked" in result.out + result.err
 
     assert gate(right) == (0, True, False)
     assert gate('"${VALUE}"') == (0, False, True)

@@ -102,7 +102,8 @@ def test_a_check_that_changes_the_model_is_named_and_its_change_undone(
     assert said(report, "ACM001") == []
     (fault,) = report.faults
     assert (fault.kind, fault.name) == ("check", "ACM001")
-    assert fault.message.startswith("changes the model, which is put back: ")
+    assert fault.message.startswith("modified the model: ")
+    assert fault.message.endswith("The change was reverted and its findings dropped")
     assert exit_code(report) == exit_codes.INTERNAL
 
 
@@ -262,7 +263,7 @@ def test_a_snapshot_says_what_has_changed() -> None:
     snapshot = Snapshot([system])
     assert snapshot.restore() is None
     system.services["web"].calls.clear()
-    assert snapshot.restore() == "a list of 1, now of 0"
+    assert snapshot.restore() == "a list (length 1, now 0)"
     vars(system.services["web"].spec)["replicas"] = 7
     assert snapshot.restore() == "a ServiceSpec (`replicas`)"
     system.services["web"].name = "other"

@@ -58,16 +58,16 @@ def test_an_estimate_lowers_only_the_findings_that_rest_on_it(findings):
     assert findings()[SLOTS]["severity"] == "error"
     found = findings(buy="{peak: estimated}")
     assert found[SLOTS]["severity"] == "warning"
-    assert found[SLOTS]["message"].endswith("; this assumes an estimate of flows.buy.peak")
+    assert found[SLOTS]["message"].endswith(". Assumes an estimated value for `flows.buy.peak`")
     assert found[CONNECTIONS]["severity"] == "error"
-    assert "assumes" not in found[CONNECTIONS]["message"]
+    assert "Assumes" not in found[CONNECTIONS]["message"]
 
 
 def test_a_default_is_named_with_its_library(findings):
     found = findings(web='{"calls[orders].pool.size": "default of HikariCP, by pom.xml:12", capacity: estimated}')
     assert found[CONNECTIONS]["severity"] == "warning"
     assert found[CONNECTIONS]["message"].endswith(
-        "assumes the default of HikariCP for services.web.calls[orders].pool.size"
+        "Assumes HikariCP's default for `services.web.calls[orders].pool.size`"
     )
     assert {"path": "services.web.calls[orders].pool.size", "origin": "default of HikariCP, by pom.xml:12"} in found[
         CONNECTIONS
@@ -118,7 +118,7 @@ def test_text_names_the_estimate_and_full_shows_origins(run):
 
 
 def test_another_word_is_refused(run):
-    assert "begins with `read`" in run("--format", "full", buy="{peak: guessed}")
+    assert "starting with `read`" in run("--format", "full", buy="{peak: guessed}")
 
 
 def drafted():
@@ -191,7 +191,7 @@ datastores:
 """
     found = json.loads(archlint("check", "-", "--format", "json", stdin=manifest.encode()).out)["findings"]
     [quota] = [finding["message"] for finding in found if finding["code"] == "LIM002"]
-    assert quota.endswith("this assumes an estimate of services.web.load.peak")
+    assert quota.endswith("Assumes an estimated value for `services.web.load.peak`")
 
 
 def test_the_system_names_the_figures_of_a_section_without_origins(archlint):

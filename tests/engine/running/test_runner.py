@@ -138,7 +138,7 @@ def test_findings_before_not_applicable_stand(registry_from: MakeRegistry) -> No
         ("service.spec.tier = 'critical'", ""),
         ("return 7", "TypeError: 'int' object is not iterable"),
         ("yield 'text'", "TypeError: yields a str, not a Finding"),
-        ("yield Finding(at='web', message='x')", "TypeError: a finding needs a place"),
+        ("yield Finding(at='web', message='x')", "TypeError: a finding's `at` must be an element"),
         ("def f(): f()\n    f()", "RecursionError"),
     ],
 )
@@ -177,7 +177,7 @@ def test_an_applicability_test_that_computes_with_what_is_absent_does_not_apply(
 def test_a_check_of_what_is_no_subject_is_a_fault(registry_from: MakeRegistry) -> None:
     text = CAPACITY.replace("service: Service", "service: Widget")
     (fault,) = lint(MANIFEST, registry=registry_from(text)).faults
-    assert fault.message == "visits `Widget`, which is no subject"
+    assert fault.message == "visits `Widget`, which is not a valid subject"
 
 
 def test_options_are_the_checks_own_by_default(registry_from: MakeRegistry) -> None:
@@ -352,10 +352,10 @@ def test_a_quantity_that_is_not_stated_is_a_warning_under_strict(registry_from: 
         # Neither is a field of the call.
         ("services.web.calls[db#3]", 8, 14, ("capacity.rate", "services.*.load.peak")),
     ]
-    assert [finding.message.partition(": ")[2] for finding in report.findings] == [
-        "`calls[db].pool.size` of web not stated",
-        "`calls[db#2].pool.hold` of web not stated",
-        "`capacity.rate` of db and `capacity.rate`, `load.peak` of web not stated",
+    assert [finding.message.partition(" until you set ")[2] for finding in report.findings] == [
+        "`calls[db].pool.size` on 'web'",
+        "`calls[db#2].pool.hold` on 'web'",
+        "`capacity.rate` on 'db', and `capacity.rate` and `load.peak` on 'web'",
     ]
 
 
