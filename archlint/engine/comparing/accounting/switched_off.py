@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 _FAILING = {"info": (INFO, WARNING, ERROR), "warning": (WARNING, ERROR), "error": (ERROR,), "never": ()}
 """The severities that fail a run, by its `fail-on`."""
-_OTHER_OPTIONS = "changes the options of {}"
+_OTHER_OPTIONS = "modifies the options of {}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,7 +103,7 @@ def _of_check(old: Check, new: Check, before: Settings, after: Settings) -> Iter
     if (code in before.options or code in after.options) and _options(old, before) != _options(new, after):
         yield Easing(_OTHER_OPTIONS, old, code)
     elif old.definition != new.definition:
-        yield Easing("changes the rule {}", old, code)
+        yield Easing("modifies the rule {}", old, code)
 
 
 def _lowered_severity(old: Check, new: Check, rule: str, before: Settings, after: Settings) -> Severity | None:
