@@ -352,9 +352,9 @@ def _inversion_findings(call: Call, outer_timeout: float, overrun: TooLong, anal
         field=slowest.timeout_field,
         severity=severity,
         summary=fitting(
-            f"'{worker}' can take {show(longest, 's')}, over its caller's {show(outer_timeout, 's')} timeout",
-            f"'{worker}' can exceed its caller's {show(outer_timeout, 's')} timeout",
-            f"callers can time out on '{worker}'",
+            f"'{waiter}' times out at {show(outer_timeout, 's')}, but '{worker}' can take {show(longest, 's')}",
+            f"'{waiter}' can time out waiting for '{worker}'",
+            f"'{waiter}' can time out on a slow call",
         ),
         message=f"{wait}, but its caller '{waiter}' times out after {show(outer_timeout, 's')}{effect}",
         exposure=longest / outer_timeout if outer_timeout else None,
