@@ -62,7 +62,7 @@ def test_the_edit_of_a_chart_reaches_all_productions_of_the_benchmark(tmp_path: 
     report = json.loads(check(folder, *GATE, "--format", "json").output)
     new_findings = [finding for finding in report["findings"] if not finding["suppressed"]]
     (single_point,) = (finding for finding in new_findings if finding["code"] == "LAW120")
-    assert "(in prod-1, prod-2)" in single_point["message"]
+    assert "(in 'prod-1' and 'prod-2')" in single_point["message"]
 
 
 def test_the_generator_writes_a_shape() -> None:

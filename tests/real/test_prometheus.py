@@ -401,7 +401,7 @@ def test_stores(project):
     }
     assert "no series of `mysql_info_schema_table_size` shows `size` and `growth` of maria" in project.notes
     assert project.run("check", "--select", "LAW022", "--format", "json") == 0
-    assert "maria uses 140 of 151 connections" in project.output
+    assert "'maria' uses 140 of 151 connections" in project.output
     bulk = stores["bulk"]
     assert bulk["load"]["writes"] == "50/s"  # 100 rows in each commit
     assert (parse_bytes(bulk["size"]), "growth" in bulk) == (near(5e10), False)
@@ -431,7 +431,7 @@ def test_brokers(project):
     assert [consume["instances"] for consume in shop["services"]["billing"]["consumes"]] == [2, 3]
     assert shop["services"]["billing"]["consumes"][0]["peak_lag"] == "1m"  # 6,000 messages of a partition with 100/s
     assert project.run("check", "--select", "LAW133", "--format", "json") == 0
-    assert "billing was 1m behind, 20s allowed" in project.output
+    assert "'billing' lagged 1m, over its 20s limit" in project.output
     assert project.drift() == []
     project.edit("peak_lag: 1m", "peak_lag: 5m")
     assert project.drift() == ["services.billing.consumes[log/orders.v1].peak_lag"]
@@ -465,7 +465,7 @@ def test_a_lag_of_hours_in_a_month_is_compared_with_the_retention(project):
     shop = project.measure(f"services: {{archive: {{consumes: [log/audit]}}}}\n{broker}", MONTH)
     assert parse_duration(shop["services"]["archive"]["consumes"][0]["peak_lag"]) == near(6 * metrics.HOUR)
     project.run("check", "--select", "PRM032", "--format", "json")
-    assert "behind, 8h are kept" in project.output
+    assert "; messages expire in 8h" in project.output
 
 
 def test_a_group_and_a_replica_that_the_manifest_does_not_have_are_named(project):
