@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from typing import TYPE_CHECKING
 
 from archlint.phrases import listed
 from archlint.production.identity import COMPOSE, KUBERNETES, Address
-from archlint.production.objects import Object
+
+if TYPE_CHECKING:
+    from archlint.production.objects import Object
 
 MAX_NAMED = 4
 
