@@ -97,7 +97,7 @@ def _environment_line(contents: Contents, width: int) -> Iterator[str]:
     if read and not contents.is_production:
         line += ", not production"
     if others:
-        line += f". Others (--env): {_names_that_fit(others, width - len(line) - 31)}"
+        line += f". Others (`--env`): {_names_that_fit(others, width - len(line) - 33)}"
     yield f"{line}."
 
 

@@ -75,7 +75,7 @@ def _continue_without(dependency: Component, flow: str) -> Remedy:
 
 def _switch_automatically(calls: Sequence[Call], name: str) -> Remedy:
     """Return the advice for calls whose fallback someone must switch on."""
-    advice = f"Automate the fallback in '{calls[0].caller.label}', because requests fail until someone switches over"
+    advice = f"Automate the manual fallback in '{calls[0].caller.label}', as requests fail until someone switches over"
     second = calls[0].fallback
     # A write that has timed out may be done, so the second provider must not get it too.
     if second is not None and any(call.may_write for call in calls):

@@ -113,7 +113,7 @@ def test_not_checked_names_what_matters_and_counts_nothing():
 )
 def test_a_provider_that_fits_the_error_budget_is_only_counted(provider, is_shown):
     text = web("{to: maps, access: read}", rest=f"externals: {{maps: {provider}}}")
-    assert "There is no fallback for 'maps'" in screen(text, "json")
+    assert "No automatic fallback covers 'maps'" in screen(text, "json")
     assert bool(re.search(r"(?m)^ *a.yaml:\S+ \w+ LAW1", screen(text))) == is_shown
 
 

@@ -69,6 +69,7 @@ from archlint.phrases import listed, listed_names, upper_first
 from archlint.plugin import (
     ERROR,
     INFO,
+    NONE,
     WARNING,
     Clear,
     Component,
@@ -456,12 +457,14 @@ def _sole_provider_finding(loss: SoleProvider, severity: Severity) -> Finding:
     else:
         effect = f"{effect_of(loss.point)}{_cost_of_provider(loss)}"
         summary = f"no fallback if '{name}' goes down"
+        if loss.user and stated(loss.user.spec, "fallback") not in (None, NONE):
+            summary = f"no effective fallback for '{name}'"
         remedy = either(_replace_provider(loss.provider, loss.point), accept_risk("LAW120"))
     finding = Finding(
         at=loss.user or loss.provider,
         field="fallback" if loss.user else "",
         severity=severity,
-        message=f"There is no fallback for '{name}'. An outage there {effect}",
+        message=f"No automatic fallback covers '{name}'. An outage there {effect}",
         summary=summary,
         remedy=remedy,
         related=stopped_flows(loss.point) if loss.point else (),

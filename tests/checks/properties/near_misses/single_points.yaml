@@ -48,7 +48,7 @@
     externals: {bank: {FACT}}
   verdicts:
     - ["measured: {availability: 99.999%..100%}", info, "'bank' had no outages during the measurement period"]
-    - ["", info, There is no fallback for 'bank', NOT during the measurement period]
+    - ["", info, No automatic fallback covers 'bank', NOT during the measurement period]
 
 # What is lost
 
