@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.phrases import upper_first
 from archlint.plugin import Call, show
+from archlint.records import dataclass
 from archlint.system.naming import name_element
 
 if TYPE_CHECKING:
@@ -186,13 +187,14 @@ SENTENCES: Mapping[str, str] = {
 """Templates by the meaning of a figure. `{0}`, `{1}` and so on name what the figure is of, or where it was found."""
 
 
-class _Amount(str):
+@dataclass(frozen=True, slots=True)
+class _Amount:
     """A figure as text. `{figure:writes}` says what a rate counts: `12k writes/s`."""
 
-    __slots__ = ()
+    text: str
 
     def __format__(self, noun: str) -> str:
-        return rate_with_noun(str(self), noun)
+        return rate_with_noun(self.text, noun)
 
 
 def rate_with_noun(rate: str, noun: str) -> str:
