@@ -118,6 +118,6 @@ def test_a_completed_key_brings_no_value_with_it(editor):
 
 def test_hover_shows_the_page_of_the_field(editor):
     page = editor.at_cursor("hover", f"{SHOP}{CALL}time{CURSOR}out: 1s\n")["contents"]["value"]
-    assert "Found in: settings of the HTTP client" in page
+    assert "Found in: HTTP client or database driver settings" in page
     page = editor.at_cursor("hover", f"{SHOP}{CALL}ret{CURSOR}ries: {{attempts: 2}}\n")["contents"]["value"]
     assert "`archlint explain services.calls.retries`" in page

@@ -51,7 +51,7 @@ def reported(text: str) -> list[ReportedFinding]:
 @pytest.mark.parametrize(
     ("block", "code", "path", "words"),
     [
-        ("cache", "CAP010", "caches.prices.ttl", ("for 1h", "at most 1m")),
+        ("cache", "CAP010", "caches.prices.ttl", ("for 1h", "no older than 1m")),
         (
             "ryw",
             "CAP010",

@@ -201,7 +201,7 @@ def test_files_for_developers_alone_give_no_verdict(archlint, repository):
     repository({"k8s/dev/web.yaml": workload("web")})
     result = archlint("check", "--from", "auto", ".")
     assert (result.code, "no findings" in result.out) == (2, False)
-    assert "(--env): dev" in result.out
+    assert "(`--env`): dev" in result.out
 
 
 @pytest.mark.tier("ci")
