@@ -42,6 +42,7 @@ from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.hook import is_hook, is_push
 from archlint.files.tree import DISK
 from archlint.notes import Note
+from archlint.phrases import counted
 from archlint.records import replace
 from archlint.report import FORMATS, TEXT_FORMATS, RenderOptions, render
 from archlint.report.style import visible
@@ -421,12 +422,9 @@ def _first_notes(notes: Sequence[Note]) -> Sequence[str]:
     """Return the first two notes and a count of the rest. Notes on single lines come last."""
     # A repository has many notes, and people came for the findings.
     shown = [note.text for note in sorted(notes, key=lambda note: note.is_on_whole_line)[:_MAX_NOTES]]
-    hidden_count = len(notes) - len(shown)
-    return (
-        [*shown, f"{hidden_count:,} more note{'s' if hidden_count > 1 else ''} (`--format full` lists all)"]
-        if hidden_count
-        else shown
-    )
+    if hidden_count := len(notes) - len(shown):
+        shown.append(f"{counted(hidden_count, 'more note')} (`--format full` lists all)")
+    return shown
 
 
 def _notes_to_show(report: Report, format: str) -> Sequence[str]:

@@ -24,7 +24,9 @@ def plain(value: object) -> str:
         return "a list"
     if isinstance(value, float):
         return {"nan": ".nan", "inf": ".inf", "-inf": "-.inf"}.get(str(value), f"{value:.12g}")
-    return f'string "{shortened(value)}"' if isinstance(value, str) else "nothing" if value is None else str(value)
+    if isinstance(value, str):
+        return f'string "{shortened(value)}"'
+    return "nothing" if value is None else str(value)
 
 
 def label(path: Path) -> str:

@@ -128,6 +128,14 @@ def counts_line(summary: Summary, color: bool = False) -> str:
     return f"{start}{files}, {counted(summary.components, 'component')}"
 
 
+def environment_suffix(report: Report) -> str:
+    """Return " for 'staging'" if the run read a named environment other than production, and "" otherwise."""
+    inventory = report.inventory
+    if inventory is None or inventory.is_production or not inventory.environments:
+        return ""
+    return f" for {listed_names(inventory.environments)}"
+
+
 def scope_line(report: Report) -> str:
     """Return the date of the run, and the numbers of checks and of suppressed findings."""
     summary = report.summary

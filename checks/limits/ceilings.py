@@ -174,6 +174,7 @@ def _ceiling_finding(component: Component, index: int, ceiling: Any, use: Use, a
     scale = f"`{instances_field(component)}`" if (ceiling.grows_with or "").lower() in INSTANCES else "the load"
     use_less = f"cap {scale}" if is_scaled_up else "reduce usage (`use`)"
     in_a_year = use.at_most * _growth_in_a_year(component, ceiling, analyses)
+    exponent = "^2" if ceiling.scale == "quadratic" else ""
     return Finding(
         at=component,
         field=f"ceilings[{index}].max",
@@ -187,9 +188,7 @@ def _ceiling_finding(component: Component, index: int, ceiling: Any, use: Use, a
             *((Evidence("in use at most", use.at_most, unit),) if is_scaled_up else ()),
             Evidence("ceiling", maximum, unit),
         ),
-        formula=""
-        if not is_scaled_up
-        else "usage x (maximum scale / measured scale)" + ("^2" if ceiling.scale == "quadratic" else ""),
+        formula=f"usage x (maximum scale / measured scale){exponent}" if is_scaled_up else "",
         remedy=_advise_higher_ceiling(index, ceiling.name, in_a_year, unit) + f". If you can't, {use_less}.",
         key=ceiling.name,
     )

@@ -248,13 +248,14 @@ def _late_recovery_finding(store: Component, recovery: Recovery) -> Finding:
     is_store_field = not longest.field.startswith(_SHARED_STEPS)
     time_left = recovery.promised - recovery.without(longest.name)
     shorter = at_most(time_left, "s") if time_left > 0 else None
+    method = " by manual failover" if manual else ""
+    breakdown = f" ({steps_text})" if len(steps) > 1 else ""
     return Finding(
         at=store,
         field=longest.field if is_store_field else recovery.route,
         severity=severity,
         message=(
-            f"After {loss_text}, '{store.label}' takes {prefix}{total} to recover"
-            f"{' by manual failover' if manual else ''}{f' ({steps_text})' if len(steps) > 1 else ''}, "
+            f"After {loss_text}, '{store.label}' takes {prefix}{total} to recover{method}{breakdown}, "
             f"but its RTO is {promised}"
         ),
         summary=f"'{store.label}' recovery takes {total} (RTO {promised})",

@@ -140,7 +140,12 @@ def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
     caller, target = call.caller.label, name_targets(call)
     wait_text, short_wait_text = _wait_limit_phrases(call.caller, analyses, in_request=call.follows_request)
     if timeout is not None:
-        waiting = "the client waits" if by_client else "the job waits" if by_job else "each request waits"
+        if by_client:
+            waiting = "the client waits"
+        elif by_job:
+            waiting = "the job waits"
+        else:
+            waiting = "each request waits"
         zero = " (0 disables it)" if timeout == 0 else ""
         message = f"'{caller}' calls {target} with no timeout{zero}. If {target} hangs, {waiting} {wait_text}"
     else:

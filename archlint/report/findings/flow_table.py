@@ -89,7 +89,9 @@ def _chance_cell(flow: FlowSummary) -> str:
 
 def _failure_text(flow: FlowSummary) -> str:
     """Return why a flow fails whatever its availability says: overload or a missing host. Else return ""."""
-    return "calls a removed host" if flow.is_cut else "overloaded at peak" if flow.promised.saturated else ""
+    if flow.is_cut:
+        return "calls a removed host"
+    return "overloaded at peak" if flow.promised.saturated else ""
 
 
 def _first_limit_cell(flow: FlowSummary) -> str:

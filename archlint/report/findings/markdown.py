@@ -10,7 +10,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.exit_codes import fails_run
-from archlint.phrases import as_sentence, counted, listed, listed_names
+from archlint.phrases import as_sentence, counted, listed
 from archlint.plugin import INFO
 from archlint.records import NamedTuple
 from archlint.report import closing
@@ -258,10 +258,7 @@ class _Change(_Comment):
     def _footer_sentences(self) -> Iterator[str]:
         """Yield what the change was compared with, and what the comment leaves out."""
         report = self.report
-        inventory = report.inventory
-        is_other_environment = inventory is not None and not inventory.is_production and inventory.environments
-        environment = f" for {listed_names(inventory.environments)}" if inventory and is_other_environment else ""
-        yield f"Compared with {self.since.revision}{environment}."
+        yield f"Compared with {self.since.revision}{closing.environment_suffix(report)}."
         if self.outcome.status == "incomplete":
             yield "Unchecked files don't block a change unless you pass `--fail-on-not-judged`."
         if older := report.summary.suppressed - len(report.newly_accepted):

@@ -7,10 +7,11 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
-from archlint.phrases import as_sentence, counted, listed_names
+from archlint.phrases import as_sentence, counted
 from archlint.plugin import INFO
 from archlint.report.closing import (
     counts_line,
+    environment_suffix,
     fault_line,
     not_checked_lines,
     offer_to_fix,
@@ -130,10 +131,7 @@ def _files_compared(report: Report) -> str:
     statuses = Counter(verdict.status for verdict in report.since.files) if report.since else Counter()
     parts = []
     if statuses["compared"]:
-        inventory = report.inventory
-        is_other_environment = inventory is not None and not inventory.is_production and inventory.environments
-        environment = f" for {listed_names(inventory.environments)}" if inventory and is_other_environment else ""
-        parts.append(f"{counted(statuses['compared'], 'file')} compared{environment}")
+        parts.append(f"{counted(statuses['compared'], 'file')} compared{environment_suffix(report)}")
     if statuses["other-environment"]:
         parts.append(f"{counted(statuses['other-environment'], 'file')} for another environment")
     return f"; {', '.join(parts)}" if parts else ""

@@ -131,7 +131,8 @@ def memory_below_in_flight_work(service: Service, analyses: Analyses) -> Iterato
     total = working_set + in_flight * per_request
     needed_when_slow = working_set + per_request * _finite_requests_when_slow(service, places, when_slow, analyses)
     fitting = (limit - working_set) / per_request if per_request else 0.0
-    start = "An" if certain else "With a backlog, an" if has_backlog else "If a dependency is slow, an"
+    condition = "With a backlog" if has_backlog else "If a dependency is slow"
+    start = "An" if certain else f"{condition}, an"
     unlimited = "" if slots or certain else ". `capacity.concurrency` is not set"
     yield Finding(
         at=service,

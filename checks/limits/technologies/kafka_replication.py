@@ -242,7 +242,9 @@ def _consequence(topic: Topic, min_in_sync: int, copy_count: int, analyses: Anal
         )
         never_succeeds = min_in_sync > copy_count and capped is False
         fails = "every write with `acks: all` fails"
-        return ERROR if is_certain else WARNING, fails if never_succeeds else f"if one broker goes down, {fails}"
+        severity = ERROR if is_certain else WARNING
+        effect = fails if never_succeeds else f"if one broker goes down, {fails}"
+        return severity, effect
     if capped:
         hides = "if one broker goes down, consumers see no new messages"
         return (WARNING if writers and all(acks_setting for _, acks_setting in writers) else ERROR), hides
