@@ -17,6 +17,11 @@ def listed_names(names: Iterable[str], conjunction: str = "and", most: int | Non
     return listed([f"'{name}'" for name in names], conjunction, most)
 
 
+def listed_fields(fields: Iterable[str], most: int | None = None) -> str:
+    """Return the fields as `listed` does, each in backticks."""
+    return listed([f"`{field}`" for field in fields], most=most)
+
+
 def first_few(words: Sequence[str], most: int, separator: str = ", ") -> str:
     """Return `a, b, c`, or the first `most` words and a count of the rest: `a, b, c and 5 more`."""
     shown = separator.join(words[:most])

@@ -6,8 +6,9 @@ LONGEST = 50
 """Characters that a row of the report has for a summary."""
 
 
-def fitted(summary: str) -> str:
-    """Return the summary cut to at most 50 characters, in whole words."""
+def fitted(summary: str, *shorter: str) -> str:
+    """Return the first summary that fits, or else the last one cut to at most 50 characters, in whole words."""
+    summary = fitting(summary, *shorter)
     return summary if len(summary) <= LONGEST else f"{summary[: LONGEST - 3].rsplit(' ', 1)[0]} ..."[:LONGEST]
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.settings.configuration import flag
 from archlint.analysis.technology import does, runs
-from archlint.checks.summaries import fitted, fitting
+from archlint.checks.summaries import fitted
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -161,10 +161,8 @@ def _cross_region_findings(
             f"updates to any one record at {show(1 / (2 * trip), '/s')}"
         ),
         summary=fitted(
-            fitting(
-                f"'{transaction.name}' holds cross-region locks for {show(2 * trip, 's')}",
-                f"'{transaction.name}' holds locks for {show(2 * trip, 's')}",
-            )
+            f"'{transaction.name}' holds cross-region locks for {show(2 * trip, 's')}",
+            f"'{transaction.name}' holds locks for {show(2 * trip, 's')}",
         ),
         evidence=(Evidence("round trip", trip, "s"), Evidence("locks held", 2 * trip, "s")),
         formula="2 x round trip",

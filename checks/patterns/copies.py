@@ -10,7 +10,7 @@ from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.replication.failover import fails_over_itself
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import behaves, does
-from archlint.checks.summaries import fitted, fitting
+from archlint.checks.summaries import fitted
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -202,9 +202,7 @@ def write_through_not_atomic(cache: Cache, analyses: Analyses) -> Iterator[Findi
             f"'{writer}' writes directly to {source_name}, bypassing '{cache.label}', so the cache serves stale data "
             f"{duration_text}"
         ),
-        summary=fitted(
-            fitting(f"writes from '{writer}' bypass '{cache.label}'", f"some writes bypass '{cache.label}'")
-        ),
+        summary=fitted(f"writes from '{writer}' bypass '{cache.label}'", f"some writes bypass '{cache.label}'"),
         remedy=f"Invalidate entries when {source_name} changes (" + quoted_edit("invalidation: commit-log") + ").",
         evidence=(Evidence("ttl", ttl, "s"),) if isinstance(ttl, int | float) else (),
         related=(Related(bypassing[0], "bypasses the cache"),),

@@ -11,7 +11,7 @@ from archlint.analysis.operations.backups import backup_of, is_saved_otherwise
 from archlint.checks.assumed_harm import assume_data_matters
 from archlint.checks.counts import edit_count
 from archlint.checks.patterns.parts import find_component
-from archlint.checks.summaries import fitted, fitting
+from archlint.checks.summaries import fitted
 from archlint.fix import manual_step
 from archlint.plugin import (
     WARNING,
@@ -108,9 +108,7 @@ def events_without_schema_versions(topic: Topic, analyses: Analyses) -> Iterator
                 "rebuild fails at the first event with an older schema"
             ),
             summary=fitted(
-                fitting(
-                    f"unversioned events can break '{topic.label}' replays", f"'{topic.label}' has unversioned events"
-                )
+                f"unversioned events can break '{topic.label}' replays", f"'{topic.label}' has unversioned events"
             ),
             remedy=(
                 "Add a schema version to each event ("
@@ -184,10 +182,8 @@ def no_snapshots(system: System, analyses: Analyses) -> Iterator[Finding]:
                     f"{show(time, 's')}, but its recovery time objective (`rto`) is {show(rto, 's')}"
                 ),
                 summary=fitted(
-                    fitting(
-                        f"'{component.label}' has no snapshots, so replay takes {show(time, 's')}",
-                        f"'{component.label}' has no snapshots",
-                    )
+                    f"'{component.label}' has no snapshots, so replay takes {show(time, 's')}",
+                    f"'{component.label}' has no snapshots",
                 ),
                 exposure=time / rto if rto else None,
                 evidence=(
@@ -305,10 +301,8 @@ def checkpoint_interval_over_rto(system: System, analyses: Analyses) -> Iterator
                 f"{show(rto, 's')}"
             ),
             summary=fitted(
-                fitting(
-                    f"'{component.label}' can take {show(time, 's')} to restart, over its RTO",
-                    f"'{component.label}' can take {show(time, 's')} to restart",
-                )
+                f"'{component.label}' can take {show(time, 's')} to restart, over its RTO",
+                f"'{component.label}' can take {show(time, 's')} to restart",
             ),
             exposure=time / rto if rto else None,
             evidence=(

@@ -11,7 +11,7 @@ from archlint.analysis.capabilities.guaranteed import missing
 from archlint.analysis.limits.partitioned_logs import acks
 from archlint.analysis.primitives.message_loss import is_disposable
 from archlint.analysis.technology import runs
-from archlint.checks.summaries import fitted, fitting
+from archlint.checks.summaries import fitted
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -102,10 +102,8 @@ def outbox_incomplete(publish: Publish, analyses: Analyses) -> Iterator[Finding]
             f"that '{publish.name}' fails to store is lost, because the relay won't send it again"
         ),
         summary=fitted(
-            fitting(
-                f"'{publish.publisher.label}' {_relay_name(publish)} can lose messages",
-                f"'{publish.publisher.label}' relay can lose messages",
-            )
+            f"'{publish.publisher.label}' {_relay_name(publish)} can lose messages",
+            f"'{publish.publisher.label}' relay can lose messages",
         ),
         remedy=remedy,
         evidence=(Evidence(field, str(value)),),
@@ -287,10 +285,8 @@ def pattern_declared_not_shown(component: Component, analyses: Analyses) -> Iter
                 field=f"patterns[{index}]",
                 message=f"'{component.label}' declares the `{name}` pattern, but its `{field}` setting disagrees",
                 summary=fitted(
-                    fitting(
-                        f"'{component.label}' declares `{name}` but doesn't use it",
-                        f"'{component.label}' contradicts its `patterns`",
-                    )
+                    f"'{component.label}' declares `{name}` but doesn't use it",
+                    f"'{component.label}' contradicts its `patterns`",
                 ),
                 remedy=either(f"Implement the pattern, then update `{field}`", f"Remove `{name}` from `patterns`"),
                 related=(Related(component, "contradicts the pattern", field),),

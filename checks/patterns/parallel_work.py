@@ -14,7 +14,7 @@ from archlint.analysis.settings.configuration import time
 from archlint.analysis.technology import runs
 from archlint.analysis.timing.retry_policy import retries_errors
 from archlint.checks.counts import show_all
-from archlint.checks.summaries import fitted, fitting
+from archlint.checks.summaries import fitted
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -116,10 +116,8 @@ def scatter_gather_all_or_nothing(call: Call, analyses: Analyses) -> Iterator[Fi
             f"fail, but the SLO allows only {show(1 - objective, 'fraction')}"
         ),
         summary=fitted(
-            fitting(
-                f"{show(1 - combined, 'fraction')} of '{flow.name}' requests fail due to fan-out",
-                f"fan-out breaks the '{flow.name}' SLO",
-            )
+            f"{show(1 - combined, 'fraction')} of '{flow.name}' requests fail due to fan-out",
+            f"fan-out breaks the '{flow.name}' SLO",
         ),
         exposure=(1 - combined) / (1 - objective) if objective < 1 else None,
         evidence=(

@@ -8,7 +8,7 @@ from archlint.analysis.requests.kinds import calls_of_message
 from archlint.analysis.requests.slo_scope import window_of
 from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.checks.patterns.parts import find_component
-from archlint.checks.summaries import fitted, fitting
+from archlint.checks.summaries import fitted
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -226,10 +226,8 @@ def no_fallback_to_the_write_side(system: System, analyses: Analyses) -> Iterato
                     f"downtime per {show(window, 's')} window"
                 ),
                 summary=fitted(
-                    fitting(
-                        f"rebuilding '{target.label}' takes down '{flow.name}'",
-                        f"'{target.label}' has no fallback for rebuilds",
-                    )
+                    f"rebuilding '{target.label}' takes down '{flow.name}'",
+                    f"'{target.label}' has no fallback for rebuilds",
                 ),
                 exposure=downtime / budget if budget else None,
                 evidence=(Evidence("rebuild", rebuild_time, "s"), Evidence("downtime allowed", budget, "s")),

@@ -131,7 +131,7 @@ def saga_step_without_compensation(transaction: Transaction, analyses: Analyses)
                 f"The '{transaction.name}' saga has no compensation for `{step.do}` (`undo: none`). If a run fails "
                 f"at `{later_step.do}` (step {later_index + 1}), `{step.do}` is never undone"
             ),
-            summary=fitted(fitting(f"'{transaction.name}' can't undo `{step.do}`", f"a saga can't undo `{step.do}`")),
+            summary=fitted(f"'{transaction.name}' can't undo `{step.do}`", f"a saga can't undo `{step.do}`"),
             remedy=either(
                 f"Add a compensating action for `{step.do}`, and name it in `undo`",
                 f"If `{step.do}` can't be undone, move it after the last step that can fail",
@@ -197,9 +197,7 @@ def saga_step_without_timeout(transaction: Transaction, analyses: Analyses) -> I
                     f"`{holding_steps[-1]}` is never undone and no alert fires"
                 ),
                 summary=fitted(
-                    fitting(
-                        f"'{transaction.name}' has no timeout for `{step.do}`", f"saga step `{step.do}` has no timeout"
-                    )
+                    f"'{transaction.name}' has no timeout for `{step.do}`", f"saga step `{step.do}` has no timeout"
                 ),
                 remedy=(
                     "Add a step timeout that triggers the compensations, such as "
@@ -281,9 +279,7 @@ def saga_step_not_idempotent(transaction: Transaction, analyses: Analyses) -> It
                     f"The '{transaction.name}' saga repeats `{step.do}` {when}. Nothing deduplicates the step, so "
                     f"{target} may apply it twice"
                 ),
-                summary=fitted(
-                    fitting(f"'{transaction.name}' may run `{step.do}` twice", f"a saga may run `{step.do}` twice")
-                ),
+                summary=fitted(f"'{transaction.name}' may run `{step.do}` twice", f"a saga may run `{step.do}` twice"),
                 remedy=(
                     f"Send the saga's run ID as an idempotency key on every `{step.do}` attempt, and skip repeated "
                     f"keys in {target} (" + quoted_edit("idempotency: {key: run_id}", under=f"steps[{index}]") + ")."

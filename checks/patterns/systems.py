@@ -244,7 +244,7 @@ def shared_state_between_cells(service: Service, analyses: Analyses) -> Iterator
                     f"(`{statement}`){via_text}, so losing '{store.label}' takes down every cell"
                 ),
                 summary=fitted(
-                    fitting(f"all '{service.label}' cells share '{store.label}'", f"all cells share '{store.label}'")
+                    f"all '{service.label}' cells share '{store.label}'", f"all cells share '{store.label}'"
                 ),
                 remedy=either(
                     f"Run a separate '{store.label}' for each cell, and set " + setting_text + " on it",

@@ -127,10 +127,11 @@ def retry_without_backoff(call: Call, analyses: Analyses) -> Iterator[Finding]:
             calls: [{to: stock, access: read, retries: {attempts: 3, backoff: exponential, base: 50ms, jitter: full}}]
           stock: {}
     """
-    policy, caller, target = given(call.spec.retries), call.caller.label, name_targets(call)
+    policy, caller = given(call.spec.retries), call.caller.label
     if _only_fails_over(call):
         return
     if policy.backoff is None and policy.base is None:
+        target = name_targets(call)
         problem = f"'{caller}' retries calls to {target} and doesn't set `backoff`, so it may retry immediately"
         yield _no_backoff_finding(call, "retries.backoff", problem, unstated="retries.backoff")
     elif policy.backoff == "none":

@@ -21,7 +21,7 @@ from archlint.engine.running.missing_fields import has_field, missing_fields_of
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.subjects import IN_FILES
 from archlint.engine.running.visiting import is_built_in
-from archlint.phrases import listed
+from archlint.phrases import listed_fields
 from archlint.plugin import INFO, WARNING, Check, Element, Finding
 from archlint.records import replace
 from archlint.system.elements import System
@@ -168,7 +168,7 @@ def _unproven_finding(check: Check, element: Element, needs: tuple[str, ...]) ->
         remedy = "Set the value in the files, or pass it with `--values` or `--var-file`."
         return Finding(at=element, severity=WARNING, key="unproven", message=message, remedy=remedy)
     entries = [
-        f"{_list_fields(entry.fields)} on {name_owner(entry.owner)}" for entry in missing_fields_of(element, needs)
+        f"{listed_fields(entry.fields)} on {name_owner(entry.owner)}" for entry in missing_fields_of(element, needs)
     ]
     if len(entries) > _MAX_NAMED_OWNERS:
         entries[_MAX_NAMED_OWNERS:] = [f"fields on {len(entries) - _MAX_NAMED_OWNERS:,} more"]
@@ -182,10 +182,6 @@ def _unproven_finding(check: Check, element: Element, needs: tuple[str, ...]) ->
         remedy=f"Set {missing}." if missing else f"Run `archlint explain {check.code}` to see what the check needs.",
         cause=f"unproven {check.code} {_join_in_backticks(needs)}",
     )
-
-
-def _list_fields(fields: tuple[str, ...]) -> str:
-    return listed([f"`{field}`" for field in fields])
 
 
 def _join_in_backticks(fields: tuple[str, ...]) -> str:

@@ -18,7 +18,7 @@ from archlint.manifest.loading import Loaded
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import Document
-from archlint.phrases import listed
+from archlint.phrases import listed, listed_fields
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import link
 
@@ -68,7 +68,7 @@ def missing_settings(manifest: Described, of_plugins: Mapping[str, str]) -> Unre
     if not keys:
         return None
     readers = listed(sorted({of_plugins[key] for key in keys}), most=4)
-    names = listed([f"`{key}`" for key in keys], most=4)
+    names = listed_fields(keys, most=4)
     reason = f"its export omits settings needed by {readers}: {names}"
     return Unread(manifest.name, reason, f"ask its team to run `archlint export` with {readers}")
 

@@ -7,6 +7,7 @@ from typing import Any
 
 from archlint.importers.drafting.data import Finished, fields_of
 from archlint.importers.drafting.draft import INSTANCES, Branch, Component, Draft, Leaf, Listing
+from archlint.importers.drafting.notes import undefined_dependency
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.problems import Path
 
@@ -133,10 +134,7 @@ def _drop_dangling(draft: Draft, component: Component, name: str, name_field: st
         if _reference_exists(draft, str(leaf.value)):
             kept.append(item)
         else:
-            message = (
-                f"'{component.name}' depends on '{leaf.value}', "
-                "which isn't defined in any file, so the dependency is ignored"
-            )
+            message = undefined_dependency(component.name, leaf.value)
             draft.note(message, item.origin, kind="undescribed-target", subjects=[component.name, leaf.value])
     listing.items[:] = kept
     if not kept:

@@ -54,3 +54,7 @@ def note_unresolved_hosts(draft: Draft) -> None:
         message = f"ignored calls to hosts that aren't defined in these files: {join_names(settings)}"
         subjects = first_subjects(settings)
         draft.note(message, draft.unresolved_hosts[settings[0]], kind="unresolved-hosts", subjects=subjects)
+
+
+def undefined_dependency(component: str, target: object) -> str:
+    return f"'{component}' depends on '{target}', which isn't defined in any file, so the dependency is ignored"

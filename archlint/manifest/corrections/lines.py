@@ -72,8 +72,9 @@ def with_fixes(moves: Iterable[Move], tree: CorrectedTree) -> Iterator[Problem]:
             hint = f"{_instruction(move, line, correction, tree)} {move.note}".strip()
             if move.condition:
                 hint = f"{move.condition}, {hint[0].lower()}{hint[1:]} Otherwise just remove it."
-            problem = replace(move.problem, message=_message(move, tree), hint=hint, correction=correction)
-            yield replace(problem, advises_removal=bool(move.condition or correction.removed))
+            message = _message(move, tree)
+            removes = bool(move.condition or correction.removed)
+            yield replace(move.problem, message=message, hint=hint, correction=correction, advises_removal=removes)
 
 
 def _message(move: Move, tree: CorrectedTree) -> str:

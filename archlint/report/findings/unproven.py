@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.needed_ignores import merge_ignores
 from archlint.engine.findings.results import MissingFields, name_owner
-from archlint.phrases import listed
+from archlint.phrases import listed_fields
 from archlint.records import replace
 from archlint.report.findings.not_checked import outermost
 
@@ -52,7 +52,7 @@ def _join_findings(system: str, owner: str, findings: list[ReportedFinding]) -> 
         field for missing in entries if (missing.system, missing.owner) == (system, owner) for field in missing.fields
     )
     codes = ", ".join(sorted({finding.code for finding in findings}))
-    reason = "without " + listed([f"`{field}`" for field in fields]) if fields else f"from what it declares ({codes})"
+    reason = "without " + listed_fields(fields) if fields else f"from what it declares ({codes})"
     if fields and first.address is None:
         first = replace(first, hint="Set these fields.", alternatives=(), rollback="")
     return replace(

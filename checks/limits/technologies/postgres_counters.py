@@ -168,10 +168,7 @@ def _overdue_vacuum_finding(store: Datastore, index: int, counter: Any, forced_a
             f"although vacuum is forced at {show(forced_age)}. "
             f"To prevent wraparound, PostgreSQL rejects all writes at age {show(LAST)}{days_note}"
         ),
-        summary=fitting(
-            f"'{counter.name}' wraparound can block writes to '{store.label}'",
-            f"'{store.label}' is at risk of ID wraparound",
-        ),
+        summary=_wraparound_summary(store.label, counter.name),
         exposure=max(age / allowed, options.days / remaining_days if 0 < remaining_days < math.inf else 0.0),
         evidence=(
             Evidence("age", age),
@@ -201,10 +198,7 @@ def _short_vacuum_window_finding(store: Datastore, counter: Any, forced_age: flo
             f"The forced vacuum starts at age {show(forced_age)} and has only "
             f"{show(window, 's')} to finish before PostgreSQL rejects all writes at age {show(LAST)}"
         ),
-        summary=fitting(
-            f"'{counter.name}' wraparound can block writes to '{store.label}'",
-            f"'{store.label}' is at risk of ID wraparound",
-        ),
+        summary=_wraparound_summary(store.label, counter.name),
         exposure=options.least * DAY / window,
         evidence=(
             Evidence("rate", rate, "/s"),
@@ -218,3 +212,7 @@ def _short_vacuum_window_finding(store: Datastore, counter: Any, forced_age: flo
         else (),
         remedy=f"Batch more rows into each transaction, and update `rate`. Also lower `{key}` under `settings`.",
     )
+
+
+def _wraparound_summary(store: str, counter: str) -> str:
+    return fitting(f"'{counter}' wraparound can block writes to '{store}'", f"'{store}' is at risk of ID wraparound")

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from archlint.importers.drafting import kinds
 from archlint.importers.drafting.draft import Component, Draft, Section
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.notes import first_subjects
+from archlint.importers.drafting.notes import first_subjects, undefined_dependency
 from archlint.importers.sources.backstage.catalogue import Entity, Reference, parse_reference
 from archlint.phrases import listed_names
 from archlint.production.parts import Part
@@ -248,10 +248,7 @@ class Drafting:
             self._note_missing_entity(component, part)
 
     def _note_missing_entity(self, component: Component, part: Part) -> None:
-        message = (
-            f"'{component.name}' depends on '{part.text()}', "
-            "which isn't defined in any file, so the dependency is ignored"
-        )
+        message = undefined_dependency(component.name, part.text())
         self._draft.note(message, part.origin, kind="undescribed-entity", subjects=[component.name, part.text()])
 
     def _note_unused_apis(self) -> None:

@@ -11,7 +11,7 @@ from itertools import chain
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Exposure
 from archlint.importers.drafting.lone_copies import state_lone_copies
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.notes import first_subjects
+from archlint.importers.drafting.notes import first_subjects, undefined_dependency
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.technologies import collects_telemetry, is_for_operators, of_slug, store_behind
 from archlint.importers.sources.compose.clusters import cluster_name, clusters_of
@@ -350,10 +350,7 @@ class Drafting:
         origin, reaches = stated.origin, connections.addresses
         if name not in self._services:
             if stated["required"].flag() is not False:
-                message = (
-                    f"'{component.name}' depends on '{name}', "
-                    "which isn't defined in any file, so the dependency is ignored"
-                )
+                message = undefined_dependency(component.name, name)
                 self._draft.note(message, origin, kind="undescribed-dependency", subjects=[component.name, name])
             return
         if self._first_member(name) == self._first_member(service.key) or origin is None:
