@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.accounting.notes import changed_policy, gate_notes
-from archlint.engine.comparing.accounting.uncompared import add_uncompared, add_unread_files
+from archlint.engine.comparing.accounting.uncompared import add_uncompared, add_unfollowed_loads, add_unread_files
 from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.comparing.edits.edited_sides import SideChecker
 from archlint.engine.comparing.loading.older_errors import with_older_errors_corrected
@@ -21,7 +21,7 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.acceptance.baseline import Baseline
     from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.findings.results import Report
+    from archlint.engine.findings.results import FileVerdict, Report
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
     from archlint.files.inventory import ProductionPair
@@ -39,6 +39,7 @@ def check_change(
 ) -> Report:
     """Compare the working tree with the older revision, and return a report in which only new findings count."""
     assert request.revision is not None
+    unfollowed: list[FileVerdict] = []
 
     def compare(manifests: Sequence[Source], pair_request: Request) -> Compared:
         """Compare the two revisions for these manifests, and for the productions of the request."""
@@ -58,7 +59,9 @@ def check_change(
 
     def compare_and_try_fixes(manifests: Sequence[Source], pairs: Sequence[ProductionPair]) -> Compared:
         pair_request = _request_for(pairs, request)
-        return with_tried_fixes(compare(manifests, pair_request), manifests, pair_request)
+        compared = compare(manifests, pair_request)
+        unfollowed.extend(compared.unfollowed)
+        return with_tried_fixes(compared, manifests, pair_request)
 
     default_request = _request_for((), request)
     default_comparison = compare(sources, default_request)
@@ -81,6 +84,7 @@ def check_change(
     else:
         report = add_uncompared(report, request.revision, request)
     report = add_unread_files(report, default_comparison, sources, request)
+    report = add_unfollowed_loads(report, (*unfollowed, *default_comparison.unfollowed))
     # Name what the change does to the way in which it and later changes are checked.
     policy = changed_policy(request.revision, sources, request)
     report = report.with_first_notes(map(Note, gate_notes(request.revision, sources, request, report, policy)))

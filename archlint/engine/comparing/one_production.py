@@ -86,7 +86,8 @@ def compare_production(
     report = mark_older_notes(_with_older_faults(report, comparison), comparison)
     needed = _needed_systems(comparison, request.others)
     systems = tuple(comparison.matching.pair(system_of(draft)) for draft in comparison.after.drafts.values())
-    return Compared(report, comparison.before, comparison.after, systems, needed)
+    unfollowed = comparison.sides.joined.unfollowed if comparison.sides.joined else ()
+    return Compared(report, comparison.before, comparison.after, systems, needed, unfollowed)
 
 
 def compare(

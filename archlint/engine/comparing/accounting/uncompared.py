@@ -42,6 +42,14 @@ def add_unread_files(report: Report, compared: Compared, manifests: Sequence[Sou
     return replace(report, since=replace(report.since, files=(*report.since.files, *added))) if added else report
 
 
+def add_unfollowed_loads(report: Report, verdicts: Sequence[FileVerdict]) -> Report:
+    """Return the report with these verdicts, in place of any that call the same files compared."""
+    assert report.since is not None
+    added = {verdict.file: verdict for verdict in verdicts}
+    kept = (verdict for verdict in report.since.files if verdict.file not in added or verdict.status == "not-judged")
+    return replace(report, since=replace(report.since, files=(*kept, *added.values())))
+
+
 def _unread_verdicts(
     compared: Compared, manifests: Sequence[Source], request: Request, known: Container[str]
 ) -> Iterator[FileVerdict]:

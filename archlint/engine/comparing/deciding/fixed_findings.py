@@ -74,6 +74,8 @@ class Repairs:
         report = self._sides.after.report
         if system not in report.scope.systems or old.fingerprint in self._gone_with_removed_demands:
             return False
+        if any(fault.name == old.code for fault in report.faults):
+            return False
         if old.fingerprint in self.gone_with_deleted_or_eased:
             return False
         if any((other.system, other.component) == (old.system, old.component) for other in self.no_longer_judged):

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.load.provenance import was_measured
 from archlint.engine.findings.between_systems import senders
+from archlint.engine.findings.results import FileVerdict
 from archlint.engine.linting import load_catalogue
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.texts import load_sources
@@ -58,6 +59,15 @@ class AddedLoad:
         return f"'{name}' declares a load of {show(self.stated, '/s')}, and this change adds {show(self.added, '/s')}"
 
 
+@dataclass(frozen=True, slots=True)
+class _Propagation:
+    """The systems with the `loads` added. `pending` are the loads that were still changing after the last round."""
+
+    linked: Linked
+    loads: list[AddedLoad]
+    pending: list[AddedLoad]
+
+
 class JoinedSystems:
     """The systems that references join with those that a change touches, linked before and after it."""
 
@@ -84,31 +94,43 @@ class JoinedSystems:
         files, _ = load_sources(sources, replace(request, overrides=(), scale_load=None), Drafts())
         return link_files(files, request, self._catalogue)
 
-    @cached_property
+    @property
     def added_loads(self) -> list[AddedLoad]:
         """Return what the change adds to measured loads, and to the stated loads of other systems."""
+        return self._propagation.loads if self._propagation else []
+
+    @property
+    def unfollowed(self) -> tuple[FileVerdict, ...]:
+        """Return "not judged" for each manifest in which the added load was not followed to its end."""
+        pending = self._propagation.pending if self._propagation else []
+        by_file = {self.after.workspace.systems[load.system].document.name: load for load in pending}
+        return tuple(_unfollowed_verdict(file, load) for file, load in by_file.items())
+
+    @cached_property
+    def _propagation(self) -> _Propagation | None:
         touched = self._request.others.touched
         served = (source for source in self._sources if touched != {source.name} or may_be_measured(source))
         if not any(_LOAD_KEY.search(decode(source.content)[0]) for source in served):
-            return []
-        return self._with_added_loads(self.after)[1]
+            return None
+        return self._with_added_loads(self.after)
 
     def link_with(self, changed: Loaded) -> Linked:
         """Return the systems after the change with one manifest replaced, and with the loads that it then adds."""
         linked = with_edits(self.after, [changed])
-        return self._with_added_loads(linked)[0] if self.added_loads else linked
+        return self._with_added_loads(linked).linked if self.added_loads else linked
 
-    def _with_added_loads(self, linked: Linked) -> tuple[Linked, list[AddedLoad]]:
+    def _with_added_loads(self, linked: Linked) -> _Propagation:
         """Return the systems with their stated loads raised by what more arrives than before, and these additions."""
         written = linked
         loads: list[AddedLoad] = []
+        found = list(self._additions(written, _arriving(linked)))
         for _ in range(_MAX_ROUNDS):
-            found = list(self._additions(written, _arriving(linked)))
             if found == loads:
                 break
             loads = found
             linked = with_edits(written, (_with_raised_loads(file, loads) for file in written.files))
-        return linked, loads
+            found = list(self._additions(written, _arriving(linked)))
+        return _Propagation(linked, loads, pending=[load for load in found if load not in loads])
 
     def _additions(self, written: Linked, arriving: Mapping[_Field, float]) -> Iterator[AddedLoad]:
         for key, component, rate in _stated_loads(written):
@@ -138,6 +160,11 @@ def may_be_measured(source: Source) -> bool:
     """Return whether the text of a manifest may state a measured load."""
     text = decode(source.content)[0]
     return "measured" in text and _LOAD_KEY.search(text) is not None
+
+
+def _unfollowed_verdict(file: str, load: AddedLoad) -> FileVerdict:
+    reason = f"the added load was followed through {_MAX_ROUNDS} declared loads, and stops before '{load.component}'"
+    return FileVerdict(file, "not-judged", reason, f"raise `{load.route}` to the load that you expect")
 
 
 def _stated_loads(linked: Linked) -> Iterator[tuple[_Field, Component, float]]:

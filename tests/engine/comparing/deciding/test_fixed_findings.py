@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -10,7 +11,7 @@ import pytest
 
 from tests.checks.changes.test_lost_links import cluster, project, service, workload
 from tests.checks.changes.test_weakened_safeguards import change
-from tests.engine.comparing.test_gate import FILES, codes, commit, gate, repository, write  # noqa: F401
+from tests.engine.comparing.test_gate import FILES, GATE, codes, commit, gate, repository, write  # noqa: F401
 from tests.engine.comparing.test_gate_properties import SYSTEMS, read
 from tests.importers.sources.cloud.test_capped_values import CASES as CAPPED_VALUES
 from tests.importers.sources.cloud.test_capped_values import with_value
@@ -169,3 +170,22 @@ def test_a_rejected_module_input_is_not_fixed_by_hiding_it(gate, size, is_fixed)
     write({"main.tf": call % size})
     gate(*FILES)
     assert bool(gate.report["since"]["fixed"]) == is_fixed
+
+
+@pytest.mark.parametrize(("divisor", "code", "fixed"), [(0, 3, []), (1, 0, ["ACM001"])])
+def test_a_failed_check_fixes_nothing(archlint, tmp_path, divisor, code, fixed):
+    rule = {
+        "code": "ACM001",
+        "name": "too-few-replicas",
+        "select": "Service",
+        "condition": f"service.replicas == 2 ? false : 1 / {divisor} == 1",
+        "message": "too few replicas",
+    }
+    rules = tmp_path / "rules.yaml"
+    rules.write_text(json.dumps({"rules": [rule]}), encoding="utf-8")
+    manifest = "archlint: 1\nsystem: {name: shop}\nservices: {web: {replicas: %d}}\n"
+    commit({"archlint.yaml": manifest % 2})
+    write({"archlint.yaml": manifest % 3})
+    result = archlint(*GATE, "--rules", rules, "--select", "ACM001")
+    assert result.code == code, result.err
+    assert [finding["code"] for finding in json.loads(result.out)["since"]["fixed"]] == fixed
