@@ -10,7 +10,7 @@ from archlint.files.activity import Activity
 from archlint.files.discovery import STANDARD_INPUT
 from archlint.files.errors import UsageError
 from archlint.files.gitignore import Rules
-from archlint.files.inventory import Contents, Entry, UnreadInput
+from archlint.files.inventory import Contents, UnreadInput
 from archlint.files.memory import Memory
 from archlint.files.reads import Recording
 from archlint.files.shell import shell_words
@@ -32,6 +32,7 @@ from archlint.importers.reading.extents import extent_of_values
 from archlint.importers.reading.files import ParsedFile
 from archlint.importers.selection.environments import PRODUCTION, Wanted, cluster_in, is_for_developers, kind_of
 from archlint.importers.selection.files import Files
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.links import folder_behind_text_link
 from archlint.importers.selection.pipelines import Pipelines
 from archlint.importers.selection.productions import Twin, add_productions, choose_production
@@ -323,7 +324,7 @@ def _record_twins(production: Production, search: Search) -> None:
         if os.path.dirname(first.origin.file.name) == os.path.dirname(twin.origin.file.name):
             advice = "use a different name or namespace for each, or exclude one under `roles` in the configuration"
         lines = extent_of_values([twin.spec]) - extent_of_values([first.spec])
-        search.inventory.add_unread_lines(lines, search.tree, Entry("", "unread", reason=reason, advice=advice))
+        search.inventory.add_gap(Gap.in_lines(lines, reason, advice), "", search.tree)
 
 
 def _retract_replaced_tags(draft: Draft, pipelines: Sequence[Pipelines]) -> None:

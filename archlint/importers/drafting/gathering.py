@@ -20,6 +20,7 @@ from archlint.importers.drafting.sources import Sources, report
 from archlint.importers.reading.files import TemplateError
 from archlint.importers.selection.evidence import ComposeTemplate
 from archlint.importers.selection.files import EncryptedError, Files, NoTextError
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.record import Inventory, Role
 from archlint.importers.selection.repository import Repository
@@ -205,13 +206,15 @@ class Search:
         ):
             return
         elif is_template and repository.select([path], "template"):
-            repository.unread(path, "template", "it hasn't been rendered", "render it and check the output")
+            repository.skip(Gap(path, "template", "it hasn't been rendered", "render it and check the output"))
         elif not is_template and repository.select([path], "broken file"):
-            repository.unread(
-                path,
-                "broken file",
-                error.cause if text else "it can't be opened",
-                is_refused=isinstance(error, SyntaxFault),
+            repository.skip(
+                Gap(
+                    path,
+                    "broken file",
+                    error.cause if text else "it can't be opened",
+                    is_refused=isinstance(error, SyntaxFault),
+                )
             )
             self._record_error(error, True)
 

@@ -12,6 +12,7 @@ from archlint.files.paths import relative_path, with_slashes
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.selection.evidence import Member
 from archlint.importers.selection.files import Files
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.record import Inventory
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import SourceError, SourceFile
@@ -47,6 +48,11 @@ class Sources:
             kept = set(repository.keep(by_member))
             others += (thing for member, thing in by_member.items() if member not in kept)
         return others
+
+    def skip(self, gap: Gap) -> None:
+        """Record a part of production that was not read. The gap's path is the name of a file."""
+        tree = self.opened.tree
+        self.inventory.add_gap(gap, tree.real(gap.path), tree)
 
     def allows(self, file: SourceFile) -> bool:
         """Return whether the configuration allows reading a file that another file includes."""

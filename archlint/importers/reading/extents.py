@@ -7,8 +7,10 @@ from collections.abc import Iterable
 
 from archlint.production.parts import Origin, Part, SourceFile
 
-Extent = set[tuple[str, int]]
+Extent = frozenset[tuple[str, int]]
 """Pairs of a file's path and a line number, counted from 1."""
+WHOLE_FILE = 0
+"""The line number that stands for all lines of a file."""
 
 _LINE_END = re.compile(r"\r\n|\r|\n")
 
@@ -18,7 +20,7 @@ def extent_of_values(parts: Iterable[Part]) -> Extent:
 
     After a merge or a template, each value may be in another file.
     """
-    extent: Extent = set()
+    extent: set[tuple[str, int]] = set()
     visited: set[int] = set()  # an alias of YAML may repeat a mapping many times
     waiting = [part for part in parts if part]
     while waiting:
@@ -29,7 +31,12 @@ def extent_of_values(parts: Iterable[Part]) -> Extent:
             visited.add(id(part.value))
             extent |= _extent(part.file, [_line_index(part.origin)])
             waiting += (*part.values(), *part.each())
-    return extent
+    return frozenset(extent)
+
+
+def extent_of_files(paths: Iterable[str | None]) -> Extent:
+    """Return whole files as an extent. Standard input has no path, and is left out."""
+    return frozenset((path, WHOLE_FILE) for path in paths if path)
 
 
 def extent_of_block(origin: Origin) -> Extent:
@@ -84,4 +91,4 @@ def _is_list_item(line: str) -> bool:
 
 def _extent(file: SourceFile, indexes: Iterable[int]) -> Extent:
     """Return the file's path with a line number for each 0-based index, or an empty set if it has no path."""
-    return {(file.path, index + 1) for index in indexes} if file.path else set()
+    return frozenset((file.path, index + 1) for index in indexes if file.path)

@@ -7,9 +7,10 @@ from collections.abc import Container, Mapping
 from archlint.files.gitignore import Rules
 from archlint.files.inventory import Contents, Entry, Role, UnreadInput
 from archlint.files.tree import Tree
-from archlint.importers.reading.extents import Extent
+from archlint.importers.reading.extents import WHOLE_FILE
 from archlint.importers.selection.environments import PRODUCTION, Wanted, distance, kind_of
-from archlint.records import dataclass, field
+from archlint.importers.selection.gaps import Gap
+from archlint.records import dataclass, field, replace
 
 __all__ = ["Choice", "Entry", "Inventory", "Role", "StatedRole"]
 
@@ -79,18 +80,20 @@ class Inventory:
     searched: list[str] = field(default_factory=list)
     """These three are as in `Contents`."""
 
-    def add_unread_lines(self, extent: Extent, tree: Tree, entry: Entry) -> None:
-        """Record lines that feed something that was not read, with the entry's reason."""
+    def add_gap(self, gap: Gap, location: str, tree: Tree) -> None:
+        """Record a gap and its inputs. `location` is its absolute path. Importers call `skip` instead."""
+        if gap.form:
+            self.add(gap.entry)
+        whole = UnreadInput(location, gap.reason, gap.advice, (), gap.file_form, gap.is_refused, gap.is_other_version)
+        if gap.fed_by is None:
+            self.unread_inputs[whole] = None
+            return
         by_path: dict[str, list[int]] = {}
-        for path, line in sorted(extent):
+        for path, line in sorted(gap.fed_by):
             by_path.setdefault(path, []).append(line)
         for path, lines in by_path.items():
-            self.add_unread_file(tree.real(path), entry, tuple(lines))
-
-    def add_unread_file(self, location: str, entry: Entry, lines: tuple[int, ...] = ()) -> None:
-        """Record a file, or some of its lines, as input of something that was not read, with the entry's reason."""
-        unread = UnreadInput(location, entry.reason, entry.advice, lines, "", entry.is_refused, entry.is_other_version)
-        self.unread_inputs[unread] = None
+            unread = replace(whole, path=tree.real(path), lines=() if WHOLE_FILE in lines else tuple(lines))
+            self.unread_inputs[unread] = None
 
     def add(self, entry: Entry) -> None:
         self.entries[entry] = None

@@ -14,12 +14,12 @@ from archlint.files.gitignore import Rules
 from archlint.files.keys import exclusion_key
 from archlint.files.live_manifests import is_live
 from archlint.files.store import digest
-from archlint.importers.reading.extents import Extent
 from archlint.importers.selection.alternatives import not_chosen
 from archlint.importers.selection.candidates import NO_EVIDENCE, C, Candidates, Evidence
 from archlint.importers.selection.environments import read_path
 from archlint.importers.selection.evidence import Alternative, Candidate, ManifestFolder
 from archlint.importers.selection.files import EncryptedError, Files, NoTextError
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.links import LINK_ADVICE
 from archlint.importers.selection.record import Entry, Inventory, Role
@@ -122,11 +122,6 @@ class Repository(Layout):
             self.inventory.inputs.add(self.location(path))
             self.inventory.inputs.update(map(self._absolute, self.links.on_the_way(path)))
 
-    def add_unread_lines(self, extent: Extent, reason: str, advice: str, *, is_other_version: bool = False) -> None:
-        """Record lines whose change the gate cannot judge, although no whole part is unread."""
-        entry = Entry("", "unread", reason=reason, advice=advice, is_other_version=is_other_version)
-        self.inventory.add_unread_lines(extent, self.tree, entry)
-
     def claim(self, paths: Iterable[str]) -> None:
         """Mark files as part of something that is expanded or set aside, so that no importer reads them raw."""
         for path in paths:
@@ -142,37 +137,19 @@ class Repository(Layout):
         self._record(path, Entry(self.shown(path), role, form))
         self.add_inputs([path])
 
-    def unread(
-        self,
-        path: str,
-        form: str,
-        reason: str,
-        advice: str = "",
-        *,
-        is_refused: bool = False,
-        subject: str = "",
-        is_other_version: bool = False,
-        fed_by: Extent | None = None,
-    ) -> None:
-        """Record something that deploys but was not read. `form` is a singular noun; `reason` quotes no value.
-
-        `fed_by` are the lines that decide what it deploys; by default, everything at the path.
-        """
-        if fault := self._no_text.get(path):
-            reason, is_refused = fault, False  # a pipeline may decrypt it
+    def skip(self, gap: Gap) -> None:
+        """Record a part of production that was not read. The gap's path is one of this repository."""
+        path = gap.path
         location = self.location(path)
+        if fault := self._no_text.get(path):
+            gap = replace(gap, reason=fault, is_refused=False)  # a pipeline may decrypt it
         if path in self.unfollowed:
-            reason, advice, is_refused = self.unfollowed[path], LINK_ADVICE, False
+            gap = replace(gap, reason=self.unfollowed[path], advice=LINK_ADVICE, is_refused=False)
             location = self._absolute(path)  # of the link itself
-        entry = Entry(
-            self.shown(path), "unread", form, reason=reason, advice=advice, is_refused=is_refused, subject=subject
-        )
-        entry = replace(entry, is_other_version=is_other_version)
-        self._record(path, entry)
-        if fed_by is None:
-            self.inventory.add_unread_file(location, entry)
-        else:
-            self.inventory.add_unread_lines(fed_by, self.tree, entry)
+        gap = replace(gap, path=self.shown(path))
+        if gap.form:
+            self._recorded[gap.entry] = path
+        self.inventory.add_gap(gap, location, self.tree)
 
     def path_of_entry(self, entry: Entry) -> str | None:
         """Return the repository path of an entry of the inventory, or None if another search has recorded it."""

@@ -6,12 +6,13 @@ import posixpath
 import re
 from collections.abc import Iterator
 
-from archlint.files.inventory import Entry, UnreadInput
+from archlint.files.inventory import Entry
 from archlint.importers.selection.compose import names_a_part
 from archlint.importers.selection.environments import read_path, words_of
 from archlint.importers.selection.evidence import UnreadDeployment
 from archlint.importers.selection.folder import shell_globs_to_regex, with_name
 from archlint.importers.selection.forms import Form, unread_forms
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
 
@@ -104,8 +105,8 @@ def _record_form(repository: Repository, form: Form, folder: str) -> None:
         reason = f"git shows no change to its generated output in {form.output}"
     else:
         reason = f"archlint can't read this {form.name}"
-        repository.unread(folder, form.name, form.reason or _NO_READER, advice, fed_by=set())
-    repository.inventory.unread_inputs[UnreadInput(repository.location(folder), reason, advice, form=form.name)] = None
+        repository.skip(Gap(folder, form.name, form.reason or _NO_READER, advice, fed_by=frozenset()))
+    repository.skip(Gap(folder, "", reason, advice, file_form=form.name))
 
 
 def record_pipeline(repository: Repository) -> None:
@@ -113,7 +114,7 @@ def record_pipeline(repository: Repository) -> None:
     if not has_main_deployment(repository) and (deployment := repository.pipelines.deployment()):
         path, command = deployment
         advice = "run archlint in the repository that has the deployment files, or export them"
-        repository.unread(path, "deployment", f"it runs `{command}`", advice)
+        repository.skip(Gap(path, "deployment", f"it runs `{command}`", advice))
 
 
 def _record_submodules(repository: Repository) -> None:
@@ -128,7 +129,7 @@ def _record_submodules(repository: Repository) -> None:
         if folder and is_searched and not _DEPLOYMENT_WORDS.isdisjoint(words) and not any(repository.below(folder)):
             folders.append(folder)
     for folder in repository.select(folders, "git submodule"):
-        repository.unread(folder, "git submodule", "it is not checked out", "run `git submodule update --init`")
+        repository.skip(Gap(folder, "git submodule", "it is not checked out", "run `git submodule update --init`"))
 
 
 def _record_links(repository: Repository) -> None:
@@ -141,7 +142,7 @@ def _record_links(repository: Repository) -> None:
         if may_deploy and not repository.is_claimed(path):
             links.append(path)
     for path in repository.select(links, "linked folder"):
-        repository.unread(path, "linked folder", repository.unfollowed[path])
+        repository.skip(Gap(path, "linked folder", repository.unfollowed[path]))
 
 
 def _record_letter_case(repository: Repository) -> None:
@@ -163,7 +164,9 @@ def _record_letter_case(repository: Repository) -> None:
             is_of_chart = correct_name != "values.yaml" or repository.is_file(path.removesuffix(name) + "Chart.yaml")
             names |= {path: correct_name} if file and is_of_chart and re.search(sign, file.text) else {}
     for path in repository.select(names, "misspelt file"):
-        repository.unread(path, "misspelt file", "its name has the wrong capitalisation", f"rename it to {names[path]}")
+        repository.skip(
+            Gap(path, "misspelt file", "its name has the wrong capitalisation", f"rename it to {names[path]}")
+        )
 
 
 def _record_encrypted(repository: Repository) -> None:
@@ -181,7 +184,7 @@ def _record_encrypted(repository: Repository) -> None:
             is_encrypted = any(entry.path == repository.shown(path) for entry in repository.inventory.of("encrypted"))
             paths += [path] if is_encrypted else []
     for path in repository.select(paths, "encrypted manifest"):
-        repository.unread(path, "encrypted manifest", "it is encrypted", "decrypt it, then check again")
+        repository.skip(Gap(path, "encrypted manifest", "it is encrypted", "decrypt it, then check again"))
 
 
 def _is_file_of_form(form: Form, path: str, repository: Repository) -> bool:

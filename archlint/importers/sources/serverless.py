@@ -10,6 +10,7 @@ from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.expanded import Deployed
 from archlint.importers.selection.environments import Wanted
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources import cloudformation
 from archlint.production.parts import SourceError, SourceFile
@@ -35,7 +36,7 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
             if _is_a_service(file := repository.open(path)):
                 yield _expand_service(repository, path, file)
         except SourceError as error:
-            repository.unread(path, FORM, str(error))
+            repository.skip(Gap(path, FORM, str(error)))
     repository.claim(repository.named(*_NAMES))
 
 
@@ -58,7 +59,7 @@ def _expand_service(repository: Repository, path: str, file: SourceFile) -> Sour
     if not repository.inventory.taken:
         repository.inventory.taken[repository.wanted.name] = None
     for omission in omissions:
-        repository.unread(path, FORM, omission)
+        repository.skip(Gap(path, FORM, omission))
     return template
 
 

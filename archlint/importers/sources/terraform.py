@@ -9,7 +9,7 @@ from archlint.importers.drafting.sources import Sources
 from archlint.importers.expanders.hcl.evaluated import EvaluatedFile, expand
 from archlint.importers.expanders.plans.plan import TITLE, Plan, layout_of
 from archlint.importers.reading.extents import extent_of_values
-from archlint.importers.selection.record import Entry
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.sources.cloud.drafting import draft_resources
 from archlint.knowledge.words import word_list
 from archlint.production.parts import SourceFile
@@ -58,11 +58,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         add_resources(evaluated, cloud)
     for item in (item for file in sources.files if isinstance(file, EvaluatedFile) for item in file.for_cluster):
         reason, advice = f"`{item.type}` deploys to Kubernetes", "use `--from auto`"
-        entry = Entry(
-            item.body.file.name, "unread", "Terraform resource", reason=reason, advice=advice, subject=item.type
-        )
-        sources.inventory.add(entry)
-        sources.inventory.add_unread_lines(extent_of_values([item.body]), sources.opened.tree, entry)
+        lines = extent_of_values([item.body])
+        sources.skip(Gap(item.body.file.name, "Terraform resource", reason, advice, subject=item.type, fed_by=lines))
     modules = (entry.subject.lower() for entry in sources.inventory.entries if entry.form.startswith(_LEFT_OUT))
     cloud.may_hide_alarms = any(map(_may_define_alarms, modules))
     draft_resources(cloud, draft)

@@ -43,7 +43,7 @@ def generate(application_set: Resource, cluster: Cluster) -> None:
         application = with_entry(application, "apiVersion", application_set.part["apiVersion"])
         build.resources.append(Resource(with_entry(application, "kind", spec.with_value("Application"))))
     if next(generated, None) is not None:
-        cluster.unread(spec, FORM, f"it generates more than {MAX_APPLICATIONS} Applications")
+        cluster.skip_declaration(spec, FORM, f"it generates more than {MAX_APPLICATIONS} Applications")
     cluster.add(build)
 
 
@@ -112,7 +112,7 @@ class _Generator:
         self._steps += 1
         inner = list(options["generators"].each())
         if self._steps > 10 * MAX_APPLICATIONS:
-            self._cluster.unread(options, FORM, "its generators take too many steps to evaluate")
+            self._cluster.skip_declaration(options, FORM, "its generators take too many steps to evaluate")
         elif kind == "list":
             yield from filter(
                 lambda part: part.is_mapping,
@@ -129,7 +129,7 @@ class _Generator:
             labels = placed({"labels": options["selector"]["matchLabels"]}, options.origin)
             yield with_entry(options.with_value(UNKNOWN), "metadata", _with_unknown_keys(labels))
         else:
-            self._cluster.unread(options, FORM, "its generator queries a server")
+            self._cluster.skip_declaration(options, FORM, "its generator queries a server")
 
     def _run_merge_generator(self, generators: list[Part], keys: list[str]) -> Iterator[Part]:
         """Yield the parameters of the first generator, overridden by those of later ones with the same merge keys."""
@@ -153,7 +153,7 @@ class _Generator:
         folders = self._selected_paths(options["directories"], workspace.folders)
         files = self._selected_paths(options["files"], workspace.files)
         if not folders and not files:
-            self._cluster.unread(options, FORM, "its paths are not in this repository")
+            self._cluster.skip_declaration(options, FORM, "its paths are not in this repository")
         for folder in folders:
             if not posixpath.basename(folder).startswith("."):
                 yield _path_parameters(folder, "", options)

@@ -53,9 +53,7 @@ def assemble(
         cluster = roots[root]
         repository.production.inputs += cluster.inputs
         for gap in cluster.gaps:
-            repository.unread(
-                gap.path, gap.form, gap.reason, gap.advice, is_refused=gap.is_refused, fed_by=set(gap.fed_by) or None
-            )
+            repository.skip(gap)
         referenced = (path for folder in cluster.paths for path in references.get(folder, ()))
         # Only files: a kustomization also names addresses, which may hold a token.
         repository.add_inputs((*cluster.paths, *cluster.values_files, *filter(repository.is_file, referenced)))

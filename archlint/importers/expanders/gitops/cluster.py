@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.helm.releases import Release
-from archlint.importers.expanders.kustomize.build import Build, Gap
+from archlint.importers.expanders.kustomize.build import Build
 from archlint.importers.expanders.kustomize.resources import Resource, is_plain
 from archlint.importers.reading.extents import extent_of_declaration
+from archlint.importers.selection.gaps import Gap
 from archlint.production.certainty import is_certain
 from archlint.production.inputs import Inputs
 from archlint.production.parts import Part
@@ -111,7 +112,7 @@ class Cluster:
         """Return the repository path of the file that a value is from."""
         return self.workspace.repository.path_of(part.file)
 
-    def unread(self, part: Part, form: str, reason: str, advice: str = "") -> None:
+    def skip_declaration(self, part: Part, form: str, reason: str, advice: str = "") -> None:
         """Record a gap: what `part` declares could not be read, for this reason."""
-        lines = tuple(sorted(extent_of_declaration(part.origin)))
+        lines = extent_of_declaration(part.origin)
         self.gaps[Gap(self.path_of(part), form, reason, advice, fed_by=lines)] = None

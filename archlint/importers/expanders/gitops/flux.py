@@ -57,7 +57,7 @@ def apply_kustomization(kustomization: Resource, cluster: Cluster) -> None:
     """Add the objects of a Flux Kustomization to the cluster, with its patches and variables applied."""
     spec, folder = kustomization.part["spec"], folder_of(kustomization, cluster)
     if folder is None:
-        cluster.unread(
+        cluster.skip_declaration(
             spec["path"], "Flux Kustomization", "its path is not in this repository", OTHER_REPOSITORY_ADVICE
         )
         return
@@ -126,7 +126,7 @@ def install(release: Resource, cluster: Cluster) -> None:
     """Render a HelmRelease with its values and post-renderers, and add its objects to the cluster."""
     spec = release.part["spec"]
     if not (spec["chart"] or spec["chartRef"]):
-        cluster.unread(spec, "HelmRelease", "it doesn't specify a chart or patch another release")
+        cluster.skip_declaration(spec, "HelmRelease", "it doesn't specify a chart or patch another release")
         return
     folder, chart, source = chart_of(release, cluster)
     target = spec["targetNamespace"].text()

@@ -32,7 +32,9 @@ def follow(cluster: Cluster) -> None:
     while batch := _next_batch(cluster, done):
         done.update(map(identity, batch))
         if len(done) > MAX_DEPLOYERS:
-            cluster.unread(batch[0].part, batch[0].kind, f"there are more than {MAX_DEPLOYERS} applications to follow")
+            cluster.skip_declaration(
+                batch[0].part, batch[0].kind, f"there are more than {MAX_DEPLOYERS} applications to follow"
+            )
             return
         for resource in _deployers_of_environment(batch, cluster):
             _DEPLOYERS[resource.group, resource.kind](resource, cluster)

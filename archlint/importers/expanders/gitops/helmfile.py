@@ -11,11 +11,12 @@ from archlint.importers.expanders.gitops.cluster import Cluster
 from archlint.importers.expanders.gitops.values import assignments
 from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.helm.releases import Release
-from archlint.importers.expanders.kustomize.build import Build, Gap
+from archlint.importers.expanders.kustomize.build import Build
 from archlint.importers.expanders.kustomize.editing import mapped, with_entry, with_items
 from archlint.importers.expanders.kustomize.transformers import set_namespace
 from archlint.importers.reading.expanded import as_undecided, merged, placed
 from archlint.importers.selection.evidence import Environment
+from archlint.importers.selection.gaps import Gap
 from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part
 
@@ -201,7 +202,7 @@ class _Helmfile:
         """Deploy the helmfiles that an entry of `helmfiles` names, with the entry's values."""
         paths = self._paths(entry.text() or entry["path"].text() or "")
         if not paths or len(self._cluster.paths) > MAX_STATES:
-            self._cluster.unread(entry, FORM, "an included helmfile can't be read", _RENDER_ADVICE)
+            self._cluster.skip_declaration(entry, FORM, "an included helmfile can't be read", _RENDER_ADVICE)
             return
         passed_values = [part for values in entry["values"].each() for part in self._values_of(values)]
         for path in paths:
@@ -234,7 +235,9 @@ class _Helmfile:
             self._mention_chart(release)
             return
         if name is None:
-            self._cluster.unread(release, FORM, "a release depends on values that no file sets", _RENDER_ADVICE)
+            self._cluster.skip_declaration(
+                release, FORM, "a release depends on values that no file sets", _RENDER_ADVICE
+            )
             return
         namespace = release["namespace"] or self._state["namespace"]
         folder = self._workspace.repository.resolve(self._folder, chart) if chart else None

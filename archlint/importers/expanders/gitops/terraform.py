@@ -70,7 +70,7 @@ def _objects(resource: Evaluated, cluster: Cluster) -> Build:
     objects = list(objects_in(objects_of(resource.type, resource.body, resource.ignored_anywhere)))
     if not objects:
         reason = f"archlint can't tell which object '{resource.label}' creates"
-        cluster.unread(resource.body, TERRAFORM, reason, "describe it in a manifest")
+        cluster.skip_declaration(resource.body, TERRAFORM, reason, "describe it in a manifest")
     resources = [Resource(with_name(part, _fallback_name(resource))) for part in objects]
     return Build(resources, dict.fromkeys(map(cluster.path_of, objects)))
 

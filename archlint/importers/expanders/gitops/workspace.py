@@ -15,6 +15,7 @@ from archlint.importers.expanders.kustomize.build import Build
 from archlint.importers.expanders.kustomize.building import Builder
 from archlint.importers.expanders.kustomize.manifests import Manifests, objects_in
 from archlint.importers.reading.placeholders import TEMPLATE_ENDINGS
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part
@@ -122,7 +123,7 @@ class Workspace:
                 if _is_only_for_windows(name)
                 else "it doesn't exist"
             )
-            self.repository.unread(missing_path, VALUES, f"a release refers to it, but {problem}", is_refused=True)
+            self.repository.skip(Gap(missing_path, VALUES, f"a release refers to it, but {problem}", is_refused=True))
         return name.with_value(None if is_optional and not name.is_unknown else UNKNOWN)
 
     def path(self, folder: str, name: str) -> str | None:

@@ -19,6 +19,7 @@ from archlint.importers.expanders.hcl.sources import (
 )
 from archlint.importers.reading.extents import Extent, extent_of_block
 from archlint.importers.selection.evidence import RemoteModule
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.records import dataclass
 
@@ -61,13 +62,15 @@ class Deployment:
         advice = PLAN_ADVICE if is_local or path.endswith(".hcl") else INIT_ADVICE
         advice = "fix its `source`" if is_absent else advice
         if source.origin is not None and not is_absent:  # units of Terragrunt include it from a shared file
-            self.repository.add_unread_lines(extent_of_block(source.origin), f"module '{name}' {problem}", advice)
-        self.repository.unread(
-            path,
-            "Terraform module",
-            f"module '{name}' {problem}",
-            advice,
-            is_refused=is_absent,
-            subject=name,
-            fed_by=fed_by,
+            self.repository.skip(Gap.in_lines(extent_of_block(source.origin), f"module '{name}' {problem}", advice))
+        self.repository.skip(
+            Gap(
+                path,
+                "Terraform module",
+                f"module '{name}' {problem}",
+                advice,
+                is_refused=is_absent,
+                subject=name,
+                fed_by=fed_by,
+            )
         )

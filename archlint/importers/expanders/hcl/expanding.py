@@ -27,6 +27,7 @@ from archlint.importers.expanders.hcl.undeclared import report_undeclared
 from archlint.importers.expanders.hcl.undrafted import is_undrafted
 from archlint.importers.reading.extents import Extent, extent_of_block
 from archlint.importers.selection.evidence import RootModule
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.isolation import in_isolation
 from archlint.importers.selection.repository import Repository
 from archlint.production.identity import TERRAFORM, Address, Move
@@ -60,7 +61,7 @@ def evaluate(repository: Repository, planned: Mapping[str, Collection[str]]) -> 
     with _deep_stack():
         roots = Roots(repository)
         for path in repository.named(STACK_FILE):
-            repository.unread(path, "Terragrunt stack", "its units are generated", "run `terragrunt stack generate`")
+            repository.skip(Gap(path, "Terragrunt stack", "its units are generated", "run `terragrunt stack generate`"))
         candidates = (
             RootModule(folder, roots.survey.form_of(folder), roots.modules.module(folder).addresses, planned)
             for folder in roots.survey.wanted
@@ -108,8 +109,8 @@ def _resources_of_root(folder: str, roots: Roots, survey_key: str) -> list[Evalu
     if exceeded := dict.fromkeys((*budget.exceeded, *outcome.exceeded)):
         repository.production.hidden.append(Address(TERRAFORM, folder))
     for reason in exceeded:
-        repository.unread(
-            folder, roots.survey.form_of(folder), f"it was only partly read because {reason}", PLAN_ADVICE
+        repository.skip(
+            Gap(folder, roots.survey.form_of(folder), f"it was only partly read because {reason}", PLAN_ADVICE)
         )
     budget.exceeded.clear()
     return outcome.resources
@@ -187,8 +188,8 @@ def _report_undrafted(instances: Iterable[Instance], repository: Repository) -> 
         path = repository.path_of(instance.origin.file)
         reason = f"archlint doesn't support `{instance.type}`"
         advice = "describe it in a manifest"
-        repository.unread(
-            path, "Terraform resource", reason, advice, subject=instance.type, fed_by=_extent_of(instance)
+        repository.skip(
+            Gap(path, "Terraform resource", reason, advice, subject=instance.type, fed_by=_extent_of(instance))
         )
 
 

@@ -17,6 +17,7 @@ from archlint.importers.expanders.hcl.sources import ModuleSources
 from archlint.importers.expanders.hcl.terragrunt import Configuration, Unit
 from archlint.importers.expanders.hcl.variable_files import Owners, VariableFiles, layered
 from archlint.importers.selection.environments import names_environment
+from archlint.importers.selection.gaps import Gap
 from archlint.production.parts import Origin, SourceError, SourceFile
 from archlint.records import dataclass
 
@@ -107,8 +108,8 @@ class RootScopes:
         values = self.variable_files.values(paths)
         self.variable_files.report_faults(paths)
         for path in self.survey.stacks if self._var_file_values is None else ():
-            self.repository.unread(
-                path, "Atmos configuration", "its stacks set variables", "pass the variables with `--var-file`"
+            self.repository.skip(
+                Gap(path, "Atmos configuration", "its stacks set variables", "pass the variables with `--var-file`")
             )
             values = OpenMap(values)
         return self._new_scope(folder, module, values, self._environment(folder, paths), self.modules.paths_in(folder))
@@ -117,7 +118,7 @@ class RootScopes:
         """Return the scope of a Terragrunt unit's module with its inputs, or None if the module cannot be read."""
         configuration = self.configuration(folder)
         if configuration.fault:
-            self.repository.unread(configuration.path_of_file, UNIT, configuration.fault)
+            self.repository.skip(Gap(configuration.path_of_file, UNIT, configuration.fault))
         environment = self._environment(folder, [configuration.path_of_file])
         name, deployment = posixpath.basename(folder), self._deployment((folder,), environment)
         has_no_source = configuration.source.data is None
@@ -147,8 +148,8 @@ class RootScopes:
         """
         file = next(filter(None, map(self.repository.file, paths)), None)
         if file is None:
-            self.repository.unread(
-                paths[0] if paths else folder, self.survey.form_of(folder), "none of its files can be read"
+            self.repository.skip(
+                Gap(paths[0] if paths else folder, self.survey.form_of(folder), "none of its files can be read")
             )
             return None
         set_by_pipelines = {

@@ -25,6 +25,7 @@ from archlint.importers.expanders.hcl.language.values import (
 from archlint.importers.expanders.hcl.modules import Module, is_refused
 from archlint.importers.expanders.hcl.sources import likely_module, our_modules
 from archlint.importers.selection.environments import names_environment
+from archlint.importers.selection.gaps import Gap
 from archlint.production.parts import Origin
 from archlint.records import dataclass
 
@@ -87,8 +88,8 @@ class Scope(ModuleEvaluator):
         self._children: dict[tuple[str, ...], list[Call]] = {}
         self._namespace = cache(self._new_namespace)
         for path, fault in module.faults:
-            deployment.repository.unread(
-                path, "Terraform file", fault, is_refused=is_refused(deployment.repository, path)
+            deployment.repository.skip(
+                Gap(path, "Terraform file", fault, is_refused=is_refused(deployment.repository, path))
             )
 
     def name(self, name: str) -> Value:

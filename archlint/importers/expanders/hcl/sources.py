@@ -18,6 +18,7 @@ from archlint.importers.expanders.hcl.language.syntax import Block
 from archlint.importers.expanders.hcl.language.values import Unknown, Value
 from archlint.importers.expanders.hcl.modules import Module, Modules
 from archlint.importers.selection.environments import words_of
+from archlint.importers.selection.gaps import Gap
 
 INIT_ADVICE = "run `terraform init -backend=false`, then check again"
 _SCHEME = re.compile(r"^(?:[a-z0-9]++::)?(?:[a-z]++://)?")
@@ -63,8 +64,8 @@ class ModuleSources:
         call = calls, source.text or "", version.text or ""
         if self._installed[root].has_other(*call):
             reason = f"a different version of module '{'.'.join(calls)}' is installed"
-            self._repository.unread(
-                path, "Terraform module", reason, INIT_ADVICE, is_other_version=True, subject=".".join(calls)
+            self._repository.skip(
+                Gap(path, "Terraform module", reason, INIT_ADVICE, is_other_version=True, subject=".".join(calls))
             )
         folder = self._installed[root].folder(*call)
         module = self._modules.module(folder) if folder and self._modules.paths_in(folder) else None

@@ -10,6 +10,7 @@ from archlint.importers.expanders.hcl.language import syntax
 from archlint.importers.expanders.hcl.language.syntax import Attribute, Block, Expression, For, Index, Literal, Name
 from archlint.importers.expanders.hcl.modules import Module
 from archlint.importers.expanders.hcl.scope import MODULE_META_ARGUMENTS, Call, Scope
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import Origin
 
@@ -37,17 +38,19 @@ def _report_faults(module: Module, calls: list[Call], repository: Repository) ->
     if first := next(_undeclared_names(module), None):
         origin, name = first
         reason = f"`{name}` is used in {posixpath.basename(origin.file.name)} but not declared"
-        repository.unread(module.folder or "", _FORM, reason, is_refused=True, subject=name, fed_by=set())
+        repository.skip(Gap(module.folder or "", _FORM, reason, is_refused=True, subject=name, fed_by=frozenset()))
     for call in calls:
         if misfit := next(_input_problems(call), None):
             path = repository.path_of(call.origin.file)
-            repository.unread(
-                path,
-                _FORM,
-                f"module '{call.copy.label}' {misfit}",
-                is_refused=True,
-                subject=call.copy.label,
-                fed_by=set(),
+            repository.skip(
+                Gap(
+                    path,
+                    _FORM,
+                    f"module '{call.copy.label}' {misfit}",
+                    is_refused=True,
+                    subject=call.copy.label,
+                    fed_by=frozenset(),
+                )
             )
 
 

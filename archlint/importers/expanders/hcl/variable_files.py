@@ -11,6 +11,7 @@ from archlint.importers.expanders.hcl.language.values import NOT_KNOWN, OpenMap,
 from archlint.importers.expanders.hcl.modules import Module, Modules, is_refused
 from archlint.importers.selection.environments import names_environment, read_path, words_of
 from archlint.importers.selection.evidence import Restricted
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.purposes import purpose_of
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
@@ -118,8 +119,8 @@ class VariableFiles:
         for path in paths:
             if fault := self._modules.read(path)[1]:
                 advice = "pass a readable copy with `--var-file`"
-                self._repository.unread(
-                    path, "variable file", fault, advice, is_refused=is_refused(self._repository, path)
+                self._repository.skip(
+                    Gap(path, "variable file", fault, advice, is_refused=is_refused(self._repository, path))
                 )
 
     def values_of(self, path: str) -> dict[str, Value]:

@@ -15,6 +15,7 @@ from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.extents import extent_of_declaration, extent_of_values
 from archlint.importers.reading.files import ParsedFile, decode
 from archlint.importers.reading.placeholders import has_placeholders
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.known_signs import CHARTS
 from archlint.production.parts import Origin, Part, SourceError, SourceFile, SyntaxFault
@@ -86,7 +87,9 @@ class ChartLoader:
         file, error = self.repository.file(path), self.errors.get(path)
         is_refused = isinstance(error, SyntaxFault) and file is not None and not has_placeholders(file.text)
         advice = "" if is_refused else "pass a plain YAML copy with `--values`"
-        self.repository.unread(path, form, error.cause if error else "it is encrypted", advice, is_refused=is_refused)
+        self.repository.skip(
+            Gap(path, form, error.cause if error else "it is encrypted", advice, is_refused=is_refused)
+        )
 
     def pulled_chart(self, name: str, version: str, anchor: Origin) -> Chart | None:
         """Return the chart with this name and version from the folders of `--charts`, or None.
@@ -97,8 +100,8 @@ class ChartLoader:
         if pulled is None and self.pulled.has(name):
             path = self.repository.path_of(anchor.file)
             reason = f"the local copy of chart '{name}' is a different version"
-            self.repository.unread(
-                path, CHART, reason, PULL_ADVICE, is_other_version=True, fed_by=extent_of_declaration(anchor)
+            self.repository.skip(
+                Gap(path, CHART, reason, PULL_ADVICE, is_other_version=True, fed_by=extent_of_declaration(anchor))
             )
         return None if pulled is None else Chart(self, pulled.path, pulled.files, anchor)
 
@@ -255,7 +258,7 @@ class Chart:
     def templates(self) -> tuple[str, ...]:
         """Return the paths of the files in `templates/` that are not hidden or ignored."""
         if self.has("templates") and self.file("templates") is None and "templates" not in self.unfollowed:
-            self._repository.unread(self.path_of("templates"), CHART, "it isn't a folder")
+            self._repository.skip(Gap(self.path_of("templates"), CHART, "it isn't a folder"))
         names = [name for name in self.names if name.startswith("templates/") and "/." not in name]
         # A link that may hide templates counts as a template that cannot be read.
         names += filter(_HOLDS_TEMPLATES.fullmatch, self.unfollowed)
@@ -295,7 +298,7 @@ class Chart:
             try:
                 part = self._shelf.mapping(file)
             except SourceError as error:
-                self._repository.unread(path, form, f"{name}, {error.cause}")
+                self._repository.skip(Gap(path, form, f"{name}, {error.cause}"))
         if self.anchor is not None:
             return placed(part.value if part else {}, self.anchor)
         return part or placed({}, Origin(file or self.file("Chart.yaml") or ParsedFile(name, ""), 0, 0))
@@ -318,7 +321,7 @@ class Chart:
         chart = chart or self._shelf.published(name, version, source)
         if chart is None:
             reason = f"chart '{name}' is not in the repository"
-            self._repository.add_unread_lines(extent_of_values([locked]), reason, "run `helm dependency build`")
+            self._repository.skip(Gap.in_lines(extent_of_values([locked]), reason, "run `helm dependency build`"))
         return chart
 
     def _record_other_version(self, entry: Part, fetched: Chart) -> None:
@@ -329,7 +332,7 @@ class Chart:
         mismatches = [part for part in requested if not fits_version(version, part.text() or "")]
         reason = f"the local copy of chart '{fetched.name}' is a different version, so it can't be compared"
         advice = "run `helm dependency build`, then `archlint check` without `--new-since`"
-        self._repository.add_unread_lines(extent_of_values(mismatches), reason, advice, is_other_version=True)
+        self._repository.skip(Gap.in_lines(extent_of_values(mismatches), reason, advice, is_other_version=True))
 
     def _locked_version(self, name: str) -> Part:
         """Return a dependency's version in `Chart.lock`, which `helm dependency build` fetches, or an empty part."""
@@ -369,13 +372,15 @@ class Chart:
         try:
             return self._packed_subchart(path, self._shelf.unpacker.unpack(packed), anchor)
         except ArchiveError as error:
-            self._repository.unread(path, CHART, str(error))
+            self._repository.skip(Gap(path, CHART, str(error)))
             return None
 
     def _packed_subchart(self, path: str, files: Mapping[str, bytes], anchor: Origin) -> Chart | None:
         """Return a chart of these unpacked files. If charts are nested too deeply, record that and return None."""
         if self._depth >= _MAX_PACKED_DEPTH:
-            self._repository.unread(path, CHART, f"its subcharts are nested more than {_MAX_PACKED_DEPTH} levels deep")
+            self._repository.skip(
+                Gap(path, CHART, f"its subcharts are nested more than {_MAX_PACKED_DEPTH} levels deep")
+            )
             return None
         chart = Chart(self._shelf, path, files, anchor)
         chart._depth = self._depth + 1

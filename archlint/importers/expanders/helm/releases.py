@@ -21,6 +21,7 @@ from archlint.importers.expanders.helm.values_files import ValuesFile, ValuesFil
 from archlint.importers.reading.expanded import as_guessed, as_undecided, placed
 from archlint.importers.reading.extents import extent_of_declaration, extent_of_values
 from archlint.importers.selection.evidence import Named
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.links import LINK_ADVICE
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.known_signs import CHARTS
@@ -214,12 +215,14 @@ class Charts:
         if cli_values or not missing:
             return [*release.values, *cli_values]
         path = self._repository.path_of(missing[0].file)
-        self._repository.unread(
-            path,
-            VALUES,
-            "it refers to values that aren't available",
-            "pass the missing values with `--values`",
-            fed_by=extent_of_values(missing),
+        self._repository.skip(
+            Gap(
+                path,
+                VALUES,
+                "it refers to values that aren't available",
+                "pass the missing values with `--values`",
+                fed_by=extent_of_values(missing),
+            )
         )
         # Values that the release names and that are missing may set any size, unless they are secrets.
         return [hidden_layer(chart.values), *release.values]
@@ -287,15 +290,15 @@ class Charts:
             self._repository.production.unrendered += editable_values
         if outcome.lost:
             unread = extent_of_values(editable_values) - extent_of_values(objects)
-            self._repository.add_unread_lines(unread, *_why_not_rendered(chart))
+            self._repository.skip(Gap.in_lines(unread, *_why_not_rendered(chart)))
         if outcome.lacks_library and not _has_serving_workload(objects):
             objects += map(as_guessed, objects_from(release.name, values, release.origin))
         objects += self._objects_of_missing_dependencies(
             release, rendering.absent, is_wrapper=not _has_serving_workload(objects)
         )
         if not (layers or outcome.lost) and not _has_serving_workload(objects) and _has_workload_template(chart):
-            self._repository.unread(
-                chart.path, CHART, "its default values disable all workloads", "pass your values with `--values`"
+            self._repository.skip(
+                Gap(chart.path, CHART, "its default values disable all workloads", "pass your values with `--values`")
             )
         elif objects:
             self._repository.deploys(chart.path, CHART)
@@ -349,14 +352,14 @@ class Charts:
                     FORMER_NAMES, placed([document["metadata"]["name"] for document in former], release.origin)
                 )
             unread = extent - (value_lines & extent_of_values(known_objects))  # the usual values are understood
-            self._repository.add_unread_lines(unread, reason, advice)
+            self._repository.skip(Gap.in_lines(unread, reason, advice))
             return list(map(as_guessed, known_objects))
         values = with_withdrawn_image(release, values)
         objects = [*objects_from(name, values, release.origin), *objects_of_subcharts(release, values)]
         if objects or release.chart_name != "common":
-            self._repository.add_unread_lines(extent, reason, advice)
+            self._repository.skip(Gap.in_lines(extent, reason, advice))
             reason += ", so only its values were read" if objects else ""
-            self._repository.unread(path, CHART, reason, advice, fed_by=set())
+            self._repository.skip(Gap(path, CHART, reason, advice, fed_by=frozenset()))
         return list(map(as_guessed, objects))
 
 

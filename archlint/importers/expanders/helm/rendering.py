@@ -21,6 +21,7 @@ from archlint.importers.expanders.helm.release import Release
 from archlint.importers.expanders.helm.traced import is_undecided, traced
 from archlint.importers.expanders.helm.values import flag_of, layered
 from archlint.importers.reading.expanded import as_undecided, placed
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceError
 from archlint.records import dataclass, replace
@@ -82,7 +83,7 @@ class Rendering:
             self._templates.budget.spend_on(self._root.values.value)
             self._definitions.update(self._templates.stand_ins)
         except LimitError as error:
-            self._repository.unread(self._root.chart.path, CHART, str(error), RENDER_ADVICE)
+            self._repository.skip(Gap(self._root.chart.path, CHART, str(error), RENDER_ADVICE))
             return Outcome()
         instances, release, memory = list(_innermost_first(self._root)), self._release, self._repository.memory
         facts = (
@@ -99,7 +100,7 @@ class Rendering:
             else self._rendered()
         )
         for path, form, reason, advice, is_refused in outcome.unread:
-            self._repository.unread(path, form, reason, advice, is_refused=is_refused)
+            self._repository.skip(Gap(path, form, reason, advice, is_refused=is_refused))
         definitions = (
             document for instance in instances if instance.is_certain for document in _outdated_crds(instance.chart)
         )
@@ -142,7 +143,7 @@ class Rendering:
                 continue
             self._subchart_count += 1
             if self._subchart_count > MAX_SUBCHARTS or len(ancestors) > MAX_SUBCHART_DEPTH:
-                self._repository.unread(ancestors[0].path, CHART, "it has too many subcharts", RENDER_ADVICE)
+                self._repository.skip(Gap(ancestors[0].path, CHART, "it has too many subcharts", RENDER_ADVICE))
                 break
             if dependency_chart is None:
                 subchart_values = (

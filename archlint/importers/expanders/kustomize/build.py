@@ -10,6 +10,7 @@ from archlint.importers.expanders.kustomize.merging import json_patch, misses_pa
 from archlint.importers.expanders.kustomize.resources import Resource, is_plain, named_like
 from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.extents import extent_of_values
+from archlint.importers.selection.gaps import Gap
 from archlint.production.inputs import Inputs
 from archlint.production.objects import DEFAULT
 from archlint.production.parts import UNKNOWN, Fields, Part
@@ -19,19 +20,6 @@ BUILD_ADVICE = "pass the output of `kustomize build` to `--from kubernetes`"
 _GROUPS = {"Deployment": "apps", "StatefulSet": "apps", "DaemonSet": "apps", "CronJob": "batch", "Job": "batch"}
 _OPTION_TO_CHANGE = {"metadata/name": "allowNameChange", "kind": "allowKindChange"}
 REMOTE_BASE = "remote base"
-
-
-@dataclass(frozen=True, slots=True)
-class Gap:
-    """A part of the deployment that was not read, with the arguments for `Repository.unread`."""
-
-    path: str
-    form: str
-    reason: str
-    advice: str = ""
-    is_refused: bool = False
-    fed_by: tuple[tuple[str, int], ...] = ()
-    """The files and lines that feed the unread part. Empty for the whole file."""
 
 
 @dataclass(slots=True)
@@ -90,7 +78,7 @@ class Build:
         """Record the lines of a patch as input of the unread remote base, if the build has one."""
         # The effect of a patch on an object that was not read is not known.
         if remote := next((gap for gap in self.gaps if gap.form == REMOTE_BASE), None):
-            self.gaps[replace(remote, fed_by=tuple(sorted(extent_of_values([patch]))))] = None
+            self.gaps[replace(remote, fed_by=extent_of_values([patch]))] = None
 
     def doubt(self, *, replicas: bool) -> None:
         """Mark the fields that workloads leave out as unknown, after a change that could not be read.

@@ -7,13 +7,14 @@ from collections.abc import Iterator
 
 from archlint.importers.expanders.helm.releases import Charts
 from archlint.importers.expanders.kustomize import replacements
-from archlint.importers.expanders.kustomize.build import Build, Gap
+from archlint.importers.expanders.kustomize.build import Build
 from archlint.importers.expanders.kustomize.keys import with_canonical_keys
 from archlint.importers.expanders.kustomize.layers import Layer
 from archlint.importers.expanders.kustomize.manifests import Manifests, objects_in
 from archlint.importers.expanders.kustomize.resources import KUSTOMIZATION_NAMES, Resource
 from archlint.importers.reading.placeholders import has_placeholders
 from archlint.importers.selection.evidence import Named
+from archlint.importers.selection.gaps import Gap
 from archlint.production.certainty import is_certain
 from archlint.production.parts import Part
 

@@ -10,7 +10,7 @@ from typing import Protocol
 from archlint.importers.expanders.helm.elsewhere import open_mapping
 from archlint.importers.expanders.helm.releases import Charts, Release
 from archlint.importers.expanders.kustomize import replacements, transformers
-from archlint.importers.expanders.kustomize.build import BUILD_ADVICE, REMOTE_BASE, Build, Gap
+from archlint.importers.expanders.kustomize.build import BUILD_ADVICE, REMOTE_BASE, Build
 from archlint.importers.expanders.kustomize.editing import with_entry
 from archlint.importers.expanders.kustomize.generators import generate
 from archlint.importers.expanders.kustomize.keys import with_canonical_keys
@@ -20,6 +20,7 @@ from archlint.importers.expanders.kustomize.resources import KUSTOMIZATION_NAMES
 from archlint.importers.reading.expanded import placed
 from archlint.importers.reading.extents import extent_of_block
 from archlint.importers.reading.rewritten import embedded
+from archlint.importers.selection.gaps import Gap
 from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN, Part, SourceError, SourceFile
 
@@ -207,7 +208,7 @@ class Layer:
                 self._repository.note(message, entry.origin, kind="windows-path")
             return path
         if "://" in text or text.startswith(_REMOTE):
-            lines = tuple(sorted(extent_of_block(entry.origin)))
+            lines = extent_of_block(entry.origin)
             self._build.lacks(
                 Gap(self._path, REMOTE_BASE, "archlint doesn't fetch remote files", BUILD_ADVICE, fed_by=lines)
             )

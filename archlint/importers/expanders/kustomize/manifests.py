@@ -5,12 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
-from archlint.importers.expanders.kustomize.build import BUILD_ADVICE, Gap
+from archlint.importers.expanders.kustomize.build import BUILD_ADVICE
 from archlint.importers.expanders.kustomize.editing import mapped
 from archlint.importers.expanders.kustomize.openshift import TEMPLATE, expand_template
 from archlint.importers.reading.placeholders import has_placeholders, read_template
 from archlint.importers.reading.rewritten import read_edited
 from archlint.importers.reading.yaml_tree import read_yaml
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part, SourceError, SourceFile, SyntaxFault
 

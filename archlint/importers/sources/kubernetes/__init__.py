@@ -22,7 +22,7 @@ from archlint.importers.reading.expanded import Applied
 from archlint.importers.reading.extents import extent_of_values
 from archlint.importers.selection.environments import cluster_in
 from archlint.importers.selection.evidence import Member
-from archlint.importers.selection.record import Entry
+from archlint.importers.selection.gaps import Gap
 from archlint.production.objects import Object, Objects, Target, is_object, objects_of
 from archlint.production.parts import SourceFile
 from archlint.production.workloads import SCALED_OBJECT, SERVING, WORKING
@@ -56,9 +56,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         draft.production.hidden += excluded
     for item in unread_custom_resources(objects) if not sources.named else ():
         reason = f"archlint doesn't support the kind {item.plain_kind}"
-        entry = Entry(item.origin.file.name, "unread", "custom resource", reason=reason, advice="add it to a manifest")
-        sources.inventory.add(entry)
-        sources.inventory.add_unread_lines(extent_of_values([item.part]), sources.opened.tree, entry)
+        lines = extent_of_values([item.part])
+        sources.skip(Gap(item.origin.file.name, "custom resource", reason, "add it to a manifest", fed_by=lines))
     draft_objects(objects, draft, is_all_read=not (excluded or sources.inventory.of("unread")))
     for part in (part for file in sources.files for part in file.documents):
         if part["metadata"].is_mapping and part["spec"] and not (part["kind"].text() and part["apiVersion"].text()):

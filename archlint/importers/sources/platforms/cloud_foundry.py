@@ -19,6 +19,7 @@ from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.startup import state_runtime
 from archlint.importers.reading.expanded import ExpandedFile, merged, placed
 from archlint.importers.selection.environments import kind_of, words_of
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.platforms.applications import (
     as_list,
@@ -72,12 +73,12 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
         filled = _fill_variables(manifest, _variables_for(repository, path, manifest))
         counts = [process["instances"] for app in _applications(filled) for process in _processes(app).values()]
         if any(count.is_unknown for count in counts):
-            repository.unread(
-                path, FORM, "its instance count depends on variables", "pass the variables with `--var-file`"
+            repository.skip(
+                Gap(path, FORM, "its instance count depends on variables", "pass the variables with `--var-file`")
             )
         elif all(count.integer() == 0 for count in counts):
-            repository.unread(
-                path, FORM, "it starts no instances", "run archlint on the output of `cf create-app-manifest`"
+            repository.skip(
+                Gap(path, FORM, "it starts no instances", "run archlint on the output of `cf create-app-manifest`")
             )
         if strategy := repository.pipelines.strategy_of_push():
             filled = merged(filled, placed({_STRATEGY: strategy}, filled.origin))
@@ -103,7 +104,7 @@ def _with_inherited(repository: Repository, path: str, manifest: Part) -> Part:
         return manifest
     inherited = repository.documents(parent) if parent else ()
     if not inherited:
-        repository.unread(path, FORM, "the manifest it inherits from is not in the repository")
+        repository.skip(Gap(path, FORM, "the manifest it inherits from is not in the repository"))
     return merged(inherited[0], manifest) if inherited else manifest
 
 

@@ -13,6 +13,7 @@ from archlint.importers.drafting.draft import INSTANCES, Component, Draft
 from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.sources import Sources
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.platforms.applications import (
     as_list,
@@ -52,7 +53,7 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
         try:
             files |= {path: file} if recognises(file := repository.open(path)) else {}
         except SourceError as error:
-            repository.unread(path, FORM, error.cause)
+            repository.skip(Gap(path, FORM, error.cause))
     apps = {path: file.documents[0]["app"].text() or path for path, file in files.items()}
     for path in production_files(repository, apps, FORM):
         repository.deploys(path, FORM)

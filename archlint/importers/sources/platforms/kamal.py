@@ -17,6 +17,7 @@ from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.expanded import ExpandedFile, merged
 from archlint.importers.reading.placeholders import has_placeholders, read_template
 from archlint.importers.selection.evidence import Application
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.platforms.applications import (
     as_list,
@@ -71,8 +72,8 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
             overrides = _read_config(repository, chosen)
             config = overrides and merged(bases[path], overrides)
         if config is None or not (config["servers"] or config["accessories"]):
-            repository.unread(
-                chosen or path, FORM, "its production servers are unknown", "choose a destination with `--env`"
+            repository.skip(
+                Gap(chosen or path, FORM, "its production servers are unknown", "choose a destination with `--env`")
             )
         else:
             hosts = {host for _, role in _roles(config) for host in _host_names(role)}
@@ -106,7 +107,7 @@ def _read_config(repository: Repository, path: str) -> Part | None:
     except SourceError:
         if posixpath.basename(posixpath.dirname(path)) == "config":
             repository.claim([path])
-            repository.unread(path, FORM, "it isn't valid YAML until its ERB is rendered")
+            repository.skip(Gap(path, FORM, "it isn't valid YAML until its ERB is rendered"))
         return None
 
 
