@@ -39,6 +39,7 @@ def failing_over_time(impact):
         ("{to: pages, required: false, fallback: {use: default}}", "pages,db", [0]),
         ("{to: pages, required: false, access: write}", "pages,db", [0]),
         ("{to: pages, required: false, every: 1m}", "pages,db", [0]),
+        ("{to: pages, access: read, required: false, async: true}", "pages,db", [0]),
     ],
 )
 def test_failing_share_before_and_after_the_ttl(ask, calls, lost, failing):

@@ -5,7 +5,9 @@ import json
 import pytest
 
 from archlint.cli.main import main
+from archlint.engine.asking.scope import QuestionScope
 from archlint.testing import lint
+from tests.analysis.load.test_load import system_of
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -35,3 +37,12 @@ def test_an_api_title_gets_questions_only_if_it_is_called(calls, is_asked):
     questions = lint(f"archlint: 1\nsystem: {{name: lab}}\n{services}").questions
     assert questions[0].example == "{main: {entry: web, slo: 99.9%}}"
     assert any("results" in question.path for question in questions) == is_asked
+
+
+@pytest.mark.parametrize(("calls", "is_asked"), [("[]", False), ("[polls]", True)])
+def test_staging_components_get_questions_only_if_production_needs_them(calls, is_asked):
+    services = f"services: {{web: {{calls: {calls}}}, polls: {{calls: [ballots]}}}}"
+    system = system_of(f"{services}\ndatastores: {{ballots: {{}}}}")
+    scope = QuestionScope(system, not_production={"polls", "ballots"})
+    included = {name for name, component in system.components.items() if scope.includes(component)}
+    assert included == ({"web", "polls", "ballots"} if is_asked else {"web"})
