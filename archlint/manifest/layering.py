@@ -253,6 +253,10 @@ def _manifest_decides(path: Path) -> bool:
     """Return whether the manifest decides the field, whatever a file says."""
     if path[0] in ("system", "archlint", "as_of") or (len(path) == 3 and path[2] in _TEAM_FIELDS):
         return True
+    return is_guessed_call_field(path)
+
+
+def is_guessed_call_field(path: Path) -> bool:
     return len(path) > 3 and path[-3] in EDGE_KEYS and path[-1] in _GUESSED_CALL_FIELDS
 
 

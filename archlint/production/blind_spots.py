@@ -28,6 +28,10 @@ class OriginsLine:
     text: str
     owners: tuple[str, ...]
 
+    @property
+    def phrase(self) -> str:
+        return f"`{self.text}` on {' and '.join(self.owners)}"
+
 
 @dataclass(frozen=True, slots=True)
 class LessStated:

@@ -167,6 +167,6 @@ def _keep_or_measure(manifest: LessStated) -> Fix | str:
     restore = "Restore the old value and resolve the hidden finding"
     if not manifest.origins:
         return f"{restore}."
-    lines = " and ".join(f"`{line.text}` on {' and '.join(line.owners)}" for line in manifest.origins)
+    lines = " and ".join(line.phrase for line in manifest.origins)
     # Both alternatives share one sentence, because the text report drops a long second one.
     return Fix((Alternative(restore), Alternative(f"if you measured the new value, set {lines}.")))

@@ -22,6 +22,8 @@ class NeededIgnore:
     line: int = 0
     subject: str = ""
     reason: str = PLACEHOLDER
+    hidden: tuple[str, ...] = ()
+    """The rule and message of each finding it is for that only appears once another one is suppressed."""
 
     @property
     def comment(self) -> str:
@@ -36,17 +38,27 @@ class NeededIgnore:
 def merge_ignores(ignores: Sequence[NeededIgnore]) -> tuple[NeededIgnore, ...]:
     """Return one ignore for each place, with the selectors of all that go there."""
     lines = {(ignore.file, ignore.line) for ignore in ignores if not ignore.subject}
-    selectors: dict[NeededIgnore, list[str]] = {}
+    groups: dict[NeededIgnore, list[NeededIgnore]] = {}
     for ignore in ignores:
         if (ignore.file, ignore.line) in lines:
-            place = replace(ignore, selectors=(), subject="")
+            place = replace(ignore, selectors=(), subject="", hidden=())
         else:
             place = NeededIgnore((), subject=ignore.subject)
-        selectors.setdefault(place, []).extend(ignore.selectors)
-    return tuple(replace(place, selectors=tuple(dict.fromkeys(names))) for place, names in selectors.items())
+        groups.setdefault(place, []).append(ignore)
+    return tuple(_merged(place, group) for place, group in groups.items())
+
+
+def _merged(place: NeededIgnore, ignores: Sequence[NeededIgnore]) -> NeededIgnore:
+    selectors = dict.fromkeys(selector for ignore in ignores for selector in ignore.selectors)
+    return replace(place, selectors=tuple(selectors), hidden=_hidden_findings(ignores))
+
+
+def _hidden_findings(ignores: Sequence[NeededIgnore]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(finding for ignore in ignores for finding in ignore.hidden))
 
 
 def suggest_ignores(ignores: Sequence[NeededIgnore]) -> str:
-    """Return the sentence that says where to write these ignores, or "" if there are none."""
+    """Return where to write these ignores and what else they suppress, or "" if there are none."""
     comments = ", and ".join(f"this {ignore.where}: `{ignore.comment}`" for ignore in ignores)
-    return f"To suppress it, add {comments}." if comments else ""
+    hidden = "".join(f" This also suppresses {finding}." for finding in _hidden_findings(ignores))
+    return f"To suppress it, add {comments}.{hidden}" if comments else ""

@@ -60,9 +60,7 @@ class Findings:
     def _whole(self, group: Fold) -> str:
         finding = group.finding
         text = self._writer.text
-        items = []
-        if causes := list(dict.fromkeys(self._causes(group))):
-            items.append(f"Cause: {'; '.join(cut(_ROOM_FOR_CAUSES, causes))}.")
+        items = self._cause_sentences(group)
         if group.others:
             places = list(dict.fromkeys(map(self._named_place, group.others)))
             items.append(f"Also at {', '.join(cut(_ROOM_FOR_PLACES, places))}.")
@@ -78,7 +76,7 @@ class Findings:
         return f"{self._title(finding)}: {text(with_full_stop(finding.message))}\n{bullets(items)}".rstrip()
 
     def _line(self, group: Fold) -> str:
-        return self.summary(group, *self._ways_to_accept(group))
+        return self.summary(group, *self._cause_sentences(group), *self._ways_to_accept(group))
 
     def summary(self, group: Fold, *sentences: str) -> str:
         """Return the group and these sentences as one list item, with a nested item for each separate repeat."""
@@ -128,6 +126,10 @@ class Findings:
             each_of = "each of " if len(places) > 1 else ""
             ways.append(f"To suppress it, add this above {each_of}{lines}: {code_of(comment)}.")
         return cut(_ROOM_FOR_IGNORES, [*ways, *others])
+
+    def _cause_sentences(self, group: Fold) -> list[str]:
+        causes = list(dict.fromkeys(self._causes(group)))
+        return [f"Cause: {'; '.join(cut(_ROOM_FOR_CAUSES, causes))}."] if causes else []
 
     def _causes(self, group: Fold) -> Iterator[str]:
         """Yield each edit behind the group in words, unless the message says it."""
@@ -196,7 +198,7 @@ def _single_line_ignore(finding: ReportedFinding) -> NeededIgnore | None:
     if len(finding.needed_ignores) != 1 or finding.waiver_advice:
         return None
     (ignore,) = finding.needed_ignores
-    return None if ignore.subject else ignore
+    return None if ignore.subject or ignore.hidden else ignore
 
 
 def _as_cause(edit: ListedEdit) -> str:

@@ -12,7 +12,7 @@ from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
 from archlint.report.closing import all_notes, fault_line
 from archlint.report.findings.changed_files import not_judged_line
-from archlint.report.findings.changes import noted_waivers
+from archlint.report.findings.changes import documented_findings, documented_line, noted_waivers
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
@@ -31,20 +31,23 @@ def render(report: Report, options: RenderOptions) -> str:
     worst_first = sorted(distinct_findings(report.findings), key=lambda finding: -finding.severity)
     findings = (_annotation(finding, report) for finding in worst_first)
     not_judged = (_not_judged_warning(verdict, report) for verdict in report.not_judged)
-    return "".join([*faults, *notes, *findings, *not_judged, *_waiver_notices(report), *_caution_notices(report)])
+    return "".join([*faults, *notes, *findings, *not_judged, *_review_notices(report)])
 
 
-def _caution_notices(report: Report) -> Iterator[str]:
-    for caution in report.since.cautions if report.since else ():
-        properties = {"file": visible(report.location_of(caution.file)), "line": str(caution.line), "title": "archlint"}
-        yield _workflow_command("notice", properties, visible(caution.precaution.sentence))
+def _review_notices(report: Report) -> Iterator[str]:
+    """Yield a notice for each documented risk, extended or expired waiver, and caution of a change."""
+    if report.since is None:
+        return
+    for finding in documented_findings(report.since):
+        yield _notice(documented_line(finding), report.location_of(finding.file), finding.place.line)
+    for waiver, text in noted_waivers(report, report.since):
+        yield _notice(text, report.location_of(waiver.file), waiver.line)
+    for caution in report.since.cautions:
+        yield _notice(caution.precaution.sentence, report.location_of(caution.file), caution.line)
 
 
-def _waiver_notices(report: Report) -> Iterator[str]:
-    """Yield a notice at the end date of each waiver that a change prolongs, or that has expired."""
-    for waiver, line in noted_waivers(report, report.since) if report.since else ():
-        properties = {"file": visible(report.location_of(waiver.file)), "line": str(waiver.line), "title": "archlint"}
-        yield _workflow_command("notice", properties, visible(line))
+def _notice(text: str, file: str, line: int) -> str:
+    return _workflow_command("notice", {"file": visible(file), "line": str(line), "title": "archlint"}, visible(text))
 
 
 def _not_judged_warning(verdict: FileVerdict, report: Report) -> str:

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.results import name_owner
 from archlint.knowledge.subjects import subjects_by_field
 from archlint.manifest.text.credentials import without_credentials
@@ -16,6 +17,7 @@ from archlint.records import replace
 from archlint.report.style import wrapped
 
 if TYPE_CHECKING:
+    from archlint.engine.findings.listed_edits import ListedEdit
     from archlint.engine.findings.results import MissingFields, Report
 
 HEADING = "Not checked, because these fields are missing"
@@ -24,11 +26,13 @@ _LINES_ON_SCREEN = 2
 _NAMES_OF_LIMITS = 2
 _OF_PROVIDERS = ("capacity", "nodes", "replicas", "zones", "failover", "memory", "disk")
 _NAMES_OF_A_SUBJECT = 3
+_LINK = re.compile(r"(?:calls|publishes|consumes)\[[^]]*+\]")
 _ITEM = re.compile(r'(calls|publishes|consumes)\["?([^]"#]++)[^]]*+\]\.(.+)')
 
 
 def not_checked_line(report: Report) -> str:
     """Return a line that starts like "Not checked: backups ('db'), capacity ('web').", or ""."""
+    report = _with_touched_fields(report)
     if not report.not_evaluated or report.summary.no_verdict:
         return ""
     if not report.missing_fields:
@@ -40,7 +44,7 @@ def not_checked_in_short(report: Report, columns: int) -> list[str]:
     """Return up to two lines on what is not stated, and on the limits that are not compared or not known."""
     if report.summary.no_verdict:
         return []
-    unstated = _unstated_subjects(report)
+    unstated = _unstated_subjects(_with_touched_fields(report))
     parts = [*unstated[:1], *_open_limits(report), *unstated[1:]]
     lines: list[str] = []
     for count in range(1, len(parts) + 1):
@@ -49,6 +53,36 @@ def not_checked_in_short(report: Report, columns: int) -> list[str]:
             break
         lines = longer
     return lines
+
+
+def _with_touched_fields(report: Report) -> Report:
+    """Return a change's report with only the missing fields of the components, flows and links that it edits."""
+    if report.since is None:
+        return report
+    touched = set(map(_touched_part, report.since.edits))
+    entries = []
+    for entry in report.missing_fields:
+        of_edits = (field for field in entry.fields if (entry.system, entry.owner, _link_in(field)) in touched)
+        if fields := tuple(filter(_matters, of_edits)):
+            entries.append(replace(entry, fields=fields))
+    return replace(report, missing_fields=entries, not_evaluated=report.not_evaluated if entries else ())
+
+
+def _matters(field: str) -> bool:
+    """Return whether the line "Not checked" has a word for the field."""
+    return field.removeprefix(f"{_link_in(field)}.") in subjects_by_field()
+
+
+def _touched_part(edit: ListedEdit) -> tuple[str, str, str]:
+    """Return the system, the component or flow, and the link of that component, if the edit is of one."""
+    link = _link_in(edit.path)
+    return edit.system, route_steps(edit.path)[1] if link else edit.owner, link
+
+
+def _link_in(route: str) -> str:
+    """Return the link that a route leads through, such as `calls[db]`, or ""."""
+    match = _LINK.search(route)
+    return match[0] if match else ""
 
 
 def _sentence(parts: Sequence[str]) -> str:

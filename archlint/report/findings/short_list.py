@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.plugin import INFO, Severity
-from archlint.report.findings.folding import place_of, separate_repeats, subject_of
+from archlint.report.findings.folding import changed_values, place_of, separate_repeats, subject_of
 from archlint.report.style import paint, wrapped
 
 if TYPE_CHECKING:
@@ -24,10 +24,12 @@ _FEWEST_REPEAT_LINES = 3
 
 
 def short_lines(findings: Sequence[ReportedFinding], options: RenderOptions) -> Iterator[str]:
-    """Yield the lines of these findings, which are ranked. The gate adds how to accept each."""
+    """Yield the lines of these findings, which are ranked. The gate adds their causes and ignores."""
     is_crowded = sum(1 + len(finding.repeats) for finding in findings if finding.severity > INFO) > MOST_LISTED
     for first, *others in _groups(findings):
         yield from _entry(first, len(others), options)
+        if first.edits:
+            yield from wrapped(changed_values(first), options.columns, _INDENT * 2, _INDENT * 2)
         limit = _FEWEST_REPEAT_LINES if is_crowded or first.severity == INFO else _MOST_REPEAT_LINES
         yield from repeat_lines([first, *others], _INDENT * 2, options, limit)
         for hint in filter(None, dict.fromkeys(finding.how_to_accept for finding in (first, *others))):
@@ -40,7 +42,9 @@ def repeat_lines(
 ) -> Iterator[str]:
     """Yield a line for each repeat that may need its own fix. Above the limit, the last line counts the rest."""
     repeats = separate_repeats(findings)
-    shown = repeats if len(repeats) <= limit else repeats[: limit - 1]
+    # A repeat that needs an ignore of its own must be shown.
+    has_own_ignores = sum(len(ignore.selectors) for own in findings for ignore in own.needed_ignores) > len(findings)
+    shown = repeats if len(repeats) <= limit or has_own_ignores else repeats[: limit - 1]
     summaries = Counter(map(_in_short, (findings[0], *shown)))
     for repeat in shown:
         summary = _in_short(repeat)

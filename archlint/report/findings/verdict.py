@@ -69,8 +69,10 @@ def _verdict_sentences(report: Report, fail_on: str) -> list[str]:
     if summary.no_verdict:
         return [as_sentence(counts_line(summary))]
     sentences = outcome_of(report, fail_on).sentences(_findings_in_short(report, fail_on))
-    if report.since is not None and summary.suppressed and not _is_brief(report, fail_on):
-        sentences.append(f"Not shown: {counted(summary.suppressed, 'existing or suppressed finding')}.")
+    if report.since is not None and not _is_brief(report, fail_on):
+        from archlint.report.findings.changes import not_shown_sentences
+
+        sentences += not_shown_sentences(report, report.since)
     return sentences
 
 

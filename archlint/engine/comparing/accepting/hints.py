@@ -5,7 +5,7 @@ That run also shows what the accepted findings had replaced. So the ignores of t
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 
 from archlint.engine.acceptance.one_cause import AcceptedCauses
 from archlint.engine.acceptance.shared_values import reason_for_all
@@ -38,7 +38,8 @@ def with_needed_ignores(report: Report, suppressors: Sequence[Suppressor], ignor
     """
     accepted = suppressed(report, [*suppressors, _AcceptAll()])
     stopping = [finding for finding in accepted.findings if finding.suppressed is _TO_WRITE]
-    ignores = _fewest_ignores(stopping, ignore_for)
+    shown = {finding.fingerprint for finding in report.findings}
+    ignores = _fewest_ignores(stopping, shown, ignore_for)
 
     def with_ignores(finding: ReportedFinding) -> ReportedFinding:
         if finding.suppressed is not None or finding.severity < WARNING:
@@ -50,7 +51,9 @@ def with_needed_ignores(report: Report, suppressors: Sequence[Suppressor], ignor
     return replace(report, findings=tuple(map(with_ignores, report.findings)))
 
 
-def _fewest_ignores(stopping: Sequence[ReportedFinding], ignore_for: IgnoreFinder) -> dict[str, NeededIgnore]:
+def _fewest_ignores(
+    stopping: Sequence[ReportedFinding], shown: Container[str], ignore_for: IgnoreFinder
+) -> dict[str, NeededIgnore]:
     """Return the ignore that accepts each finding, by fingerprint. The places of one cause share that of the worst."""
     ignores: dict[str, NeededIgnore] = {}
     causes = AcceptedCauses()
@@ -62,6 +65,8 @@ def _fewest_ignores(stopping: Sequence[ReportedFinding], ignore_for: IgnoreFinde
         elif ignore := ignore_for(finding):
             if not ignore.subject and (reason := reason_for_all(finding, stopping)):
                 ignore = replace(ignore, reason=reason)
+            if finding.fingerprint not in shown:
+                ignore = replace(ignore, hidden=(f"{finding.selector}: {finding.message}",))
             ignores[finding.fingerprint] = ignore
             causes.add(replace(finding, suppressed=replace(_TO_WRITE, reason=ignore.reason)))
     return ignores

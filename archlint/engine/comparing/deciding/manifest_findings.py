@@ -116,9 +116,10 @@ class ManifestFindings:
         # Values can hide a risk together although none does alone. They would block the next run.
         if not self._hide_a_risk(others):
             others = []
-        lines = OriginLines([*blamed.values(), *others], self._comparison.request.today)
+        lines = OriginLines(measurable_values(*blamed.values(), *others), self._comparison.request.today)
         for listed, edits in hiding.items():
-            yield listed, lines.for_edits([*edits, *others], listed.file) if measurable_values(edits[0]) else ()
+            values = measurable_values(*edits, *others) if measurable_values(edits[0]) else []
+            yield listed, lines.for_values(values, listed.file)
 
     def _hide_a_risk(self, edits: Sequence[JudgedEdit]) -> bool:
         reverted = self._comparison.sides.after_with([rollback_of(edit.change, edit.pair) for edit in edits])

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import islice
 from typing import TYPE_CHECKING
 
@@ -16,7 +16,14 @@ from archlint.engine.comparing.edits.fields import (
     single_values,
     texts_in,
 )
-from archlint.engine.comparing.edits.lines import HEADING, ChangedFile, ChangedValue, safe_to_show, stated_on
+from archlint.engine.comparing.edits.lines import (
+    HEADING,
+    ChangedFile,
+    ChangedValue,
+    common_prefix_length,
+    safe_to_show,
+    stated_on,
+)
 from archlint.engine.comparing.edits.secrets import open_values
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedFinding
@@ -97,7 +104,7 @@ class Edits:
 
     def to_show(self, finding: ReportedFinding, *, is_of_change: bool) -> tuple[Edit, ...]:
         """Return the edits to show as the causes of a finding. No edit is better than one that may be unrelated."""
-        return tuple(map(self._with_replaced_value, self._likeliest_edits(finding, is_of_change=is_of_change)))
+        return self._described(self._likeliest_edits(finding, is_of_change=is_of_change), finding)
 
     def proven_causes(self, finding: ReportedFinding) -> tuple[Edit, ...]:
         """Return the edits to show of those without which the finding, in any system, is gone or milder."""
@@ -114,7 +121,21 @@ class Edits:
         edits = tuple(self._one_per_line(causes)[:_MAX_SHOWN])
         if edits and not any(self._file(edit.file).is_changed(edit.line) for edit in edits):
             edits = self._guess_edits_from_lines(finding, edits) or edits
-        return tuple(map(self._with_replaced_value, edits))
+        return self._described(edits, finding)
+
+    def _described(self, edits: Iterable[Edit], finding: ReportedFinding) -> tuple[Edit, ...]:
+        return tuple(self._with_full_name(self._with_replaced_value(edit), finding) for edit in edits)
+
+    def _with_full_name(self, edit: Edit, finding: ReportedFinding) -> Edit:
+        """Return the edit with the path of its field. If it sets several, take the one nearest to the finding."""
+        if edit not in self._routes_by_edit:
+            return edit
+        route = max(self._routes_by_edit[edit], key=partial(common_prefix_length, route_steps(finding.path)))
+        path = _dotted(route)
+        if edit.name in route:
+            return replace(edit, full_name=_dotted(route[: route.index(edit.name) + 1]))
+        # A deployment file has its own key for the field. With an old value, that key says enough.
+        return edit if edit.before or edit.name == path else replace(edit, full_name=f"{path} ({edit.name})")
 
     def _with_replaced_value(self, edit: Edit) -> Edit:
         """Return the edit with the old key and value if its key is new and replaces them: `minAvailable was 1`."""
@@ -352,12 +373,25 @@ class Edits:
         if len(keys) == 1 and (figure := safe_to_show(keys[0], before[keys[0]])):
             return Edit(*new, keys[0], figure)
         written = list(self._edits_on_lines([new])) if not value and len(route) > 2 else []
-        # A "different" value may be a variable.
-        if len(written) == 1 and written[0].before != DIFFERENT and written[0].name not in _TARGET_KEYS:
+        if len(written) == 1 and _is_better_name(written[0], field):
             return written[0]
-        name = ".".join(filter(None, route[1:] or route))
+        name = _dotted(route)
         is_secret = names_a_secret(route[-1]) and not (field.old and field.old.is_whole)
         return Edit(*new, name, DIFFERENT if value and is_secret else value)
+
+
+def _dotted(route: Route) -> str:
+    """Return a path without its section, such as `web.calls.bank.timeout`."""
+    return ".".join(filter(None, route[1:] or route))
+
+
+def _is_better_name(written: Edit, added: ChangedField) -> bool:
+    """Return whether the key on a changed line says more than the path of the field that the line adds."""
+    # A "different" value may be a variable.
+    if written.before == DIFFERENT or written.name in _TARGET_KEYS:
+        return False
+    field = added.either
+    return bool(written.before) or (field.version.is_drafted(field.path) and not field.is_whole)
 
 
 def _values_without_moves(names: Iterable[str], file: Callable[[str], ChangedFile]) -> list[tuple[str, ChangedValue]]:

@@ -1,4 +1,4 @@
-"""Builds the dated `origins` lines with which the gate accepts eased values as new measurements."""
+"""Builds the dated `origins` lines with which the gate accepts values as new measurements."""
 
 from __future__ import annotations
 
@@ -21,28 +21,26 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.edits.stated_edits import JudgedEdit
 
 
-def measurable_values(edit: JudgedEdit) -> list[ChangedField]:
-    """Return the values of an edit that a new `measured` origin would justify."""
-    if edit.effect is None or edit.effect.name not in MEASURABLE:
-        return []
-    return list(filter(is_measurable, edit.change.leaves()))
+def measurable_values(*edits: JudgedEdit) -> list[ChangedField]:
+    """Return the eased values that a new `measured` origin would justify."""
+    eased = (edit for edit in edits if edit.effect and edit.effect.name in MEASURABLE)
+    return [value for edit in eased for value in edit.change.leaves() if is_measurable(value)]
 
 
 class OriginLines:
-    """Holds one line per element for all the `edits`, so pasting one finding's line never undoes another's."""
+    """Holds one line per element for all the `values`, so pasting one finding's line never undoes another's."""
 
-    def __init__(self, edits: Iterable[JudgedEdit], today: datetime.date) -> None:
+    def __init__(self, values: Iterable[ChangedField], today: datetime.date) -> None:
         self._origins: dict[Spot, dict[str, str]] = {}
-        for edit in edits:
-            for value in measurable_values(edit):
-                element, route = _place(value)
-                if element not in self._origins:
-                    self._origins[element] = _existing_origins(element)
-                self._origins[element][route] = _dated_origin(value, today)
+        for value in values:
+            element, route = _place(value)
+            if element not in self._origins:
+                self._origins[element] = _existing_origins(element)
+            self._origins[element][route] = _dated_origin(value, today)
 
-    def for_edits(self, edits: Iterable[JudgedEdit], manifest: str) -> tuple[OriginsLine, ...]:
-        """Return the lines that cover these edits, for a finding in `manifest`."""
-        elements = dict.fromkeys(_place(value)[0] for edit in edits for value in measurable_values(edit))
+    def for_values(self, values: Iterable[ChangedField], manifest: str) -> tuple[OriginsLine, ...]:
+        """Return the lines that cover these values, for a finding in `manifest`."""
+        elements = dict.fromkeys(_place(value)[0] for value in values)
         owners: dict[str, list[str]] = {}
         for element in elements:
             owners.setdefault(f"{ORIGINS}: {flow(self._origins[element])}", []).append(_label(element, manifest))

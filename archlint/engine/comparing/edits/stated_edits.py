@@ -96,8 +96,12 @@ class StatedEdits:
 
     @cached_property
     def edited_pairs(self) -> list[Pair]:
-        """Return the systems whose manifest the change adds or edits."""
-        return [pair for pair in self.pairs if self._is_first and _has_edited_manifest(pair)]
+        """Return the systems whose manifest edits are checked in this comparison."""
+        return self.pairs_with_edited_manifest if self._is_first else []
+
+    @cached_property
+    def pairs_with_edited_manifest(self) -> list[Pair]:
+        return list(filter(_has_edited_manifest, self.pairs))
 
     @cached_property
     def stated(self) -> list[JudgedEdit]:
@@ -130,7 +134,8 @@ class StatedEdits:
 
     def measurements(self) -> list[Rewrite]:
         """Return each figure with a new `measured` origin, for the older revision."""
-        leaves = (leaf for edit in self.stated for leaf in edit.change.leaves() if is_measurement(leaf))
+        edits = (edit for pair in self.pairs_with_edited_manifest for edit in self.of(pair))
+        leaves = (leaf for edit in edits for leaf in edit.change.leaves() if is_measurement(leaf))
         return [
             Rewrite(leaf.old_spot, leaf.new.data, leaf.new.origin.text)
             for leaf in leaves

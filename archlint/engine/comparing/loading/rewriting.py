@@ -96,8 +96,11 @@ def _write(tree: TreeCopy, rewrite: Rewrite, path: Path) -> None:
 def _make_room(tree: TreeCopy, spot: Spot, original: Data, added_items: dict[Path, int]) -> Path:
     """Make the mappings and list items on the way to a spot, and return the path that it has in the tree.
 
-    A live manifest does not have the items that only its deployment files give. `added_items` has their indexes.
+    A live manifest lacks the flows and items that only its deployment files give. `added_items` has the items' indexes.
     """
+    if spot.path[0] == "flows" and spot.path[2:] and value_at(tree.data, spot.path[:2]) is ABSENT:
+        entry = (*spot.path[:2], "entry")
+        tree.put(entry, value_at(spot.version.merged, entry))
     path: Path = ()
     for depth, step in enumerate(spot.path):
         holder = value_at(tree.data, path)

@@ -130,8 +130,7 @@ class Authors:
         """Return the finding as the change's author sees it, or None if it is none of the author's doing."""
         if finding.code in MANIFEST_ERRORS:
             return None if self._is_excused(finding) else self._at_removal(finding)
-        is_new = finding.suppressed is None and self._comparison.is_new(finding)
-        if not is_new:
+        if finding.suppressed or not self._follows_from_change(finding):
             return finding
         if not self._is_joined(finding.system):
             return self._with_added_load(finding)
@@ -144,6 +143,11 @@ class Authors:
         if is_their_own_matter(finding) and not self._puts_own_data_at_risk(finding):
             return None
         return self._in_bystander(self._with_added_load(finding))
+
+    def _follows_from_change(self, finding: ReportedFinding) -> bool:
+        """Return whether the finding is new, or is documented in another system and so needs the author's line."""
+        is_documented = self._comparison.is_documented(finding) and self._is_bystander(finding.system)
+        return is_documented or self._comparison.is_new(finding)
 
     def _puts_own_data_at_risk(self, finding: ReportedFinding) -> bool:
         """Return whether the finding spreads to a flow, and an edited system writes directly to its datastore."""
