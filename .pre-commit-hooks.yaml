@@ -21,6 +21,8 @@
   # Manifests, archlint.toml or .archlint.toml, and the baseline. pyproject.toml is omitted, because most changes
   # to it are unrelated. docs/reference/pre-commit.md has the pattern that includes it.
   files: (^|/)(([^/]*\.)?archlint\.ya?ml|\.?archlint\.toml|\.archlint-baseline\.json)$
+  # An "Incomplete" audit exits with 0, so pre-commit would only print "Passed".
+  verbose: true
   pass_filenames: false
   require_serial: true
 - id: archlint-files
@@ -31,6 +33,7 @@
   language: python
   files: (^|/)([^/]*\.)?archlint\.ya?ml$
   types: [yaml]
+  verbose: true
   require_serial: true
 - id: archlint-drift
   name: archlint drift

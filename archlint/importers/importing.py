@@ -97,6 +97,8 @@ class Imported:
     repositories: Sequence[Repository] = ()
     objective: str | None = None
     unread_inputs: tuple[UnreadInput, ...] = ()
+    unread_parts: tuple[str, ...] = ()
+    """The paths of the unread entries. Named files can have some too, although they have no `inventory`."""
     guesses_entries: bool = False
 
     @property
@@ -282,6 +284,7 @@ def _import(requests: Sequence[Asked], search: Search, draft: Draft, flows: bool
         repositories=tuple(search.repositories),
         objective=objective,
         guesses_entries=draft.guesses_entries,
+        unread_parts=tuple(entry.path for entry in contents.of("unread")),
         unread_inputs=tuple(search.inventory.unread_inputs),
     )
 

@@ -5,19 +5,21 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
-from archlint.phrases import as_sentence
+from archlint.phrases import as_sentence, listed
 from archlint.records import dataclass
 from archlint.report.comment_heading import PASSED
+from archlint.report.style import visible
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report
 
 _FAIL_LEVELS = {"error": "", "warning": "Warnings also fail this run.", "info": "Any finding fails this run."}
+_UNREAD_PATHS_NAMED = 2
 
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """The verdict of a run. `cause` is why it failed, if not because of its findings. `remark` is a sentence."""
+    """The verdict of a run. `cause` is why it failed, if not because of its findings. `remark` qualifies it."""
 
     status: str
     cause: str = ""
@@ -46,10 +48,20 @@ def outcome_of(report: Report, fail_on: str) -> Outcome:
         return Outcome("failed", remark=_FAIL_LEVELS[fail_on])
     if report.not_judged:
         return Outcome("incomplete")
+    remark = _remark_without_failure(report, fail_on)
+    # An unread part only concerns a change that edits it, and is then in `not_judged`.
+    unread = {path for site in report.scope.own_sites.values() for path in site.unread_parts}
+    if report.since is None and unread:
+        paths = visible(listed(sorted(unread), most=_UNREAD_PATHS_NAMED))
+        return Outcome("incomplete", remark=f"Not fully read: {paths}. {remark}".rstrip())
+    return Outcome(PASSED, remark=remark)
+
+
+def _remark_without_failure(report: Report, fail_on: str) -> str:
+    """Return the sentence that qualifies a run with exit code 0, or "" if it needs none."""
+    summary = report.summary
     if report.since is None and not summary.has_workload:
-        return Outcome(PASSED, remark="No service or job was found to check.")
+        return "No service or job was found to check."
     if fail_on == "never" and (summary.error or summary.warning):
-        return Outcome(PASSED, remark="Findings don't fail this run (`--fail-on never`).")
-    if summary.warning:
-        return Outcome(PASSED, remark="Use `--fail-on warning` to fail on warnings.")
-    return Outcome(PASSED)
+        return "Findings don't fail this run (`--fail-on never`)."
+    return "Use `--fail-on warning` to fail on warnings." if summary.warning else ""

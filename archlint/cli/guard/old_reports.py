@@ -93,7 +93,7 @@ _FIRST_LINE = re.compile(
     r"|(?:Suppressed|Suppressed earlier, but now worse|Extended|Expired|Not blocking): |This change "
     rf"|.+:\d+: {_CODE} is no longer checked: |[A-Z][a-z ]+: .+:\d|Deleted, and not covered by any check: "
     # The scope of the run
-    r"|(?:assumed|fault|Other systems read|Not read|Not shown|Unused, so not compared|Environment|Skipped): "
+    r"|(?:assumed|fault|Other systems read|Not (?:fully )?read|Not shown|Unused, so not compared|Environment|Skipped): "
     r"|Not checked[:, ]|'.+ accepted [\d,]+ risks? in |If .+ deploys to production, "
     # The verdict and its remarks
     rf"|{_VERDICT.pattern}|{_COUNTS}|{_CHANGE_COUNTS}|Use `--fail-on warning`|No service or job was found"

@@ -31,6 +31,8 @@ class Site:
     """All that were seen and not read: the other productions, and stages."""
     files: tuple[str, ...] = ()
     """The files that were read for it."""
+    unread_parts: tuple[str, ...] = ()
+    """The paths of the parts of production that were not read."""
     missing_parts: tuple[str, ...] = ()
     """The paths of the parts that another run may read, such as a module that is not downloaded."""
     whole_components: tuple[str, ...] = ()
