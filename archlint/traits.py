@@ -46,6 +46,10 @@ class Trait(StrEnum):
     """Something that components share is used up. The Fix gives back what other Fixes take."""
     DEMAND_IS_MAXIMUM = auto()
     """The demand behind the exposure is only the most that may come, such as the maximum of an autoscaler."""
+    READ_LIMIT = auto()
+    """The limit counts only the reads of its component."""
+    WRITE_LIMIT = auto()
+    """The limit counts only the writes to its component."""
 
     # Failures.
     SINGLE_INSTANCE = auto()

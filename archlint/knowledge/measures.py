@@ -372,3 +372,18 @@ _ROWS: tuple[tuple[str, Subject, Dimension, str], ...] = (
 )  # fmt: skip
 
 MEASURES: Mapping[str, Measure] = MappingProxyType({row[0]: Measure(*row) for row in _ROWS})
+
+_OF_READS = (
+    "hottest_key_read_rate", "hottest_key_read_units", "key_read_rate", "read_rate", "read_rate_per_node",
+    "read_rate_per_shard", "read_units", "reads_per_day",
+)  # fmt: skip
+_OF_WRITES = (
+    "hottest_key_write_rate", "hottest_key_write_units", "index_write_units", "item_collection_size", "item_size",
+    "key_write_rate", "partition_size", "sequential_write_rate", "write_rate", "write_rate_per_node",
+    "write_rate_per_shard", "write_throughput", "write_throughput_per_shard", "write_units", "writes_per_day",
+)  # fmt: skip
+
+ACCESS_OF_MEASURE: Mapping[str | None, str] = MappingProxyType(
+    dict.fromkeys(_OF_READS, "reads") | dict.fromkeys(_OF_WRITES, "writes")
+)
+"""The measures that only "reads" or only "writes" can raise. A topic has none, because a message needs both."""

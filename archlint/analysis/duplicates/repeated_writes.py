@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.detection import RepeatedMessage, duplicates_of_consume
 from archlint.analysis.duplicates.harm import Harm, exposed_behind, harm_at_targets, stated_harm
 from archlint.analysis.formulas.closures.bits import Bits
 from archlint.analysis.formulas.closures.widest import Closures, Edges
+from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.primitives.repeats import Sent
+from archlint.analysis.requests.send_counts import count_per_request
 from archlint.analysis.requests.units import NO_FLOW, causes_of
 from archlint.analysis.values import Unknown
 from archlint.manifest.absent import NotApplicable
@@ -40,6 +43,17 @@ class RepeatedWrites:
             unknown = (write for write in first if harm_at_targets(write) is Harm.UNKNOWN)
             harmful |= self._bits.of(*(write for write in unknown if not self._behind.of([write]) & self._harmful))
         return _of_same_flows(self._bits.named(harmful), first)
+
+    def counts_of(self, repeated: Element) -> Mapping[Sent, float]:
+        """Return how often one repeat makes each call and publish on average, summed over all paths to it."""
+        first = self._first_writes(repeated)
+        arriving: dict[Sent, float] = defaultdict(float, dict.fromkeys(first, 1.0))
+        counts: dict[Sent, float] = {}
+        for sent in reversed(postorder(list(arriving), exposed_behind)):
+            counts[sent] = 1.0 if sent is repeated else arriving[sent] * count_per_request(sent)
+            for following in dict.fromkeys(exposed_behind(sent)):
+                arriving[following] += counts[sent]
+        return counts
 
     def _first_writes(self, repeated: Element) -> list[Call]:
         if not isinstance(repeated, Consume):

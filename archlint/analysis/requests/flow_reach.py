@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from functools import cache, reduce
+from functools import cache, cached_property, reduce
 from operator import or_
 
 from archlint.analysis.requests.graph import needed_providers
 from archlint.analysis.requests.paths import passed_by
 from archlint.analysis.requests.started_work import is_background_work, must_be_done
-from archlint.analysis.requests.units import Step, Unit, Units, starts_of
+from archlint.analysis.requests.units import NO_FLOW, Step, Unit, Units, starts_of
 from archlint.system.elements import Broker, Cache, Call, Component, Consume, Element, Flow, Send, stated
 
 _Follows = Callable[[Step], bool]
@@ -45,6 +45,11 @@ class FlowReach:
         """Return the flows that fail or fall behind without the element, because they have no alternative."""
         return self._flows_at(_with_parts(element), self._has_no_alternative)
 
+    def needing_reads(self, component: Component) -> int:
+        """Return the flows that need the component for anything but writes."""
+        units = (Unit(part, via) for part in (component, *component.hosted) for via in ("read", "host", None))
+        return self._flows_at(units, self._has_no_alternative)
+
     def waiting_for(self, components: Iterable[Component]) -> int:
         """Return the flows whose requests fail immediately without one of the components."""
         return self._flows_at(components, self._fails_request)
@@ -56,11 +61,15 @@ class FlowReach:
     def _walk(self, follows: _Follows | None) -> Mapping[Element | Unit, int]:
         reached: dict[Element | Unit, int] = defaultdict(int)
         for flow, unit in self._starts:
-            reached[unit.component] |= self._units.origins.of(flow)
-        for step, flows in self._units.walk(self._starts, follows):
+            for start in (unit, unit.component):
+                reached[start] |= self._units.origins.of(flow)
+        for step, flows in self._steps(follows):
             for place in _places_of(step):
                 reached[place] |= flows
         return reached
+
+    def _steps(self, follows: _Follows | None) -> Iterator[tuple[Step, int]]:
+        return self._units.walk(self._starts, follows)
 
     def _is_required_work(self, step: Step) -> bool:
         if step.link is None:
@@ -84,6 +93,45 @@ class FlowReach:
         return step.is_among(needs) or (isinstance(target, Cache) and (step.item, target.backed_by) in needs)
 
 
+class WriteReach(FlowReach):
+    """The same lookups for work that may write.
+
+    A call with `access: read` causes no writes further down, except those that name its flow in `in`, and those that no
+    other work can cause.
+    """
+
+    def _steps(self, follows: _Follows | None) -> Iterator[tuple[Step, int]]:
+        starts = list(self._starts)
+        for step, flows in super()._steps(follows):
+            if readers := flows & self._readers_that_write(step):
+                yield step, readers
+                if self._units.steps_from(step.end):
+                    starts += ((flow, step.end) for flow in self._units.flows_in(readers))
+        yield from self._units.walk(starts, lambda step: _may_write(step) and (follows is None or follows(step)))
+
+    def _readers_that_write(self, step: Step) -> int:
+        """Return the flows that make the step's write even if they reach its owner by a read."""
+        send = step.item
+        if not isinstance(send, Send) or _access_of(step) != "write":
+            return 0
+        if send in self._made_without_reads or self._units.causes_of(send).origins & NO_FLOW:
+            return self._units.origins.of(*send.in_flows)
+        return step.origins
+
+    @cached_property
+    def _made_without_reads(self) -> set[Element | None]:
+        return {step.item for step, _ in self._units.walk(self._starts, _may_write)}
+
+
+def _access_of(step: Step) -> str | None:
+    return step.link.access if step.link else None
+
+
+def _may_write(step: Step) -> bool:
+    # A read also needs the networks that it passes, by steps that have no link.
+    return _access_of(step) != "read" and not (isinstance(step.item, Call) and step.item.reads)
+
+
 def _needs_of(component: Component) -> set[tuple[Element | None, Component]]:
     """Return an (item, provider) pair for each dependency that the component's requests can't do without."""
     return {
@@ -94,10 +142,11 @@ def _needs_of(component: Component) -> set[tuple[Element | None, Component]]:
 
 
 def _places_of(step: Step) -> Iterator[Element | Unit]:
-    """Yield the unit that a step leads to, the components that serve it, and its call, publish or consumer."""
+    """Yield the components that serve a step, alone and with its access, and its call, publish or consumer."""
     target = step.end.component
-    yield step.end
-    yield from step.item.served_by(target) if isinstance(step.item, Call) else (target,)
+    for server in step.item.served_by(target) if isinstance(step.item, Call) else (target,):
+        yield server
+        yield Unit(server, step.link.access if step.link else step.end.via)
     if step.link is not None and step.item is not None:
         yield step.item
 

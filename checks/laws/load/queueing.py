@@ -12,6 +12,7 @@ from archlint.analysis.formulas.utilisation import BUSY, Station
 from archlint.analysis.load.instances import greatest, measured_rate, scale, servers, shared_capacities
 from archlint.analysis.load.slots import field_of_runs, is_switched_off
 from archlint.analysis.timing.balancers import method_before
+from archlint.checks.access_traits import access_traits
 from archlint.checks.harms import overload_harm
 from archlint.checks.laws.load.broker_load import (
     busy_broker,
@@ -398,6 +399,7 @@ def _combined_load_findings(component: Component, analyses: Analyses, parts: lis
         clears=() if missing else clears,
         remedy=either(raise_capacity, relief),
         harm=overload_harm(busy),
+        traits=access_traits(part.capacity_field.removeprefix("capacity.") for part in parts if part.capacity),
     )
 
 

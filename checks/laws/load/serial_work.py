@@ -215,7 +215,7 @@ def _serial_work_clears(service: Service, serial: float, rate: float, count: int
     subsumes=("LAW130",),
     harm=3,
     when=4,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.OVERLOAD),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.OVERLOAD, Trait.WRITE_LIMIT),
 )
 def single_writer_below_demand(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """Peak write load exceeds the capacity of a datastore's single writer.

@@ -108,7 +108,14 @@ def _overload_by_few_keys(component: Component, analyses: Analyses) -> HotPartit
     lanes = [*stated_lanes, *_lanes_left_to_this_check(key, component, analyses)]
     lanes = [lane for lane in lanes if lane.consume is None or pace_in_group(lane.consume) is None]  # else LAW133
     overloads = (_hot_partition(key, component, lane, with_other_keys=False) for lane in lanes)
-    return max((overload for overload in overloads if not overload.fits), key=lambda full: full.exposure, default=None)
+    worst = max((overload for overload in overloads if not overload.fits), key=lambda full: full.exposure, default=None)
+    return worst and _with_full_lanes(worst, lanes)
+
+
+def _with_full_lanes(worst: HotPartition, lanes: list[Lane]) -> HotPartition:
+    loaded = (lane.in_surge(*worst.rise) if worst.rise else lane for lane in lanes)
+    full = (lane for lane in loaded if not _hot_partition(worst.key, worst.component, lane).fits)
+    return replace(worst, full_lanes=tuple(full))
 
 
 def _overload_by_key(key: HotKey, component: Component, analyses: Analyses, *, has_reads: bool) -> Overload | None:
@@ -119,7 +126,7 @@ def _overload_by_key(key: HotKey, component: Component, analyses: Analyses, *, h
     lanes = [*stated_lanes, *_lanes_left_to_this_check(key, component, analyses)]
     lanes = [lane for lane in lanes if has_reads or lane.access != "reads"]
     if overload := _full_partition(key, component, lanes, analyses.surges.highest(component)):
-        return overload
+        return _with_full_lanes(overload, lanes)
     if not missing:
         return None
     if not any(lane.load for lane in lanes if _shows_room(lane)) and (skew := _key_skew(key, component, analyses)):
@@ -228,7 +235,13 @@ def _flooded_shards(store: Component, analyses: Analyses) -> TooFewPartitions | 
     if lane is None or not exceeds(lane.load / shards, lane.limit):
         return None
     return TooFewPartitions(
-        component=store, gets=lane.load / shards, takes=lane.limit, rise=rise, lane=lane, partitions=shards
+        component=store,
+        gets=lane.load / shards,
+        takes=lane.limit,
+        rise=rise,
+        lane=lane,
+        partitions=shards,
+        full_lanes=tuple(other for other in lanes if exceeds(other.load / shards, other.limit)),
     )
 
 

@@ -14,6 +14,7 @@ from archlint.analysis.load.lanes import Lane
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.partition_keys import HotKey, key_of
 from archlint.analysis.protections.model import Shortfall
+from archlint.checks.access_traits import access_traits
 from archlint.checks.limits.limit_findings import bare_figure, figure_of, plain_finding_of, source_of
 from archlint.checks.limits.partitions import remedies
 from archlint.checks.limits.partitions.keys import FEW
@@ -46,9 +47,17 @@ _ADVICE_ON_PARTITIONS = tuple(
 
 
 def finding_of(overload: Overload, severity: Severity, analyses: Analyses) -> Finding:
-    finding = replace(_finding_by_cause(overload, severity, analyses), severity=severity)
+    finding = _finding_by_cause(overload, severity, analyses)
+    traits = access_traits(lane.access for lane in _full_lanes_of_store(overload))
+    finding = replace(finding, severity=severity, traits=finding.traits + traits)
     finding = with_shortfalls(finding, _shortfalls(overload, analyses))
     return asking_for_split(finding) if overload.may_be_split else finding
+
+
+def _full_lanes_of_store(overload: Overload) -> tuple[Lane, ...]:
+    if isinstance(overload.component, Topic) or not isinstance(overload, HotPartition | HotRow | TooFewPartitions):
+        return ()
+    return overload.lane, *overload.full_lanes
 
 
 def _shortfalls(overload: Overload, analyses: Analyses) -> Iterator[Shortfall | None]:
@@ -408,7 +417,7 @@ def _exceeded_limit_finding(overload: PassedLimit, analyses: Analyses) -> Findin
     """Return the finding about an exceeded documented limit, with a summary and remedy that fit a partition."""
     breach = overload.breach
     name = overload.component.label
-    finding = plain_finding_of(breach, analyses.today)
+    finding = plain_finding_of(breach, analyses.today, overload.same_cause)
     finding = replace(
         finding, explains=tuple(related_breach.bound.limit.name for related_breach in overload.same_cause)
     )

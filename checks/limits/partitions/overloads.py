@@ -30,6 +30,7 @@ class Overload:
     `gets` is the load of the busiest partition, and `takes` is its limit. `is_firm`: the limit is a stated capacity or
     a hard limit, not a recommendation or default. `is_certain`: the load rests on no assumption. `rise` is the surge or
     burst without which the load fits. `may_be_split`: a pattern spreads the key, and no figure says how far.
+    `full_lanes` are all kinds of load that don't fit, if only the worst is reported.
     """
 
     component: Component
@@ -39,6 +40,7 @@ class Overload:
     is_certain: bool = True
     rise: Rise | None = None
     may_be_split: bool = False
+    full_lanes: tuple[Lane, ...] = ()
 
     @property
     def exposure(self) -> float:

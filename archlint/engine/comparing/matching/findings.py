@@ -72,6 +72,7 @@ class Matching:
         self._match_hosts([finding for _, finding in newer])
         if old_risks and newer and self.pairing.may_move_work:
             self._match_moved_work(old_risks, newer)
+        self._match_split_sends(old_risks, newer)
         self.gone = [finding for finding in before.report.findings if self.is_gone(finding)]
 
     def _match(self, newer: _Risks, identity: Callable[[Risk], Hashable]) -> None:
@@ -131,6 +132,18 @@ class Matching:
             for finding in findings:
                 inherited.setdefault(finding.fingerprint, (finding, []))[1].append(before)
         for finding, predecessors in inherited.values():
+            self._inherit(finding, predecessors)
+
+    def _match_split_sends(self, older: _Risks, newer: _Risks) -> None:
+        """Give the findings of a call or publish to the parts that it is split into, or to the one that merges them."""
+        unmatched = [risk for risk, finding in newer if finding.fingerprint not in self.old]
+        unmatched += (risk for risk, _ in self._unmatched.values())
+        rules = {risk.rule for risk in unmatched}
+        if not any(risk.rule in rules and risk.is_of_twin for risk, _ in (*older, *newer)):
+            return
+        from archlint.engine.comparing.matching.split_sends import redistributed
+
+        for finding, predecessors in redistributed(self.pairing, older, newer):
             self._inherit(finding, predecessors)
 
     def _inherit(self, finding: ReportedFinding, predecessors: list[ReportedFinding]) -> None:

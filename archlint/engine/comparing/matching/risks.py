@@ -40,6 +40,11 @@ class Risk:
     field: Route
     is_of_domain: bool = False
 
+    @property
+    def is_of_twin(self) -> bool:
+        """Return whether it is about a further list item with the same name, such as the second call `db#2`."""
+        return any("#" in step for step in self.thing)
+
 
 def risk_of(finding: ReportedFinding, pair: Pair | None = None) -> Risk:
     """Return the risk that a finding is about. For an old finding, `pair` translates its names to the newer ones."""

@@ -6,8 +6,9 @@ from collections.abc import Callable
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
-from archlint.analysis.requests.flow_reach import FlowReach
+from archlint.analysis.requests.flow_reach import FlowReach, WriteReach
 from archlint.analysis.requests.units import units_of
+from archlint.analysis.technology import behaves
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.priority import exceeds_a_limit, is_single_point, loses_data
 from archlint.engine.trials import analyses_without_figures
@@ -45,6 +46,7 @@ class BlastRadius:
         self.units = units_of(next(iter(systems)))
         self.flows = [flow for system in systems for flow in system.flows.values()]
         self._reach = FlowReach(self.units, self.flows)
+        self._write_reach = WriteReach(self.units, self.flows)
         self._elements_of = cache(_elements_by_route)
 
     @cached_property
@@ -76,8 +78,11 @@ class BlastRadius:
 
         return ReportedOutage(finding, subject, self._analyses)
 
-    def impacts_of(self, finding: ReportedFinding) -> list[FlowImpact]:
-        """Return how the finding affects flows. Findings of one risk list the same kinds, in the same order."""
+    def impacts_of(self, finding: ReportedFinding, newer: ReportedFinding) -> list[FlowImpact]:
+        """Return how the finding affects flows. Findings of one risk list the same kinds, in the same order.
+
+        `newer` is the finding in the newer revision. It decides for both which access a limit counts.
+        """
         subject = self.subject_of(finding)
         if subject is None or not self.flows:
             return []
@@ -86,9 +91,22 @@ class BlastRadius:
         if loses_data(finding):
             return self._of_data_loss(subject)
         if Trait.IRREVERSIBLE in finding.traits:
-            return [FlowImpact(self._working_with(subject), self._reach.using(subject), blocks=True)]
+            return self._of_writes(subject)
         needing = self._reach.needing(subject)
-        return [FlowImpact(needing, needing, blocks=exceeds_a_limit(finding))]
+        counted = self._counted_by_limit(newer, subject)
+        impacts = [FlowImpact(counted, counted, blocks=exceeds_a_limit(finding))]
+        # Reads and writes usually share machines, so a flow that the limit doesn't count may still be slowed down.
+        if isinstance(subject, Component) and not behaves(subject, "limits-reads-and-writes-apart"):
+            impacts.append(FlowImpact(needing & ~counted, needing, blocks=False))
+        return impacts
+
+    def _counted_by_limit(self, finding: ReportedFinding, subject: Element) -> int:
+        """Return the flows that need the subject, without those whose access the finding's limit doesn't count."""
+        if Trait.WRITE_LIMIT in finding.traits:
+            return self._write_reach.needing(subject)
+        if Trait.READ_LIMIT in finding.traits and isinstance(subject, Component):
+            return self._reach.needing_reads(subject)
+        return self._reach.needing(subject)
 
     def _of_outage(self, outage: ReportedOutage) -> list[FlowImpact]:
         """Return the flows that the outage takes down, then those whose queued work it holds up."""
@@ -107,13 +125,22 @@ class BlastRadius:
 
     def _of_data_loss(self, subject: Element) -> list[FlowImpact]:
         """Return the flows that write the data at risk. A former reader, or one without `access`, doesn't block."""
+        if not isinstance(subject, Datastore | Cache):
+            return self._of_writes(subject)
         # A flow that already read the data was exposed to its loss, but a new reader puts no more data at risk.
         using = self._reach.using(subject)
-        if not isinstance(subject, Datastore | Cache):
-            return [FlowImpact(self._working_with(subject), using, blocks=True)]
-        writing = self._reach.accessing(subject, "write")
-        may_write = writing | self._reach.accessing(subject, None)
+        writing = self._write_reach.accessing(subject, "write")
+        may_write = writing | self._write_reach.accessing(subject, None)
         return [FlowImpact(writing, using, blocks=True), FlowImpact(may_write, may_write, blocks=False)]
+
+    def _of_writes(self, subject: Element) -> list[FlowImpact]:
+        """Return the flows whose writes or messages are lost or duplicated, then those that get there by a read."""
+        working = self._working_with(subject)
+        writing = self._write_reach.using(subject)
+        return [
+            FlowImpact(working & writing, writing, blocks=True),
+            FlowImpact(working & ~writing, self._reach.using(subject), blocks=False),
+        ]
 
     def _working_with(self, subject: Element) -> int:
         return self._reach.making(subject) if isinstance(subject, Send) else self._reach.sending_work_to(subject)

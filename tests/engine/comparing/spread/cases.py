@@ -89,6 +89,39 @@ def renamed_store(fields):
     return store | service("rota", call("ledger", WRITE))
 
 
+def limited(store, *accesses):
+    """Return a datastore that the 'plan' flow calls 50 x 200 = 10k times a second with each access."""
+    calls = (call("db", f"access: {access}, per_request: 200") for access in accesses)
+    return {"datastores.db": f"{store}, {BACKUP}"} | service("rota", *calls)
+
+
+def parts(target, *shares, fields=WRITE):
+    return [call(target, f"{fields}, share: {share}%") for share in shares]
+
+
+def via_rota(access):
+    return service("web", f"{{to: rota, timeout: 9s, access: {access}}}")
+
+
+def via_two_hops(first, second):
+    return service("web", f"{{to: desk, timeout: 9s, {first}}}") | service(
+        "desk", f"{{to: rota, timeout: 4s, {second}}}"
+    )
+
+
+READ = "access: read"
+UNSET = "required: true"
+HOT_TABLE = "technology: dynamodb, partition_key: {name: ward, hottest: 90%}"
+HOT_SHARD = "shards: 8, partition_key: {name: ward, hottest: 50%}, capacity: {reads: 32k/s, writes: 30k/s}"
+SMALL_TABLE = "technology: dynamodb, capacity: {reads: 5k/s, writes: 5k/s}"
+HOT_WRITES = limited(HOT_TABLE, "write")
+HOT_READS = limited(HOT_TABLE, "read")
+ONE_WRITER = limited(f"{STORE}, capacity: {{writes: 5k/s}}", "write")
+CHAT = {"externals.chat": "technology: slack"} | service("rota", call("chat", WRITE))
+BANK = {"externals.bank": "duplicates: harmful"}
+SPLIT_PAYING = PAYING | worker(SAVE, *parts("cards", 70, 30))
+BILLING = PAYING | worker(call("billing", WRITE)) | service("billing", CHARGE)
+
 BLOCKED = {
     "single replica": Case("LAW120", ONE_REPLICA, NEEDS_ROTA, "book"),
     "data without a backup": Case("OPS010", NO_BACKUP, web_calls("db", WRITE), "book"),
@@ -160,9 +193,43 @@ BLOCKED = {
     "payout succeeds an unknown provider": Case(
         "PRM070", RETRIED_CRM, {"externals.crm": None} | RETRIED_CHARGE, "cards"
     ),
+    "writer at a write limit": Case("LIM170", HOT_WRITES, web_calls("db", WRITE), "book"),
+    "reader at a read limit": Case("LIM170", HOT_READS, web_calls("db"), "book"),
+    "unknown access at a write limit": Case("LIM170", HOT_WRITES, web_calls("db", UNSET), "book"),
+    "unknown access at a read limit": Case("LIM170", HOT_READS, web_calls("db", UNSET), "book"),
+    "reader starts writing at a write limit": Case(
+        "LIM170", HOT_WRITES | web_calls("db"), web_calls("db", WRITE), "book"
+    ),
+    "reader at both limits": Case("LIM170", limited(HOT_TABLE, "read", "write"), web_calls("db"), "book"),
+    "reader at both limits of a shard": Case("LAW080", limited(HOT_SHARD, "read", "write"), web_calls("db"), "book"),
+    "reader shares the capacity": Case(
+        "LAW041", limited(f"{STORE}, capacity: {{reads: 5k/s, writes: 5k/s}}", "write"), web_calls("db"), "book"
+    ),
+    "writer at a single writer": Case("LAW041", ONE_WRITER, web_calls("db", WRITE), "book"),
+    "writer at a provider's write limit": Case("LIM002", CHAT, web_calls("chat", WRITE), "book"),
+    "write to a service that reads": Case("LIM170", HOT_READS, via_rota("write"), "book"),
+    "write through a service": Case("OPS010", NO_BACKUP, via_rota("write"), "book"),
+    "write through two services": Case("OPS010", NO_BACKUP, via_two_hops(WRITE, UNSET), "book"),
+    "write that only a read can cause": Case("OPS010", NO_BACKUP, via_two_hops(READ, WRITE), "book"),
+    "write names the reading flow": Case(
+        "OPS010", NO_BACKUP, via_rota("read") | service("rota", call("db", f"{WRITE}, in: [plan, book]")), "book"
+    ),
+    "reader starts a duplicated payment": Case("PRM072", PAYING | via_rota("read"), via_rota("write"), "book"),
+    "shares add up to more": Case("PRM072", PAYING, worker(SAVE, *parts("cards", 70, 30, 5)), "cards"),
+    "both parts become whole writes": Case("PRM072", SPLIT_PAYING, worker(SAVE, CHARGE, CHARGE), "cards"),
+    "merge next to a new write": Case("PRM072", SPLIT_PAYING, BANK | worker(SAVE, CHARGE, call("bank", WRITE)), "bank"),
+    "second service pays too": Case(
+        "PRM072", BILLING, worker(call("billing", WRITE), call("fees", WRITE)) | service("fees", CHARGE), "cards"
+    ),
 }
 
 LISTED = {
+    "reader at a single writer": Case("LAW041", ONE_WRITER, web_calls("db"), "book"),
+    "reader at a shard's write limit": Case("LAW080", limited(HOT_SHARD, "write"), web_calls("db"), "book"),
+    "writer at a shard's read limit": Case("LAW080", limited(HOT_SHARD, "read"), web_calls("db", WRITE), "book"),
+    "reader at a provider's write limit": Case("LIM002", CHAT, web_calls("chat"), "book"),
+    "read of a service that pays": Case("PRM070", RETRIED_CHARGE, via_rota("read"), "book"),
+    "indirect reader starts writing": Case("OPS010", NO_BACKUP | via_rota("read"), via_rota("write"), "book"),
     "unbounded queue": Case("LAW132", {"services.rota": "replicas: 3, queue: unbounded"}, NEEDS_ROTA, "book"),
     "access is not set": Case("OPS010", NO_BACKUP, web_calls("db", "required: true"), "book"),
     "reader starts writing": Case("OPS010", NO_BACKUP | web_calls("db"), web_calls("db", WRITE), "book"),
@@ -170,6 +237,20 @@ LISTED = {
 }
 
 HARMLESS = {
+    "reader at a write limit": Case("LIM170", HOT_WRITES, web_calls("db")),
+    "writer at a read limit": Case("LIM170", HOT_READS, web_calls("db", WRITE)),
+    "reader at a separate write capacity": Case("LAW130", limited(SMALL_TABLE, "write"), web_calls("db")),
+    "writer at a separate read capacity": Case("LAW130", limited(SMALL_TABLE, "read"), web_calls("db", WRITE)),
+    "indirect reader at a write limit": Case("LIM170", HOT_WRITES, via_rota("read")),
+    "read of a service": Case("OPS010", NO_BACKUP, via_rota("read")),
+    "read at the first hop": Case("OPS010", NO_BACKUP, via_two_hops(READ, UNSET)),
+    "read at the second hop": Case("OPS010", NO_BACKUP, via_two_hops(WRITE, READ)),
+    "merged writes": Case("PRM072", SPLIT_PAYING, PAYING),
+    "split by flow": Case(
+        "PRM072",
+        PAYING | publisher("web"),
+        worker(SAVE, call("cards", f"{WRITE}, in: [plan]"), call("cards", f"{WRITE}, in: [book]")),
+    ),
     "new flow": Case("LAW120", ONE_REPLICA, NEW_FLOW),
     "new flow at a limit": Case("LAW130", OVERLOAD, NEW_FLOW),
     "earlier flow is removed": Case("LAW120", ONE_REPLICA, {"flows.book": None, "services.web": None}),

@@ -1,0 +1,86 @@
+"""Finds the harmful writes that a retry or a redelivery duplicates only after a change."""
+
+from __future__ import annotations
+
+import math
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.analysis.formulas.thresholds import TOLERANCE, exceeds
+from archlint.analysis.requests.send_counts import comparable_totals, count_per_request
+from archlint.analysis.technology import slug_of
+
+if TYPE_CHECKING:
+    from archlint.analysis.duplicates.repeated_writes import RepeatedWrites
+    from archlint.system.elements import Call, Element
+
+_Counts = Mapping["Call", float]
+"""How often one repeat makes each write, on average."""
+
+
+def added_writes(
+    before: RepeatedWrites, old_subjects: Sequence[Element], after: RepeatedWrites, subject: Element
+) -> list[Call]:
+    """Return a write to each target that gains one, unless it only takes over the share that other targets lose."""
+    harmful = after.harmful_of(subject)
+    old_harmful = list(dict.fromkeys(call for old in old_subjects for call in before.harmful_of(old)))
+    if _are_unchanged(old_harmful, harmful):
+        return []
+    old_counts = _counts(before, old_subjects)
+    all_counts = _counts(after, [subject])
+    counts = {write: all_counts[write] for write in harmful}
+    added = []
+    gained = lost = 0.0
+    for write in _one_per_target([*harmful, *old_harmful]):
+        new = _to_target_of(write, counts)
+        # A write that only now declares its harm was duplicated before.
+        old = _to_target_of(write, old_counts)
+        if gain := _gain(old, new):
+            added.append(write)
+            gained += gain
+        old_total, total = comparable_totals({call: old[call] for call in old if call in old_harmful}, new)
+        lost += max(0.0, old_total - total)
+    return added if exceeds(gained, lost) else []
+
+
+def _gain(old: _Counts, new: _Counts) -> float:
+    """Return how much the writes to one target grow, or 0 if the same writes are only made for more requests."""
+    old_total, total = comparable_totals(old, new)
+    has_one_more = len(new) > len(old) or exceeds(total, math.ceil(old_total - TOLERANCE))
+    return total - old_total if has_one_more and exceeds(total, old_total) else 0.0
+
+
+def _are_unchanged(old_writes: Sequence[Call], writes: Sequence[Call]) -> bool:
+    return len(old_writes) == len(writes) and all(
+        _has_same_target(old, new) and count_per_request(old) == count_per_request(new)
+        for old, new in zip(old_writes, writes, strict=True)
+    )
+
+
+def _counts(writes: RepeatedWrites, subjects: Iterable[Element]) -> _Counts:
+    highest: dict[Call, float] = defaultdict(float)
+    for subject in subjects:
+        counts = writes.counts_of(subject)
+        for write in writes.all_of(subject):
+            highest[write] = max(highest[write], counts[write])
+    return highest
+
+
+def _one_per_target(writes: Iterable[Call]) -> list[Call]:
+    distinct: list[Call] = []
+    for write in writes:
+        if not any(_has_same_target(write, other) for other in distinct):
+            distinct.append(write)
+    return distinct
+
+
+def _to_target_of(write: Call, counts: _Counts) -> _Counts:
+    return {other: count for other, count in counts.items() if _has_same_target(write, other)}
+
+
+def _has_same_target(write: Call, other: Call) -> bool:
+    if [target.name for target in write.targets] != [target.name for target in other.targets]:
+        return False
+    technologies = zip(map(slug_of, write.targets), map(slug_of, other.targets), strict=True)
+    return all(first == second or not first or not second for first, second in technologies)
