@@ -245,7 +245,13 @@ HARMLESS = {
     "read of a service": Case("OPS010", NO_BACKUP, via_rota("read")),
     "read at the first hop": Case("OPS010", NO_BACKUP, via_two_hops(READ, UNSET)),
     "read at the second hop": Case("OPS010", NO_BACKUP, via_two_hops(WRITE, READ)),
+    "split write": Case("PRM072", PAYING, SPLIT_PAYING),
+    "split into three": Case("PRM072", PAYING, worker(SAVE, *parts("cards", 56, 34, 10))),
     "merged writes": Case("PRM072", SPLIT_PAYING, PAYING),
+    "split between providers": Case("PRM072", PAYING, BANK | worker(SAVE, *parts("cards", 70), *parts("bank", 30))),
+    "split between services": Case(
+        "PRM072", BILLING, worker(*parts("billing", 70), *parts("fees", 30)) | service("fees", CHARGE)
+    ),
     "split by flow": Case(
         "PRM072",
         PAYING | publisher("web"),
