@@ -11,7 +11,8 @@ from archlint.engine.comparing.deciding.hidden_values import newly_hidden_fields
 from archlint.engine.comparing.deciding.retired_work import Retirement
 from archlint.engine.comparing.edits.fields import ChangedField, overlap
 from archlint.engine.comparing.matching.findings import Matching
-from archlint.engine.findings.fingerprint import Route, route_steps
+from archlint.engine.comparing.matching.risks import risk_of
+from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import THERE
 from archlint.engine.running.runner import EVALUATION
@@ -49,7 +50,8 @@ class Repairs:
         if not self.is_cleared(old):
             return False
         if old.code in MANIFEST_ERRORS:
-            return True
+            # The older files with the newer manifest may have errors that no commit had.
+            return any(old.fingerprint == real.fingerprint for real in self._sides.before.report.findings)
         return not (self._is_gone_with_retired_work(old) or self._rests_on_older_guess(old))
 
     def _rests_on_older_guess(self, old: ReportedFinding) -> bool:
@@ -67,7 +69,7 @@ class Repairs:
         pair = self._matching.pair_of(old)
         if not self._was_checked_again(old, pair.name):
             return False
-        return not self._may_follow_from_weakening(pair.name, pair.renamed(old.component))
+        return not self._may_follow_from_weakening(old)
 
     def _was_checked_again(self, old: ReportedFinding, system: str) -> bool:
         """Return whether the finding's check could evaluate as much in the newer revision as in the older."""
@@ -86,14 +88,26 @@ class Repairs:
         has_new_errors = len(report.source_errors) > len(self._sides.before.report.source_errors)
         return not (has_new_errors or self._parts(system).sees_less)
 
-    def _may_follow_from_weakening(self, system: str, component: str) -> bool:
-        """Return whether a finding on this component may be gone only because the change weakens a safeguard."""
-        weakened = {name for weakened_system, name in self._weakened() if weakened_system == system}
+    def _may_follow_from_weakening(self, old: ReportedFinding) -> bool:
+        """Return whether an old finding may be gone only because the change weakens a safeguard."""
+        pair = self._matching.pair_of(old)
+        weakened = {name for system, name in self._weakened() if system == pair.name}
         if not weakened:
             return False
+        component = pair.renamed(old.component)
+        if not weakened.isdisjoint((component, "")):
+            return True
         # A finding also goes when its check compares the component with a neighbour that is now as weak.
-        is_edited = any(route[1:2] == (component,) for route in self._edits(system).fields)
-        return not is_edited or not weakened.isdisjoint((component, ""))
+        is_edited = any(route[1:2] == (component,) for route in self._edits(pair.name).fields)
+        return not (is_edited or self._is_repaired_outside(weakened, old))
+
+    def _is_repaired_outside(self, components: set[str], old: ReportedFinding) -> bool:
+        """Return whether the finding comes back if all edits are rolled back, except those of these components."""
+        pair = self._matching.pair_of(old)
+        edits = self._edits(pair.name)
+        kept = {(COMPONENT, name.partition("/")[0]) for name in components}
+        others = [field for route, field in edits.fields.items() if route[:2] not in kept]
+        return bool(others and edits.reverting.has_risk_without(others, old.code, risk_of(old, pair)))
 
     def _is_gone_with_retired_work(self, old: ReportedFinding) -> bool:
         """Return whether an old finding is gone only because the change deletes work or switches it off."""

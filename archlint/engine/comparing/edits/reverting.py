@@ -88,6 +88,12 @@ class RevertTrials:
         # It must be as bad in both ways: a rollback that gives only the severity or the exposure explains too little.
         return any(not _is_worse(finding, old, even_if_milder=True) for old in self._findings_like(finding, (field,)))
 
+    def has_risk_without(self, fields: Sequence[ChangedField], code: str, risk: Risk) -> bool | None:
+        """Return whether the check reports the risk with these fields rolled back; None if not testable."""
+        if not self._linked(tuple(fields)):
+            return None
+        return replace(risk, field=()) in map(_risk_without_field, self._trials(code).findings(tuple(fields)))
+
     def _findings_like(self, finding: ReportedFinding, fields: tuple[ChangedField, ...]) -> list[ReportedFinding]:
         """Return the findings of the same risk that the system has with these fields rolled back."""
         risk = _risk_without_field(finding)
