@@ -36,6 +36,8 @@ _ONLY_TRIES = re.compile(r"\bhelm (?:lint|unittest)\b|\bhelm template\b(?!.{0,20
 _ONLY_BUILDS = re.compile(r"compose\b[^&;]{0,300} (?:build|push|config)(?: [^&;]{0,300})?$")
 _AFTER_VARIABLE = re.compile(r"""\s(?:-f|--values)[ =]["']?(?:\.|\$[\w{}]{1,100})?["']?/?([\w./-]{1,300})""")
 _PARAMETER = re.compile(r"""(?:\s-p|--param)[ =]["']?(\w{1,200})=""")
+_STAGE = re.compile(r"""\s(?:--stage|-s)[ =]["']?([\w-]{1,100})""")
+_RUNS_SERVERLESS = re.compile(r"\b(?:serverless|sls)\b")
 _PUSH = re.compile(r"\s*(?:- )?(?:run: |command: )?cf[78]? push\b")
 _ROLLS = re.compile(r"--strategy[ =]rolling")
 _OWN_STRATEGY = re.compile("|".join(word_list("own strategy of cf push")), re.IGNORECASE)
@@ -136,6 +138,12 @@ class Pipelines:
     def template_parameters(self) -> frozenset[str]:
         """Return the names of the parameters that a pipeline passes to OpenShift templates."""
         return frozenset(name for line in self._pipeline_lines for name in _PARAMETER.findall(line))
+
+    @cached_property
+    def stages(self) -> frozenset[str]:
+        """Return the stages that pipelines and scripts pass to `serverless deploy`."""
+        commands = filter(_RUNS_SERVERLESS.search, self._script_lines("deploy"))
+        return frozenset(stage for command in commands for stage in _STAGE.findall(command))
 
     def strategy_of_push(self) -> str | None:
         """Return `rolling` or `recreate` for the `cf push` commands, or None if there are none or it is unclear.

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import re
-from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
 from archlint.importers.drafting.names import as_name
 from archlint.importers.expanders.serverless.functions import (
@@ -14,24 +12,16 @@ from archlint.importers.expanders.serverless.functions import (
     normalized_name,
     without_empty,
 )
-from archlint.importers.expanders.serverless.variables import Open, Variables
+from archlint.importers.expanders.serverless.variables import Service, Variables
 from archlint.importers.reading.expanded import LABEL, STACK, Deployed, ExpandedFile, merged, placed
-from archlint.importers.selection.environments import Wanted
 from archlint.production.certainty import is_certain
 from archlint.production.parts import Part, SourceError, SourceFile
 
-_WORD = re.compile(r"[A-Za-z]+")
 
-
-def template_of(
-    file: SourceFile, open_file: Open, wanted: Wanted, paths: Sequence[str]
-) -> tuple[SourceFile, list[str]]:
-    """Return a service as a SAM template, and notes on what it leaves out. Raises SourceError.
-
-    `paths` are the files of the service.
-    """
-    stage = _stage(file, wanted, paths)
-    variables = Variables(file.documents[0], stage, open_file)
+def template_of(source: Service, stage: str) -> tuple[SourceFile, list[str]]:
+    """Return a service as a SAM template, and notes on what it leaves out. Raises SourceError."""
+    file = source.file
+    variables = Variables(source, stage)
 
     def section(path: str) -> Part:
         return variables.filled(variables.at(file.documents[0], path))
@@ -52,6 +42,9 @@ def template_of(
     for part in (user_resources["Resources"], user_resources["extensions"]):
         resources = merged(resources, part) if part.is_mapping else resources
     stack = provider["stackName"].text() or f"{name}-{stage}"
+    outputs = dict(_outputs(user_resources["Outputs"], stack))
+    if source.composed:
+        outputs.update(_outputs(user_resources["Outputs"], source.composed.stack))
     template = {
         **dict(user_resources.items()),
         LABEL: as_name(name),
@@ -59,16 +52,9 @@ def template_of(
         "AWSTemplateFormatVersion": "2010-09-09",
         "Globals": {"Function": functions.shared()},
         "Resources": resources,
-        "Outputs": dict(_outputs(user_resources["Outputs"], stack)),
+        "Outputs": outputs,
     }
     return Deployed(ExpandedFile(file, [placed(template, service.origin)]), {}), omissions
-
-
-def _stage(file: SourceFile, wanted: Wanted, paths: Sequence[str]) -> str:
-    """Return the spelling of the wanted environment that the service and its file names use most."""
-    words = Counter(_WORD.findall(" ".join((re.sub(r"#.*|NODE_ENV.*", "", file.text), *paths))))
-    words.update(2 * re.findall(r"(?m)^ +(\w+):", file.text))  # as a key, a name selects values
-    return wanted.name if wanted.is_named_by(wanted.name) else max(wanted.spellings, key=words.__getitem__)
 
 
 def _has_unknown(part: Part) -> bool:

@@ -6,10 +6,12 @@ Nothing is run, and no environment or account is queried: such a variable gets i
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
+from archlint.importers.expanders.serverless.files import DATA_SUFFIXES
 from archlint.importers.reading.expanded import placed
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part, SourceError, SourceFile
+from archlint.records import dataclass
 
 MAX_STEPS = 200_000
 """The limit for one service of values that are visited, plus hundreds of characters that are written."""
@@ -20,17 +22,42 @@ _START = re.compile(r"\$\{\s*[A-Za-z]\w*(?:\(|:(?!:))")
 _SOURCE = re.compile(r"([A-Za-z]\w*)(?:\((.*?)\))?(?::(.*))?", re.DOTALL)
 _SIGNS = re.compile(r"""[{}(),'"]""")
 _STAGE_OPTION = re.compile(r"(?:(?:sls|serverless|app|deploy|node)_)?(?:stage|env|environment)", re.IGNORECASE)
-_DATA_SUFFIXES = (".yml", ".yaml", ".json")
 
 Open = Callable[[str], SourceFile]
 """Returns a file by its path from the folder of the service. Raises SourceError."""
 
 
+@dataclass(frozen=True, slots=True)
+class Service:
+    """A service's file or a Compose file, with all that its variables can refer to."""
+
+    file: SourceFile
+    open_file: Open
+    composed: Composed | None = None
+
+    @property
+    def document(self) -> Part:
+        return self.file.documents[0]
+
+
+@dataclass(frozen=True, slots=True)
+class Composed:
+    """A service's entry in the Compose file `project`. Other entries import its outputs as `${cf:STACK.Output}`."""
+
+    project: Service
+    parameters: Part
+    stack: str
+
+
 class Variables:
     """Fills in the variables of one service for one stage. A value keeps the origin that its variable leads to."""
 
-    def __init__(self, service: Part, stage: str, open_file: Open) -> None:
-        self._service, self._stage, self._open_file = service, stage, open_file
+    def __init__(self, service: Service, stage: str) -> None:
+        self._service = service.document
+        self._open_file = service.open_file
+        self._composed = service.composed
+        self._project = Variables(service.composed.project, stage) if service.composed else None
+        self._stage = stage
         self._steps = 0
 
     def filled(self, part: Part, depth: int = 0) -> Part:
@@ -50,9 +77,11 @@ class Variables:
         """Return the value at a path such as `a.b.0`. Variables on the way are resolved, those inside it are not."""
         part = self._resolve_text(start, depth)
         for key in filter(None, path.split(".")):
-            step = part[int(key)] if part.is_list and key.isdecimal() else part[key.strip()]
-            part = self._resolve_text(step, depth)
+            part = self._resolve_text(self._child(part, key.strip()), depth)
         return part
+
+    def _child(self, part: Part, key: str) -> Part:
+        return part[int(key)] if part.is_list and key.isdecimal() else part[key]
 
     def _count_work(self, steps: int, depth: int) -> None:
         """Count steps of work, and raise SourceError if the total or the depth is over its limit."""
@@ -69,7 +98,8 @@ class Variables:
         text = part.value
         if not isinstance(text, str) or "${" not in text:
             return part
-        pieces, index = [], 0
+        pieces: list[Part] = []
+        index = 0
         while opening := _START.search(text, index):
             *commas, end = _source_ends(text, opening.start() + 2)
             starts = (opening.start() + 1, *commas)
@@ -77,10 +107,10 @@ class Variables:
             value = self._first_with_value(sources, part, depth + 3)
             if text[opening.start() : end + 1] == text.strip():
                 return value
-            pieces += [text[index : opening.start()], "" if value.value == "" else value.text() or UNKNOWN_TEXT]
-            self._count_work(len(pieces[-1]) // 100, depth)
+            pieces += [part.with_value(text[index : opening.start()]), value]
+            self._count_work(len(_as_text(value)) // 100, depth)
             index = end + 1
-        return part.with_value("".join([*pieces, text[index:]]))
+        return _joined([*pieces, part.with_value(text[index:])], part)
 
     def _first_with_value(self, sources: list[str], place: Part, depth: int) -> Part:
         """Return the value of the first of a variable's comma-separated sources that has one, or an unknown value."""
@@ -91,10 +121,11 @@ class Variables:
                 return place.with_value(None)
             if source in ("true", "false") or place.with_value(source).number() is not None:
                 return place.with_value(source)
-            if source.startswith("${"):
-                value = self._resolve_text(place.with_value(source), depth)
-            else:
-                value = self._resolve_source(self._resolve_text(place.with_value(source), depth).value, place, depth)
+            value = self._resolve_text(place.with_value(source), depth)
+            if not source.startswith("${"):
+                # A source whose name contains another stack's output is no text.
+                is_text = isinstance(value.value, str)
+                value = self._resolve_source(value.value, place, depth) if is_text else place.with_value(UNKNOWN)
             if value:
                 return value
         return place.with_value(UNKNOWN)
@@ -115,31 +146,61 @@ class Variables:
         if kind == "file":
             return self._in_file(argument.strip("'\""), path, place, depth)
         if kind == "param":
-            tables = (
-                table for stage in (self._stage, "default") for table in (f"stages.{stage}.params", f"params.{stage}")
-            )
-            return next(
-                filter(None, (self.at(self._service, f"{table}.{path}", depth) for table in tables)),
-                place.with_value(None),
-            )
+            return self._parameter(path, place, depth)
         if kind == "cf" and UNKNOWN_TEXT not in path:
             return placed({"Fn::ImportValue": path}, place.origin)
         if kind == "strToBool":
             return place.with_value({"1": "true", "0": "false"}.get(argument, argument.lower()))
         return place.with_value(None)
 
+    def _parameter(self, name: str, place: Part, depth: int) -> Part:
+        """Return the value of `${param:name}` from the service or its Compose file. It may be absent."""
+        tables = (f"stages.{self._stage}.params", f"params.{self._stage}", "stages.default.params", "params.default")
+        values = (self.at(self._service, f"{table}.{name}", depth) for table in tables)
+        own = next(filter(None, values), place.with_value(None))
+        if self._composed is None or self._project is None:
+            return own
+        passed = self._project.filled(self._composed.parameters[name], depth)
+        if not own or not passed:
+            return own or passed or self._project.filled(self._project._parameter(name, place, depth), depth)
+        # Version 3 passes `--param`, which overrides the service's value. In version 4, the service's value wins.
+        version = self.at(self._service, "frameworkVersion", depth).text() or ""
+        major = version.lstrip("^~= ").partition(".")[0]
+        if major == "4" or own.value == passed.value:
+            return own
+        return passed if major == "3" else passed.with_value(UNKNOWN)
+
     def _in_file(self, name: str, path: str, place: Part, depth: int) -> Part:
         """Return the value at a path in a YAML or JSON file.
 
         It is unknown for a script, and absent for a missing file.
         """
-        if not name.endswith(_DATA_SUFFIXES):
+        if not name.endswith(DATA_SUFFIXES):
             return place.with_value(UNKNOWN)
-        try:
-            documents = self._open_file(name).documents
-        except SourceError:
-            documents = ()
+        documents = self._documents_in(name)
         return self.at(documents[0], path, depth) if documents else place.with_value(None)
+
+    def _documents_in(self, path: str) -> Sequence[Part]:
+        try:
+            return self._open_file(path).documents
+        except SourceError:
+            return ()
+
+
+def _as_text(value: Part) -> str:
+    if isinstance(value.value, str):
+        return value.value
+    return value.text() or UNKNOWN_TEXT
+
+
+def _joined(pieces: Sequence[Part], place: Part) -> Part:
+    """Return the pieces as one text, or as an `Fn::Join` if one of them is another stack's output."""
+    text = "".join(map(_as_text, pieces))
+    has_import = any(piece.is_mapping and piece["Fn::ImportValue"] for piece in pieces)
+    # A text with placeholders such as `${Queue.Arn}` is for `Fn::Sub`, which only takes a text.
+    if not has_import or "${" in text:
+        return place.with_value(text)
+    return placed({"Fn::Join": ["", list(pieces)]}, place.origin)
 
 
 def _source_ends(text: str, start: int) -> Iterator[int]:

@@ -15,7 +15,7 @@ DEFAULTS = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose
 OVERRIDES = (
     "compose.override.yaml", "compose.override.yml", "docker-compose.override.yml", "docker-compose.override.yaml",
 )  # fmt: skip
-_COMPOSE_NAME = re.compile(r"(?:^|[-_.])compose(?=[-_.])", re.IGNORECASE)
+_COMPOSE_NAME = re.compile(r"(?:^|[-_.])(?<!^serverless-)compose(?=[-_.])", re.IGNORECASE)
 
 
 def has_compose_file_name(path: str) -> bool:

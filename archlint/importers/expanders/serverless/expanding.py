@@ -1,0 +1,109 @@
+"""Finds the Serverless services of a repository, and expands each for the wanted stage."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from functools import partial
+
+from archlint.importers.expanders.serverless import compose
+from archlint.importers.expanders.serverless.files import DATA_SUFFIXES, FORM, is_a_service
+from archlint.importers.expanders.serverless.service import template_of
+from archlint.importers.expanders.serverless.stages import StageSigns, choose_stage, stage_signs
+from archlint.importers.expanders.serverless.variables import Composed, Service
+from archlint.importers.reading.extents import extent_of_values
+from archlint.importers.selection.gaps import Gap
+from archlint.importers.selection.repository import Repository
+from archlint.production.parts import SourceError, SourceFile
+from archlint.records import dataclass, replace
+
+
+@dataclass(frozen=True, slots=True)
+class _FoundService:
+    path: str
+    service: Service
+    signs: StageSigns
+
+
+def expand_services(repository: Repository, paths: Sequence[str], projects: Sequence[str]) -> Iterator[SourceFile]:
+    """Yield a template for each production service. `paths` are service files, and `projects` are Compose files."""
+    groups = [list(_services_of(repository, path)) for path in repository.select(projects, compose.FORM)]
+    composed = {found.path for group in groups for found in group}
+    # Selection compares neighbours, so it also gets the composed services.
+    standalone = [path for path in repository.select(paths, FORM) if path not in composed]
+    groups += (list(_open_service(repository, path)) for path in standalone)
+    neighbours = [found.signs for group in groups for found in group]
+    for group in groups:
+        own = [found.signs for found in group]
+        stage = choose_stage(repository.wanted, own, neighbours, repository.pipelines.stages)
+        for found in group:
+            with _skipping_on_error(repository, found.path, FORM):
+                yield _expand_service(repository, found, stage)
+    repository.claim((*paths, *projects))
+
+
+@contextmanager
+def _skipping_on_error(repository: Repository, path: str, form: str) -> Iterator[None]:
+    try:
+        yield
+    except SourceError as error:
+        repository.skip(Gap(path, form, str(error)))
+
+
+def _services_of(repository: Repository, path: str) -> Iterator[_FoundService]:
+    """Yield the services that a Compose file deploys, unless the configuration gives them another role."""
+    with _skipping_on_error(repository, path, compose.FORM):
+        project = Service(repository.open(path), partial(_open_input, repository, path))
+        for service_path, composed in compose.composed_services(repository, path, project):
+            if repository.allows(service_path, FORM):
+                repository.claim([service_path])
+                repository.uses([service_path])
+                yield from _open_service(repository, service_path, composed)
+        repository.deploys(path, compose.FORM)
+
+
+def _open_service(repository: Repository, path: str, composed: Composed | None = None) -> Iterator[_FoundService]:
+    """Yield the service at a path, or nothing if the file is of another tool or can't be read."""
+    with _skipping_on_error(repository, path, FORM):
+        file = repository.open(path)
+        if path.endswith(DATA_SUFFIXES) and is_a_service(file):
+            # The files of other stages are opened to choose the stage, and are no inputs.
+            service = Service(file, partial(_open_beside, repository, path), composed)
+            signs = stage_signs(service, repository.wanted, repository.files_in(posixpath.dirname(path), ".env.*"))
+            yield _FoundService(path, replace(service, open_file=partial(_open_input, repository, path)), signs)
+        elif composed:
+            raise SourceError(file.name, "it isn't a YAML or JSON file with `service` and `provider`")
+
+
+def _expand_service(repository: Repository, found: _FoundService, stage: str) -> SourceFile:
+    """Return the CloudFormation template of a service, and record what was read and left out."""
+    template, omissions = template_of(found.service, stage)
+    repository.deploys(found.path, FORM)
+    if not repository.inventory.taken:
+        repository.inventory.taken[repository.wanted.name] = None
+    for omission in omissions:
+        repository.skip(Gap(found.path, FORM, omission))
+    if omissions and (composed := found.service.composed):
+        lines = extent_of_values([composed.parameters, composed.project.document["stages"]])
+        repository.skip(Gap.in_lines(lines, f"{repository.shown(found.path)} was only partly read"))
+    return template
+
+
+def _path_beside(repository: Repository, path: str, name: str) -> str:
+    included_path = repository.resolve(posixpath.dirname(path), name)
+    if included_path is None:
+        raise SourceError(repository.shown(path), "an included file is outside the repository")
+    return included_path
+
+
+def _open_beside(repository: Repository, path: str, name: str) -> SourceFile:
+    return repository.open(_path_beside(repository, path, name))
+
+
+def _open_input(repository: Repository, path: str, name: str) -> SourceFile:
+    """Open a file that the file at `path` includes, and record it as an input of production."""
+    included_path = _path_beside(repository, path, name)
+    repository.claim([included_path])  # `Resources` alone look like a template
+    repository.add_inputs([included_path])
+    return repository.open(included_path)

@@ -1,0 +1,117 @@
+"""Finds how services spell the wanted stage, such as `prod`, `production` or `live`."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Collection, Iterator, Sequence
+
+from archlint.importers.expanders.serverless.variables import Service, Variables
+from archlint.importers.selection.environments import Wanted, read_path
+from archlint.production.parts import Part
+from archlint.records import dataclass
+
+_MARKER = "__stage__"
+_DEPLOYED_SECTIONS = ("provider", "functions", "resources", "stepFunctions")
+_WORD = re.compile(r"[A-Za-z]+")
+_IRRELEVANT = re.compile(r"#.*|NODE_ENV.*")
+
+
+@dataclass(frozen=True, slots=True)
+class StageSigns:
+    """The names that a service suggests for its stage, the strongest sign first."""
+
+    selecting: Collection[str]
+    """These select a value, a file or a condition."""
+    declared: Collection[str]
+    """These are in `provider.stage`, or name an `.env` file."""
+    mentioned: Collection[str]
+    """These are elsewhere in the file, and can only mean an environment. `live` can mean anything."""
+
+
+def stage_signs(service: Service, wanted: Wanted, paths: Sequence[str] = ()) -> StageSigns:
+    """Return the signs of a service's stage. `paths` are the files in its folder. Raises SourceError."""
+    document = service.document
+    probe = _Probe(service, wanted.spellings)
+    for section in _DEPLOYED_SECTIONS:
+        probe.selecting.update(_tested_names(probe.filled(document[section])))
+    probe.at(document, f"stages.{_MARKER}")
+    probe.at(document, f"params.{_MARKER}")
+    if service.composed:
+        probe.at(service.composed.project.document, f"stages.{_MARKER}")
+    declared = _WORD.findall(document.at("provider", "stage").text() or "")
+    declared += (path.partition(".env.")[2] for path in paths)
+    words = set(_WORD.findall(_IRRELEVANT.sub("", service.file.text))).intersection(wanted.spellings)
+    mentioned = {word for word in words if (label := read_path(word).label) and label.is_certain}
+    return StageSigns(probe.selecting, set(declared), mentioned)
+
+
+def choose_stage(
+    wanted: Wanted, own: Sequence[StageSigns], neighbours: Collection[StageSigns] = (), deployed: Collection[str] = ()
+) -> str:
+    """Return the stage of services that are deployed together. `deployed` are the stages that pipelines pass."""
+    if wanted.is_named_by(wanted.name):
+        return wanted.name
+    selecting = Counter(name for signs in own for name in signs.selecting)
+
+    def rank(name: str) -> tuple[int, ...]:
+        return (
+            selecting[name],
+            name in deployed,
+            any(name in signs.declared for signs in own),
+            # Services refer to each other by names that contain the stage.
+            any(name in signs.selecting or name in signs.declared for signs in neighbours),
+            any(name in signs.mentioned for signs in (*own, *neighbours)),
+        )
+
+    return max(wanted.spellings, key=rank)
+
+
+class _Probe(Variables):
+    """Resolves variables with a marker as the stage, and records which spellings would have found a key or file."""
+
+    def __init__(self, service: Service, spellings: Sequence[str]) -> None:
+        super().__init__(service, _MARKER)
+        self._spellings = spellings
+        self.selecting: set[str] = set()
+
+    def _child(self, part: Part, key: str) -> Part:
+        if _MARKER in key and part.is_mapping:
+            self.selecting.update(name for name in self._spellings if key.replace(_MARKER, name) in part.value)
+        return super()._child(part, key)
+
+    def _documents_in(self, path: str) -> Sequence[Part]:
+        if _MARKER not in path:
+            return super()._documents_in(path)
+        self.selecting.update(name for name in self._spellings if self._documents_in(path.replace(_MARKER, name)))
+        return ()
+
+
+def _tested_names(section: Part) -> Iterator[str]:
+    """Yield the texts that CloudFormation compares with the stage, and the keys that it looks up by the stage."""
+    parts = list(_descendants(section))
+    parameters = (item for part in parts for item in part["Parameters"].items())
+    aliases = {name for name, parameter in parameters if parameter["Default"].text() == _MARKER}
+    mappings = dict(item for part in parts for item in part["Mappings"].items())
+
+    def is_stage(part: Part) -> bool:
+        return _MARKER in (part.text(), part.first("Fn::Sub", "!Sub").text()) or (
+            part.first("Ref", "!Ref").text() in aliases
+        )
+
+    for part in parts:
+        operands = list(part.first("Fn::Equals", "!Equals").each())
+        if any(map(is_stage, operands)):
+            yield from filter(None, (operand.text() for operand in operands))
+        lookup = part.first("Fn::FindInMap", "!FindInMap")
+        mapping = mappings.get(lookup[0].text() or "")
+        if mapping and any(map(is_stage, lookup.each())):
+            yield from (key for level in _descendants(mapping) for key, _ in level.items())
+
+
+def _descendants(part: Part) -> Iterator[Part]:
+    """Yield the mappings at or below a part."""
+    if part.is_mapping:
+        yield part
+    for child in (*part.values(), *part.each()):
+        yield from _descendants(child)
