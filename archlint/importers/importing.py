@@ -30,6 +30,7 @@ from archlint.importers.drafting.validity import made_valid
 from archlint.importers.drafting.writing import commented
 from archlint.importers.reading.extents import extent_of_values
 from archlint.importers.reading.files import ParsedFile
+from archlint.importers.selection.copies import ONE_OFF_KIND
 from archlint.importers.selection.environments import PRODUCTION, Wanted, cluster_in, is_for_developers, kind_of
 from archlint.importers.selection.files import Files
 from archlint.importers.selection.gaps import Gap
@@ -304,10 +305,10 @@ def _collect_production(draft: Draft, search: Search) -> Production:
 
 
 def _twin_paths(production: Production) -> Iterator[Twin]:
-    """Yield pairs of the files, and of the overlays, of workloads that share a name."""
+    """Yield pairs of the files, and of the overlays, of lasting workloads that share a name."""
     for twin in production.twins:
         first = production.objects.find(*twin.name_of_all)
-        if first is not None and production.workload_at(first.address) is not None:
+        if first is not None and twin.kind != ONE_OFF_KIND and production.workload_at(first.address) is not None:
             yield first.origin.file.name, twin.origin.file.name
             yield from zip(first.target.roots[:1], twin.target.roots[:1], strict=False)
 

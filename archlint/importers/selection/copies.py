@@ -10,6 +10,9 @@ from archlint.importers.selection.environments import is_shared, read_path
 from archlint.importers.selection.evidence import Application, Built, PlainFile, ReleaseValues, RootModule, Workload
 from archlint.importers.selection.layout import Layout
 
+ONE_OFF_KIND = "Job"
+"""Unrelated folders often have a Job named `migrate` or `seed`, so such a name alone shows no copy."""
+
 
 def copied_roots(candidates: Candidates[str]) -> Found[str]:
     """Yield each root module next to the wanted one that deploys the same, with its name, such as `training`."""
@@ -106,6 +109,11 @@ class _Deployed:
         """Return the share of these workloads that is already deployed, or 0 if there are none."""
         return sum(self._is_deployed(*workload) for workload in workloads) / max(len(workloads), 1)
 
+    def is_repeated_by(self, workloads: Sequence[Workload]) -> bool:
+        """Return whether most of these workloads are already deployed, and not just the one-off ones."""
+        lasting = [(kind, name, namespace) for kind, name, namespace in workloads if kind != ONE_OFF_KIND]
+        return self.share_of(workloads) > 1 / 2 and self.share_of(lasting) > 0
+
     def _is_deployed(self, kind: str, name: str, namespace: str) -> bool:
         namespaces = self._namespaces.get((kind, name), set())
         return not namespaces.isdisjoint(("", namespace)) if namespace else bool(namespaces)
@@ -124,7 +132,7 @@ def copied_folders(candidates: Candidates[PlainFile]) -> Found[PlainFile]:
         name = posixpath.basename(folder)
         workloads = [] if is_shared(name) else [workload for file in files for workload in file.whole]
         deployed = by_parent.setdefault(posixpath.dirname(folder) if folder else "..", _Deployed())
-        if deployed.share_of(workloads) > 1 / 2:
+        if deployed.is_repeated_by(workloads):
             yield from ((file, name) for file in files)
         else:
             deployed.add(workloads)
@@ -143,7 +151,7 @@ def repeated_roots(candidates: Candidates[Built]) -> Found[Built]:
     first_roots: dict[tuple[str, str], str] = {}
     for root in candidates.left:
         # The importer reports duplicates in plain files.
-        if not root.is_plain and deployed.share_of(root.workloads) > 1 / 2:
+        if not root.is_plain and deployed.is_repeated_by(root.workloads):
             originals = (first_roots[kind, name] for kind, name, _ in root.workloads if (kind, name) in first_roots)
             layout.inventory.originals[layout.shown(root.path)] = sorted(map(layout.shown, set(originals)))
             yield root, ""

@@ -32,6 +32,10 @@ _INNER_STAGES = word_set("inner stage")
 _MAIN = word_set("main stage").union(_SPELLINGS[PRODUCTION])
 _BEFORE_PRODUCTION = re.compile(r"(?<![a-z])pre[-_](?=prod|prd|live)")
 _NEGATED = re.compile(r"(?<![a-z])(?:non|not|except|without|excluding)[-_.]?(?=(?:prod|production|prd|live)(?![a-z]))")
+_BRANCH_PHRASES = "|".join(word_list("feature branch")).replace(" ", "[-_]?")
+_STACK_WORDS = "|".join(word_list("word for a stack"))
+_FEATURE_BRANCH = re.compile(rf"(?:(?<![a-z])|(?=feature))(?:{_BRANCH_PHRASES})(?=(?:[-_.]?(?:{_STACK_WORDS}))*$)")
+"""Matches in `apifeaturebranch` and `pr-env-stack`, but not in `feature-branch-manager` or `gdpr-env`."""
 _ENDING = re.compile(r"(?:\.(?:ya?ml|json|tfvars|tf|hcl|toml|gotmpl|j2|erb|tpl|tmpl|auto))+$")
 _GLUED = word_list("glued environment")
 _HUMP = re.compile(r"(?<=[a-z0-9])(?=[A-Z])")
@@ -43,7 +47,7 @@ def words_of(name: str) -> tuple[str, ...]:
     """Split a file or folder name into lower-case words, without file endings such as `.yaml`."""
     if "Stack" in name or name.startswith("assembly-") or name.endswith(".template.json"):
         name = _HUMP.sub("-", name)  # the CDK names its files after classes: `ShopDevStack`
-    stem = _ENDING.sub("", name.lower())
+    stem = _FEATURE_BRANCH.sub("-featurebranch-", _ENDING.sub("", name.lower()))
     words = _WORD.findall(_NEGATED.sub("non", _BEFORE_PRODUCTION.sub("pre", stem)))
     return tuple(part for word in words for part in _split_glued_environment(word))
 

@@ -278,3 +278,25 @@ def test_each_rule_has_one_name_and_something_that_finds_it():
 def test_no_reader_names_a_rule():
     text = "".join(path.read_text() for path in SOURCE.rglob("*.py") if path.parent.name != "selection")
     assert set(re.findall(r'"([a-z]+-[a-z-]+)"', text)).isdisjoint(BY_NAME)
+
+
+@pytest.mark.parametrize("name", ["feature-branch", "FeatureBranchDeployment", "apifeaturebranches", "pr-env-stack"])
+def test_a_feature_branch_stack_is_another_environment(check, name):
+    files = {"main/a.yaml": A, f"{name}/b.yaml": B}
+    assert set(drafted(check, files, {})) == {"api"}
+    assert "billing" in drafted(check, files, {}, "--env", "feature-branch")
+
+
+@pytest.mark.parametrize("name", ["feature", "feature-store", "branches", "feature-branch-manager", "gdpr-env"])
+def test_a_product_named_for_features_or_branches_is_read(check, name):
+    assert set(drafted(check, {"store/a.yaml": A, f"{name}/b.yaml": B}, {})) == {"api", "billing"}
+
+
+@pytest.mark.parametrize("has_overlays", [False, True])
+@pytest.mark.parametrize(("kind", "others"), [("Job", []), ("Deployment", ["elm"])])
+def test_a_job_with_the_same_name_shows_no_second_production(check, has_overlays, kind, others):
+    text = A.replace("apps/v1\nkind: Deployment", "batch/v1\nkind: Job") if kind == "Job" else A
+    files = {"web/b.yaml": B, "ash/a.yaml": text, "elm/a.yaml": text}
+    if has_overlays:
+        files |= {f"{folder}/kustomization.yaml": overlay("a.yaml") for folder in ("ash", "elm")}
+    assert check(files)["inventory"]["other_environments"] == others
