@@ -20,6 +20,8 @@ class Inputs:
     values: Part
     origin: Origin
     is_rendered: bool = False
+    object_names: tuple[str, ...] = ()
+    """The names of the objects that a release renders."""
 
     @property
     def is_of_service(self) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Sequence
+from typing import TYPE_CHECKING
 
 from archlint.production.certainty import GUESS, Guess
 from archlint.production.charts import RenderedChart
@@ -18,6 +19,9 @@ from archlint.production.resources import Resource
 from archlint.production.values import Value
 from archlint.production.workloads import Selecting, Workload, services_of
 from archlint.records import dataclass, field
+
+if TYPE_CHECKING:
+    from archlint.production.provenance import Provenance
 
 WAY_THROUGH_CALLS = "x-archlint-calls"
 """The key of an object that a module of Terraform deploys. Its items stand at the calls, and at the module's block."""
@@ -102,6 +106,7 @@ class Production:
     _services: dict[Workload, list[Selecting]] | None = None
     _selected: dict[int, Sequence[Workload]] | None = None
     _workloads: dict[Address, Workload] | None = None
+    _tracers: dict[Address, Callable[[], Provenance]] = field(default_factory=dict)
 
     def add(self, other: Production) -> None:
         """Add the objects, workloads, resources, moves, references and inputs of another production to this one."""
@@ -118,6 +123,7 @@ class Production:
         self.hosts += other.hosts
         self.unrendered += other.unrendered
         self.inputs += other.inputs
+        self._tracers |= other._tracers
         self.variables += other.variables
 
     def in_all_clusters(self) -> list[Object]:
@@ -193,3 +199,11 @@ def deployed_names(production: Production) -> Iterator[str]:
         yield from (name for name, _ in address.modules)
     for workload in production.workloads:
         yield from (container["name"].text() or "" for container in workload.containers)
+
+
+def tracers_of(production: Production) -> dict[Address, Callable[[], Provenance]]:
+    """Return, for each resource, the function that gives the inputs of its unknown safeguards. Importers add them.
+
+    This is not a member, because the members of `Production` are part of the plugin API.
+    """
+    return production._tracers

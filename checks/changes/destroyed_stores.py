@@ -20,6 +20,7 @@ from archlint.checks.changes.losses import (
 from archlint.checks.changes.replacements import compared, replacing_edits, undecided_attributes
 from archlint.checks.summaries import fitting
 from archlint.plugin import WARNING, Remedy, Trait, Unknown, check, either
+from archlint.production.certainty import Guess
 from archlint.production.changes import Change, Revisions
 from archlint.production.edited_fields import EditedField
 from archlint.production.findings import FileFinding, key_in_file
@@ -122,7 +123,25 @@ def _findings_in_files(change: Change[Object | Resource], revisions: Revisions) 
         elif store is not None and new is not None and new.is_certain:
             yield from _edited_store_findings(old, new, store, revisions)
         elif store is not None:
-            raise Unknown(key_in_file("count" if old.address.format == TERRAFORM else "Condition", old.origin))
+            raise _unknown_condition(old)
+    elif isinstance(old, Resource) and not isinstance(new, Object):
+        is_undecided = old.guess is Guess.UNDECIDED
+        if is_undecided and _would_lose_data(old, new, change.is_renamed, revisions):
+            raise _unknown_condition(old)
+
+
+def _unknown_condition(resource: Resource) -> Unknown:
+    return Unknown(key_in_file("count" if resource.address.format == TERRAFORM else "Condition", resource.origin))
+
+
+def _would_lose_data(old: Resource, new: Resource | None, is_renamed: bool, revisions: Revisions) -> bool:
+    """Return whether the change deletes or replaces a store, assuming that it is deployed."""
+    store = store_at(old.address)
+    if store is None:
+        return False
+    if new is None or is_renamed:
+        return any(_deleted_store_findings(old, new, store, revisions))
+    return any(_replaced_store_findings(old, new, store, revisions))
 
 
 def _edited_store_findings(old: Resource, new: Resource, store: Store, revisions: Revisions) -> Iterator[FileFinding]:

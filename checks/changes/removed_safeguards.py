@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from archlint.checks.changes.differences import attribute
 from archlint.checks.changes.losses import DELETION, REPLACEMENT, is_on, policy_of, spelled, store_summary
 from archlint.plugin import WARNING, Trait, Unknown, check
+from archlint.production.certainty import Guess
 from archlint.production.changes import Change, Revisions
 from archlint.production.findings import FileFinding, key_in_file
 from archlint.production.parts import Origin
@@ -54,9 +55,11 @@ def safeguard_removed(change: Change[Resource], revisions: Revisions) -> Iterato
     if old is None or new is None or change.is_renamed:
         return
     store = store_at(new.address)
-    if store is None or not (old.is_certain and new.is_certain):
+    if store is None or Guess.UNREAD in (old.guess, new.guess):
         return
     if removed := dict(_removed_safeguards(old, new, store)):
+        if Guess.UNDECIDED in (old.guess, new.guess):
+            raise Unknown(*(key_in_file(name, origin) for name, origin in removed.items()))
         names = " and ".join(f"`{name}`" for name in removed)
         yield FileFinding(
             at=next(iter(removed.values())),

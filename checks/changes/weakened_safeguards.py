@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from archlint.checks.changes import guarded
+from archlint.checks.changes.unknown_safeguards import edited_unknown_safeguards
 from archlint.checks.changes.value_words import edit_in_words, key_in_words
 from archlint.checks.changes.weakenings import Weakening, gives, weakenings
 from archlint.checks.summaries import fitting
@@ -73,7 +74,8 @@ def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]
 
     It compares the evaluated values of all objects and resources, and the values passed to charts and modules outside
     the repository. A deleted line counts if its default is known. Each edited line gets one warning, or none if another
-    new warning already covers the edit.
+    new warning already covers the edit. If a safeguard is unknown in both revisions, an edit of anything that it is
+    computed from makes the verdict "Incomplete".
 
     Manifest fields are checked the same way. A safeguard that is removed from the manifest is treated as `none` or as a
     single replica, unless a new technology has it built in. If one component or call replaces another, the two are
@@ -150,8 +152,10 @@ def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     undecided = (
         weakening.value for weakening in all_weakenings if (weakening.address, weakening.safeguard) not in judged
     )
-    if unknown := sorted({key_in_file(value.keys[-1], value.before.origin) for value in undecided}):
-        raise Unknown(*unknown)
+    unknown = {key_in_file(value.keys[-1], value.before.origin) for value in undecided}
+    unknown.update(edited_unknown_safeguards(revisions))
+    if unknown:
+        raise Unknown(*sorted(unknown))
 
 
 def _weakening_finding(weakening: Weakening) -> FileFinding:

@@ -92,7 +92,7 @@ class Search:
                 named.append(file)
         if not files and not is_auto:
             self._note_how_to_export(importer, paths)
-        return Sources(list(files), folders, self.opened, self.inventory, named, searched)
+        return Sources(list(files), folders, self.opened, self.inventory, self._draft, named, searched)
 
     def record_unreadable(self) -> None:
         """Record in the inventory each fully searched folder, and its files in formats that cannot be read."""

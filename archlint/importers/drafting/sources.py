@@ -15,7 +15,7 @@ from archlint.importers.selection.files import Files
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.record import Inventory
 from archlint.importers.selection.repository import Repository
-from archlint.production.parts import SourceError, SourceFile
+from archlint.production.parts import Origin, SourceError, SourceFile
 from archlint.records import dataclass, field
 
 T = TypeVar("T")
@@ -29,6 +29,7 @@ class Sources:
     folders: tuple[str, ...]
     opened: Files
     inventory: Inventory
+    draft: Draft
     named: list[SourceFile] = field(default_factory=list)
     """Those of the files that were given by name, rather than found in a folder."""
     searched: list[Repository] = field(default_factory=list)
@@ -49,10 +50,16 @@ class Sources:
             others += (thing for member, thing in by_member.items() if member not in kept)
         return others
 
-    def skip(self, gap: Gap) -> None:
-        """Record a part of production that was not read. The gap's path is the name of a file."""
+    def skip(self, gap: Gap, note_at: Origin | None = None) -> None:
+        """Record a part of production that was not read. The gap's path is the name of a file.
+
+        Only a search that chooses production lists its gaps. Other imports get a note at `note_at` instead.
+        """
         tree = self.opened.tree
         self.inventory.add_gap(gap, tree.real(gap.path), tree)
+        if note_at and not any(repository.chooses for repository in self.searched):
+            message = f"skipped a {gap.form} because {gap.reason}. To include it, {gap.advice}"
+            self.draft.note(message, note_at, kind=f"skipped {gap.form}")
 
     def allows(self, file: SourceFile) -> bool:
         """Return whether the configuration allows reading a file that another file includes."""
@@ -63,8 +70,8 @@ class Sources:
 
         Raises SourceError if it is missing, or is outside the given folders or the repository of `file`.
         """
-        folder = os.path.dirname(file.path) if file.path is not None else ""
-        full_path = os.path.normpath(os.path.join(folder, with_slashes(path)))
+        folder = os.path.dirname(file.path or "")
+        full_path = _joined(folder, path)
         tree = self.opened.tree
         if all(why_outside(full_path, root, tree) for root in self.folders):
             raise SourceError(
@@ -76,6 +83,13 @@ class Sources:
             raise SourceError(file.name, f"`{path}` {reason}")
         return self.opened.regular(Path(full_path))
 
+    def path_beside(self, path: str, file: SourceFile) -> str | None:
+        """Return the full path of an existing file in the given folders, without opening it; otherwise None."""
+        full_path = _joined(os.path.dirname(file.path or ""), path)
+        tree = self.opened.tree
+        is_inside = not all(why_outside(full_path, root, tree) for root in self.folders)
+        return full_path if is_inside and tree.is_file(full_path) else None
+
     def path_of(self, file: SourceFile) -> str:
         """Return a file's path from the root of its repository, which is the same in each checkout."""
         if file.path is None:
@@ -84,6 +98,10 @@ class Sources:
         given_folder = next((folder for folder in self.folders if not why_outside(file.path, folder, tree)), None)
         root = root_of(os.path.dirname(file.path), given_folder, tree)
         return relative_path(tree.real(file.path), root)
+
+
+def _joined(folder: str, path: str) -> str:
+    return os.path.normpath(os.path.join(folder, with_slashes(path)))
 
 
 def report(draft: Draft, error: SourceError) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from archlint.production.certainty import GUESS, Guess
@@ -44,6 +44,8 @@ class Deployed(ExpandedFile):
     def __init__(self, template: SourceFile, parameters: Mapping[str, Part]) -> None:
         super().__init__(template, template.documents)
         self.parameters = parameters
+        self.variable_inputs: Mapping[Origin, Sequence[Part]] = {}
+        """For a template converted from another format: what the unresolved variables at each place may read."""
 
 
 def placed(value: Any, origin: Origin) -> Part:

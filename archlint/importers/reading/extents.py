@@ -39,6 +39,11 @@ def extent_of_files(paths: Iterable[str | None]) -> Extent:
     return frozenset((path, WHOLE_FILE) for path in paths if path)
 
 
+def extent_of_span(origin: Origin) -> Extent:
+    """Return the lines from the start of the origin to its end."""
+    return _extent(origin.file, range(_line_index(origin), origin.file.lines.position(origin.end)[0]))
+
+
 def extent_of_block(origin: Origin) -> Extent:
     """Return the line of the origin and the lines that are indented below it."""
     return _extent(origin.file, _block_range(origin.file.read_with(_lines_without_comments), _line_index(origin)))

@@ -10,8 +10,9 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
+from archlint.importers.reading.extents import Extent, extent_of_span
 from archlint.importers.reading.rewritten import Edit, read_edited
-from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Fields, Items, Part, SourceFile, Span
+from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Fields, Items, Origin, Part, SourceFile, Span
 
 TEMPLATE_ENDINGS = ("j2", "jinja", "jinja2", "erb", "tpl", "tmpl", "template", "gotmpl", "envsubst")
 """The suffixes that follow `.yaml` in the name of a template."""
@@ -32,8 +33,15 @@ def has_placeholders(text: str) -> bool:
 
 def read_template(file: SourceFile) -> tuple[Part, ...]:
     """Return the documents of a file, with `UNKNOWN` for each placeholder. Raises SourceError if it is not YAML."""
+    return read_template_with_gaps(file)[0]
+
+
+def read_template_with_gaps(file: SourceFile) -> tuple[tuple[Part, ...], Extent]:
+    """Return the documents like `read_template`, and the lines that conditions, loops and holes hide."""
     template = _Template(file.text)
+    hidden = [*template.dropped, *((hole, hole) for hole in template.holes)]
     documents = read_edited(file, template.edits)
+    whole: list[Span] = []
     ends = [part.value_origin.start for part in documents[1:]] + [len(file.text)]
     for part, end in zip(documents, ends, strict=False):
         starts = _child_starts(part.value)
@@ -41,7 +49,10 @@ def read_template(file: SourceFile) -> tuple[Part, ...]:
         start = part.value_origin.start
         blocks = [block for block in template.blocks if block not in enclosing and block[0] < end and start < block[1]]
         _mark_unknown(part.value, blocks, [hole for hole in template.holes if start < hole < end], set())
-    return documents
+        hidden += blocks
+        whole += enclosing
+    origins = (Origin(file, *span) for span in hidden if span not in whole)
+    return documents, frozenset().union(*map(extent_of_span, origins))
 
 
 def _placeholder_spans(text: str) -> Iterator[Span]:
@@ -79,6 +90,8 @@ class _Template:
         """Lines under a condition or in a loop."""
         self.holes: list[int] = []
         """Where lines may be added."""
+        self.dropped: list[Span] = []
+        """The branches after the first."""
         self._text = text
         self._open_blocks: list[tuple[int, int | None]] = []
         """The start of each block that has not ended, and of its second branch."""
@@ -110,6 +123,7 @@ class _Template:
         else:
             self._replace(branch, end, "")
             self.holes.append(branch)
+            self.dropped.append((branch, end))
 
     def _replace(self, start: int, end: int, text: str) -> None:
         """Add an edit that replaces a span with `text`, and absorb the earlier edits that overlap the span."""

@@ -32,7 +32,7 @@ class Candidate:
 class Named(Candidate):
     """A path, and what refers to it: an overlay that is read, or only something that is not read."""
 
-    by: Literal["overlay", "other overlays", "other environments", "templates of charts"]
+    by: Literal["overlay", "unused overlay", "other overlays", "other environments", "templates of charts"]
 
 
 @dataclass(frozen=True, eq=False)

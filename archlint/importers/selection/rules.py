@@ -157,6 +157,8 @@ RULES = (
          finds=each(seen.Named, lambda _, chart: chart.by == "templates of charts")),
     Rule("base-of-others", "alternative", "unused", "A base used only by other environments' overlays",
          "no overlay in this environment uses it", finds=each(seen.Named, lambda _, base: base.by == "other overlays")),
+    Rule("base-of-unused", "alternative", "unused", "A base used only by overlays that nothing applies",
+         "no application deploys its overlay", finds=each(seen.Named, lambda _, base: base.by == "unused overlay")),
     Rule("same-workloads", "alternative", _OTHER, "A folder that duplicates most of a sibling folder's workloads",
          finds=among(seen.PlainFile, copies.copied_folders)),
     Rule("built-already", "alternative", "unused",

@@ -9,6 +9,7 @@ from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.plugin import INFO, Trait
+from archlint.production.certainty import Guess
 from archlint.production.findings import key_and_file
 from archlint.records import replace
 
@@ -33,6 +34,7 @@ def doubts_of(comparison: Compared) -> Iterator[FileVerdict]:
     yield from _lost_verdicts(comparison.report)
     yield from _unknown_values(comparison.after.report)
     yield from _unevaluated_cuts(comparison.report)
+    yield from _changes_of_undecided_resources(comparison)
 
 
 def _lost_verdicts(report: Report) -> Iterator[FileVerdict]:
@@ -64,3 +66,17 @@ def _unevaluated_cuts(report: Report) -> Iterator[FileVerdict]:
             file = finding.edits[0].file if finding.edits else finding.file
             reason = f"{finding.summary}, and archlint can't predict the impact"
             yield FileVerdict(file, "not-judged", reason, f"review it manually (see `archlint explain {finding.code}`)")
+
+
+def _changes_of_undecided_resources(comparison: Compared) -> Iterator[FileVerdict]:
+    """Yield "not judged" for each risky change that is only information because its resource may not be deployed."""
+    report = comparison.report
+    codes = report.codes_visiting(*CHANGE_SUBJECTS)
+    doubted = [finding for finding in report.unsuppressed if finding.is_doubted and finding.code in codes]
+    for draft in comparison.after.drafts.values() if doubted else ():
+        guesses = draft.production.guesses()
+        for finding in doubted:
+            if finding.address and guesses.get(finding.address) is Guess.UNDECIDED:
+                file = finding.edits[0].file if finding.edits else finding.file
+                reason = f"{finding.summary}, but {Guess.UNDECIDED}"
+                yield FileVerdict(file, "not-judged", reason, "set that value, or review the change manually")

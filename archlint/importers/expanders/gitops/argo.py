@@ -56,7 +56,7 @@ def _build(application: Resource, source: Part, cluster: Cluster) -> Build:
     has_kustomization = folder is not None and workspace.builder.kustomization(folder)
     if source["plugin"].is_mapping and not has_kustomization:
         if folder is None or folder not in workspace.charts.folders:
-            cluster.skip_declaration(source["plugin"], FORM, "archlint doesn't run plugins", _RENDER_ADVICE)
+            cluster.skip_declaration(source["plugin"], FORM, "archlint doesn't run plugins", _RENDER_ADVICE, folder)
         elif not workspace.repository.inventory.choice.values:
             workspace.repository.judge([PluginChart(folder, CHART)])
     if folder in workspace.charts.folders and _has_incomplete_values_name(source["helm"], folder, cluster):
@@ -69,7 +69,7 @@ def _build(application: Resource, source: Part, cluster: Cluster) -> Build:
         cluster.skip_declaration(source["path"], FORM, "its path is not in this repository", OTHER_REPOSITORY_ADVICE)
         return Build()
     if any(path.endswith(".jsonnet") for path in workspace.repository.files_in(folder)) and not has_kustomization:
-        cluster.skip_declaration(source["path"], FORM, "archlint doesn't evaluate Jsonnet", _RENDER_ADVICE)
+        cluster.skip_declaration(source["path"], FORM, "archlint doesn't evaluate Jsonnet", _RENDER_ADVICE, folder)
     options = source["directory"]
     included, excluded = ((options[key].text() or "").strip("{}").split(",") for key in ("include", "exclude"))
     build = workspace.directory(

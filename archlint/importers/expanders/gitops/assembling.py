@@ -52,7 +52,8 @@ def assemble(
     for root in kept:
         cluster = roots[root]
         repository.production.inputs += cluster.inputs
-        for gap in cluster.gaps:
+        template_gaps = filter(None, map(workspace.builder.manifests.template_gaps.get, cluster.paths))
+        for gap in (*cluster.gaps, *template_gaps):
             repository.skip(gap)
         referenced = (path for folder in cluster.paths for path in references.get(folder, ()))
         # Only files: a kustomization also names addresses, which may hold a token.

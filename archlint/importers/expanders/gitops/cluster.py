@@ -6,14 +6,16 @@ from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.helm.releases import Release
 from archlint.importers.expanders.kustomize.build import Build
 from archlint.importers.expanders.kustomize.resources import Resource, is_plain
-from archlint.importers.reading.extents import extent_of_declaration
+from archlint.importers.reading.extents import extent_of_declaration, extent_of_files
 from archlint.importers.selection.gaps import Gap
+from archlint.knowledge.words import word_list
 from archlint.production.certainty import is_certain
 from archlint.production.inputs import Inputs
 from archlint.production.parts import Part
 from archlint.records import replace
 
 Identity = tuple[str, str, str, str]
+_GENERATOR_SOURCES = (".libsonnet", ".cue")
 IN_CLUSTER = "in-cluster"
 """The name that Argo CD gives to the cluster in which it runs."""
 
@@ -112,7 +114,14 @@ class Cluster:
         """Return the repository path of the file that a value is from."""
         return self.workspace.repository.path_of(part.file)
 
-    def skip_declaration(self, part: Part, form: str, reason: str, advice: str = "") -> None:
-        """Record a gap: what `part` declares could not be read, for this reason."""
-        lines = extent_of_declaration(part.origin)
+    def skip_declaration(self, part: Part, form: str, reason: str, advice: str = "", folder: str | None = None) -> None:
+        """Record a gap: what `part` declares could not be read. It is generated from the files in `folder`."""
+        repository = self.workspace.repository
+        read = self.workspace.builder.manifests.has_objects
+        paths = () if folder is None else repository.below(folder)
+        endings = (*word_list("ending of a deployment file"), *_GENERATOR_SOURCES)
+        files = extent_of_files(
+            repository.location(path) for path in paths if path.endswith(endings) and not read(path)
+        )
+        lines = extent_of_declaration(part.origin) | files
         self.gaps[Gap(self.path_of(part), form, reason, advice, fed_by=lines)] = None

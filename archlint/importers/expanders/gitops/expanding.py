@@ -93,7 +93,11 @@ class Expansion:
             path for cluster in self._all_clusters() for path in cluster.paths if path != cluster.root
         )
         bases = sorted(roots.included.intersection(roots.references) - self._reached - set(chosen))
-        self._repository.keep(Named(folder, OVERLAY, "other overlays") for folder in bases)
+        of_this_environment = set(roots.closure(chosen))
+        self._repository.keep(
+            Named(folder, OVERLAY, "unused overlay" if folder in of_this_environment else "other overlays")
+            for folder in bases
+        )
 
     def _all_clusters(self) -> list[Cluster]:
         return [cluster for clusters in self._clusters.values() for cluster in clusters]

@@ -10,13 +10,20 @@ from functools import partial
 
 from archlint.files.store import digest
 from archlint.importers.expanders.hcl import MODULE_FILES, STACK_FILE, UNIT_FILES
-from archlint.importers.expanders.hcl.addresses import conditional_blocks, hidden_addresses, imports_in, moves_in
+from archlint.importers.expanders.hcl.addresses import (
+    address_of,
+    conditional_blocks,
+    hidden_addresses,
+    imports_in,
+    moves_in,
+)
 from archlint.importers.expanders.hcl.deployment import PLAN_ADVICE
 from archlint.importers.expanders.hcl.inputs import inputs_in, inputs_of_unit, variables_of
 from archlint.importers.expanders.hcl.instances import Instance
 from archlint.importers.expanders.hcl.language.limits import Budget, LimitError, Share
 from archlint.importers.expanders.hcl.language.values import walk_values
 from archlint.importers.expanders.hcl.modules import Modules
+from archlint.importers.expanders.hcl.provenance import feeds_of, provenance_of, provenance_of_arguments
 from archlint.importers.expanders.hcl.providers import min_major_version, provider_setting_by_instance
 from archlint.importers.expanders.hcl.resources import Evaluated, evaluated, is_needed
 from archlint.importers.expanders.hcl.root_scopes import UNIT, RootScopes, Survey
@@ -25,13 +32,15 @@ from archlint.importers.expanders.hcl.scope import Call, Scope
 from archlint.importers.expanders.hcl.side_by_side import wanted_members
 from archlint.importers.expanders.hcl.undeclared import report_undeclared
 from archlint.importers.expanders.hcl.undrafted import is_undrafted
-from archlint.importers.reading.extents import Extent, extent_of_block
+from archlint.importers.reading.extents import Extent, extent_of_block, extent_of_span
 from archlint.importers.selection.evidence import RootModule
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.isolation import in_isolation
 from archlint.importers.selection.repository import Repository
 from archlint.production.identity import TERRAFORM, Address, Move
 from archlint.production.inputs import Inputs, RootVariables
+from archlint.production.model import tracers_of
+from archlint.production.provenance import Feed, Provenance
 from archlint.records import dataclass, field
 
 _EXTRA_STACK_FRAMES = 6_000
@@ -49,6 +58,7 @@ class _Outcome:
     conditional: list[Address] = field(default_factory=list)
     inputs: list[Inputs] = field(default_factory=list)
     variables: list[RootVariables] = field(default_factory=list)
+    provenance: dict[Address, Provenance] = field(default_factory=dict)
     exceeded: list[str] = field(default_factory=list)
     steps: int = 0
 
@@ -97,7 +107,7 @@ def _resources_of_root(folder: str, roots: Roots, survey_key: str) -> list[Evalu
     """Return the resources of one root module, from the cache if possible, and record its other results."""
     repository, budget, share = roots.repository, roots.budget, roots.budget.next_share()
     expand = partial(_outcome, folder, roots.survey, share)
-    kinds = _Outcome, Evaluated, Move, Address, Inputs, RootVariables
+    kinds = _Outcome, Evaluated, Move, Address, Inputs, RootVariables, Feed
     outcome = in_isolation(repository, folder, ("root", survey_key, share), expand, kinds) or expand(repository)
     budget.spend(outcome.steps)
     repository.production.moves += outcome.moves
@@ -106,6 +116,8 @@ def _resources_of_root(folder: str, roots: Roots, survey_key: str) -> list[Evalu
     repository.production.conditional += outcome.conditional
     repository.production.inputs += outcome.inputs
     repository.production.variables += outcome.variables
+    for address, provenance in outcome.provenance.items():
+        tracers_of(repository.production)[address] = provenance.copy
     if exceeded := dict.fromkeys((*budget.exceeded, *outcome.exceeded)):
         repository.production.hidden.append(Address(TERRAFORM, folder))
     for reason in exceeded:
@@ -137,6 +149,8 @@ def _evaluate_root(folder: str, survey: Survey, share: Share, repository: Reposi
             unit = scopes.configuration(folder)
             if unit.source.origin is not None:
                 outcome.inputs.append(inputs_of_unit(unit.inputs, folder, unit.source.origin))
+                provenance = provenance_of_arguments("", unit.inputs, unit.source.origin)
+                outcome.provenance[Address(TERRAFORM, folder)] = provenance
     except LimitError as error:
         budget.exceeded[str(error)] = None
     except RecursionError:
@@ -167,6 +181,9 @@ def _add_scope(outcome: _Outcome, scope: Scope, folder: str) -> None:
     outcome.inputs += inputs_in(members, folder)
     if not (scope.is_stand_in or scope.module.faults):
         outcome.variables.append(variables_of(scope, folder))
+    for instance in instances:
+        if instance.block.type == "resource" and (provenance := provenance_of(instance)):
+            outcome.provenance[address_of(instance, folder)] = provenance
 
 
 def _instances_among(members: Iterable[Instance | Call], root: Scope) -> Iterator[Instance]:
@@ -195,6 +212,8 @@ def _report_undrafted(instances: Iterable[Instance], repository: Repository) -> 
 
 def _extent_of(member: Instance | Call) -> Extent:
     """Return the lines of a member's block, and of the variables and locals that it takes its values from."""
-    values = walk_values(map(member.body.get, member.body.names()))
+    values = list(walk_values(map(member.body.get, member.body.names())))
     origins = {value.origin for value in values if value.origin}
-    return extent_of_block(member.origin).union(*map(extent_of_block, origins))
+    feeds = feeds_of((value for value in values if value.is_unknown), member.origin)
+    feeding_lines = (extent_of_span(feed.origin) for feed in feeds)
+    return extent_of_block(member.origin).union(*map(extent_of_block, origins), *feeding_lines)

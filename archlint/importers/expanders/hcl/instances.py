@@ -17,6 +17,7 @@ from archlint.importers.expanders.hcl.language.values import (
     NOT_KNOWN,
     NULL,
     BlockMap,
+    Derivation,
     EvaluationError,
     Lazy,
     OpenMap,
@@ -29,7 +30,7 @@ from archlint.importers.expanders.hcl.language.values import (
     unknown_from,
 )
 from archlint.production.parts import Origin
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
 
 _STEPS_PER_COPY = 100
 _ALL_ATTRIBUTES = "all_attributes"
@@ -44,6 +45,8 @@ class Copy:
     key: int | str | None = None
     names: Names = NO_NAMES
     is_certain: bool = True
+    unknown_count: Value | None = None
+    """The value of `count` or `for_each`, if the copy is not certain."""
 
 
 class ModuleEvaluator(FileReader):
@@ -76,6 +79,8 @@ def copies_of(block: Block, evaluator: Evaluator) -> list[Copy]:
     else:
         copies = [Copy(label, is_certain=not block.is_open)]
     evaluator.budget.spend(len(copies) * _STEPS_PER_COPY)
+    if repetition := block.attributes.get("count") or block.attributes.get("for_each"):
+        return [copy if copy.is_certain else replace(copy, unknown_count=evaluator.once(repetition)) for copy in copies]
     return copies
 
 
@@ -143,7 +148,8 @@ class Instance(Lazy):
 
     def computed(self, name: str) -> Value:
         """Return the unknown value of an attribute that the provider sets, linked to this instance."""
-        return Value(Unknown(f"${{{self.id}.{name if name.isidentifier() else 'id'}}}"), None, (self.id,))
+        text = f"${{{self.id}.{name if name.isidentifier() else 'id'}}}"
+        return Value(Unknown(text, derivation=Derivation(name, (self.value,))), None, (self.id,))
 
     def get(self, name: str) -> Value:
         """Return an attribute as other expressions see it, linked to this instance. It is unknown if it is not set."""
@@ -180,6 +186,11 @@ class Body:
         """Return whether the block may have attributes that are not known."""
         return self._block.is_open or isinstance(self._extra_attributes, OpenMap)
 
+    @property
+    def evaluated(self) -> dict[str, Value]:
+        """Return the attributes and nested blocks that were evaluated so far."""
+        return dict(self._values)
+
     def names(self) -> list[str]:
         """Return the names of the block's attributes and the types of its nested blocks."""
         names = (*self._block.attributes, *map(_type_of, self._block.blocks), *self._extra_attributes)
@@ -211,7 +222,7 @@ class Body:
             return self._extra_attributes.get(name, NOT_KNOWN if self.is_open else NULL)
         items = [item for block in blocks for item in self._block_values(block)]
         if items and all(item.is_unknown for item in items):
-            return unknown_from(*items).at(blocks[0].origin)
+            return unknown_from(*items).at(blocks[0].origin).derived("", candidates=items)
         return Value(items, blocks[0].origin) if items else NULL
 
     def _block_values(self, block: Block) -> Iterator[Value]:
@@ -226,7 +237,8 @@ class Body:
         source = self._evaluator.value_of(for_each, self._names) if for_each else NOT_KNOWN
         for key, item in _for_each_pairs(source, self._evaluator, has_numbers=True):
             value = self._block_as_map(content, {**self._names, name: Value({"key": key, "value": item})})
-            yield value if isinstance(source.data, list) or not key.is_unknown else unknown_from(value)
+            is_certain = isinstance(source.data, list) or not key.is_unknown
+            yield value if is_certain else unknown_from(value).derived("dynamic", source, candidates=[value])
 
     def _block_as_map(self, block: Block, names: Names) -> Value:
         """Return the attributes and nested blocks of a block as a map, evaluated with these names."""

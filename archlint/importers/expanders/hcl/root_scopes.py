@@ -153,10 +153,15 @@ class RootScopes:
             )
             return None
         set_by_pipelines = {
-            name: NOT_KNOWN for name in self.survey.passed if name in module.variables and not names_environment(name)
+            name: NOT_KNOWN.derived("var", Value(name))
+            for name in self.survey.passed
+            if name in module.variables and not names_environment(name)
         }
         values = layered([set_by_pipelines, values, self._var_file_values or {}])
-        inputs = Inputs({name: partial(values.__getitem__, name) for name in values}, isinstance(values, OpenMap))
+        sources = self.configuration(folder).written_inputs if folder in self.survey.units else ()
+        inputs = Inputs(
+            {name: partial(values.__getitem__, name) for name in values}, isinstance(values, OpenMap), sources
+        )
         folders = (folder,) if module.folder is None else (module.folder, folder)
         source = self.configuration(folder).source.origin if folder in self.survey.units else None
         origin = source if source is not None and source.file is file else Origin(file, 0, 0)

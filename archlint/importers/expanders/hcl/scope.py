@@ -39,6 +39,8 @@ class Inputs:
 
     values: Mapping[str, Callable[[], Value]]
     is_open: bool = False
+    sources: tuple[Value, ...] = ()
+    """The maps that further inputs may come from."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -181,8 +183,13 @@ class Scope(ModuleEvaluator):
             return self.deployment.environment.name
         if self.inputs.is_open or default is None:
             is_left_out = self.module.folder is None and not self.inputs.is_open and not block.labels
-            return NULL if is_left_out else NOT_KNOWN.at(block.origin)
+            return NULL if is_left_out else self._unknown_input(name, default).at(block.origin)
         return self.deployment.environment.instead_of(self.once(default)) if is_environment else self.once(default)
+
+    def _unknown_input(self, name: str, default: Attribute | None) -> Value:
+        """Return the value of a variable that is set elsewhere, or else has its default."""
+        given = NOT_KNOWN.derived("var", candidates=self.inputs.sources, key=Value(name))
+        return given.derived("", candidates=[given, self.once(default)]) if default else given
 
     def _converted(self, type: Attribute, value: Value) -> Value:
         """Return a value converted to a variable's type, or unchanged if it does not fit."""

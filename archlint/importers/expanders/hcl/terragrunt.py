@@ -87,6 +87,11 @@ class Configuration(FileReader):
             inputs = OpenMap()
         return _deeply_merged(inputs, own_inputs) if is_deep else layered([inputs, own_inputs])
 
+    @property
+    def written_inputs(self) -> tuple[Value, ...]:
+        """Return the `inputs` of the included files and of this one, before they are merged."""
+        return tuple(file._attribute(file.body, "inputs") for file in (*self.included, self))
+
     def variable_files(self) -> Iterator[dict[str, Value]]:
         """Yield the values of each variable file that `extra_arguments` names."""
         for file, settings in self._blocks("terraform"):

@@ -29,6 +29,7 @@ from archlint.production.charts import FORMER_NAMES, RELEASE, RenderedChart
 from archlint.production.identity import Address
 from archlint.production.inputs import HELM, Inputs
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part
+from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.importers.expanders.helm.interpreter import Templates
@@ -283,7 +284,8 @@ class Charts:
         editable_values = layers if chart.anchor else [chart.values, *layers]
         is_rendered = not (outcome.lost or outcome.misses_helper)
         inputs += (_inputs(release, absent.values, dependency=absent.key) for absent in rendering.absent)
-        inputs.append(_inputs(release, values, is_rendered=is_rendered))
+        names = tuple(document["metadata"]["name"].text() or "" for document in objects)
+        inputs.append(replace(_inputs(release, values, is_rendered=is_rendered), object_names=names))
         if is_rendered:
             self._record_rendered_chart(chart, editable_values, values, objects)
         else:

@@ -20,6 +20,7 @@ BUILD_ADVICE = "pass the output of `kustomize build` to `--from kubernetes`"
 _GROUPS = {"Deployment": "apps", "StatefulSet": "apps", "DaemonSet": "apps", "CronJob": "batch", "Job": "batch"}
 _OPTION_TO_CHANGE = {"metadata/name": "allowNameChange", "kind": "allowKindChange"}
 REMOTE_BASE = "remote base"
+PLUGIN = "Kustomize plug-in"
 
 
 @dataclass(slots=True)
@@ -74,11 +75,11 @@ class Build:
         self.gaps[gap] = None
         self.is_partial = True
 
-    def _record_patch_of_remote_base(self, patch: Part) -> None:
-        """Record the lines of a patch as input of the unread remote base, if the build has one."""
+    def _record_patch_of_unread_object(self, patch: Part) -> None:
+        """Record the lines of a patch as input of a remote base or plugin, if the build has one."""
         # The effect of a patch on an object that was not read is not known.
-        if remote := next((gap for gap in self.gaps if gap.form == REMOTE_BASE), None):
-            self.gaps[replace(remote, fed_by=extent_of_values([patch]))] = None
+        if unread := next((gap for gap in self.gaps if gap.form in (REMOTE_BASE, PLUGIN)), None):
+            self.gaps[replace(unread, fed_by=extent_of_values([patch]))] = None
 
     def doubt(self, *, replicas: bool) -> None:
         """Mark the fields that workloads leave out as unknown, after a change that could not be read.
@@ -87,7 +88,7 @@ class Build:
         """
         for index, resource in enumerate(self.resources):
             if (spec := resource.part["spec"])["template"].is_mapping:
-                spec = with_entry(spec, "replicas", spec.with_value(UNKNOWN)) if replicas else spec
+                spec = with_entry(spec, "replicas", spec["replicas"].with_value(UNKNOWN)) if replicas else spec
                 self.resources[index] = resource.with_part(with_entry(resource.part, "spec", _with_open_mappings(spec)))
 
     def patch(self, patch: Part, entry: Part) -> bool:
@@ -101,7 +102,7 @@ class Build:
         else:
             chosen = list(filter(None, [named_like(patch, self.resources)]))
         if not chosen and self.is_partial:
-            self._record_patch_of_remote_base(patch)
+            self._record_patch_of_unread_object(patch)
             chosen = self._assume_target(patch, target)
         patched = {resource: self._patched(resource, patch, entry["options"]) for resource in chosen}
         self.resources = [survivor for resource in self.resources if (survivor := patched.get(resource, resource))]

@@ -10,7 +10,7 @@ from typing import Protocol
 from archlint.importers.expanders.helm.elsewhere import open_mapping
 from archlint.importers.expanders.helm.releases import Charts, Release
 from archlint.importers.expanders.kustomize import replacements, transformers
-from archlint.importers.expanders.kustomize.build import BUILD_ADVICE, REMOTE_BASE, Build
+from archlint.importers.expanders.kustomize.build import BUILD_ADVICE, PLUGIN, REMOTE_BASE, Build
 from archlint.importers.expanders.kustomize.editing import with_entry
 from archlint.importers.expanders.kustomize.generators import generate
 from archlint.importers.expanders.kustomize.keys import with_canonical_keys
@@ -18,7 +18,7 @@ from archlint.importers.expanders.kustomize.manifests import Manifests
 from archlint.importers.expanders.kustomize.references import follow_names
 from archlint.importers.expanders.kustomize.resources import KUSTOMIZATION_NAMES, Resource, is_plain
 from archlint.importers.reading.expanded import placed
-from archlint.importers.reading.extents import extent_of_block
+from archlint.importers.reading.extents import extent_of_block, extent_of_files, extent_of_values
 from archlint.importers.reading.rewritten import embedded
 from archlint.importers.selection.gaps import Gap
 from archlint.production.certainty import is_certain
@@ -304,9 +304,9 @@ class Layer:
             else:
                 configurations = list(self._inline_or_file_documents(entry))
             for part in configurations:
-                self._run_plug_in(part, key)
+                self._run_plug_in(part, key, entry)
 
-    def _run_plug_in(self, part: Part, key: str) -> None:
+    def _run_plug_in(self, part: Part, key: str, listed_at: Part) -> None:
         """Apply the configuration of a built-in plug-in. For any other that may affect workloads, record a gap."""
         kind = part["kind"].text() or ""
         if kind in _BUILT_IN:
@@ -317,9 +317,22 @@ class Layer:
             for entry in filter(None, map(part.__getitem__, keys.split()) if keys else [settings]):
                 self.apply(placed({field: entry if entry.is_list else [entry]}, part.origin))
         elif not (transformers.run(self._build, part) or any(word in kind.lower() for word in _HARMLESS)):
-            self._build.lacks(Gap(self._path, "Kustomize plug-in", "archlint doesn't run plugins", BUILD_ADVICE))
+            # Any field of the kustomization may change the objects that a generator makes.
+            kustomization = [self._repository.location(self._path)] if key == "generators" else []
+            lines = extent_of_values([listed_at, part]) | extent_of_files([*kustomization, *self._files_named_in(part)])
+            reason = "archlint doesn't run plugins"
+            self._build.lacks(Gap(self._path, PLUGIN, reason, BUILD_ADVICE, fed_by=lines))
             if key == "transformers":
                 self._build.doubt(replicas=True)
+
+    def _files_named_in(self, part: Part) -> Iterator[str]:
+        """Yield the absolute path of each file that a value in a plugin's configuration names."""
+        text = part.text()
+        path = self._repository.resolve(self._folder, text) if text else None
+        if path and self._repository.is_file(path):
+            yield self._repository.location(path)
+        for child in (*part.values(), *part.each()):
+            yield from self._files_named_in(child)
 
     def _render_chart(self, entry: Part, spec: Part) -> None:
         """Render the Helm chart of a `helmCharts` entry and add its objects to the build."""

@@ -8,11 +8,13 @@ from collections.abc import Iterable, Iterator
 from archlint.importers.expanders.kustomize.build import BUILD_ADVICE
 from archlint.importers.expanders.kustomize.editing import mapped
 from archlint.importers.expanders.kustomize.openshift import TEMPLATE, expand_template
-from archlint.importers.reading.placeholders import has_placeholders, read_template
+from archlint.importers.reading.extents import Extent
+from archlint.importers.reading.placeholders import has_placeholders, read_template_with_gaps
 from archlint.importers.reading.rewritten import read_edited
 from archlint.importers.reading.yaml_tree import read_yaml
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
+from archlint.production.objects import is_object
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part, SourceError, SourceFile, SyntaxFault
 
 _OWN_TEMPLATES = re.compile(r"argoproj\.io/|\.fluxcd\.io/|^\s?kind: (?:Kustomization|Component)\b", re.MULTILINE)
@@ -29,6 +31,8 @@ class Manifests:
         self._documents: dict[str, tuple[Part, ...] | None] = {}
         self.errors: dict[str, SourceError] = {}
         """Why files are no YAML."""
+        self.template_gaps: dict[str, Gap] = {}
+        """By path: the lines that the conditions and loops of a template engine hide."""
 
     def documents(self, path: str) -> tuple[Part, ...] | None:
         """Return the documents of a file, or None if it is missing or not YAML even without its placeholders."""
@@ -51,6 +55,9 @@ class Manifests:
         is_broken = isinstance(error, SyntaxFault) and not has_placeholders(file.text)
         return Gap(path, form, error.cause, "" if is_broken else BUILD_ADVICE, is_broken)
 
+    def has_objects(self, path: str) -> bool:
+        return path.endswith((".yaml", ".yml", ".json")) and any(map(is_object, self.documents(path) or ()))
+
     def first(self, path: str) -> Part | None:
         """Return the first document of a file, or None if it has none or cannot be read."""
         return next(iter(self.documents(path) or ()), None)
@@ -58,7 +65,11 @@ class Manifests:
     def _parse(self, path: str, file: SourceFile) -> tuple[Part, ...]:
         """Return the documents of a file, with OpenShift templates expanded into their objects."""
         if not TEMPLATE.search(file.text):
-            return file.read_with(_parse_with_placeholders)
+            documents, hidden = file.read_with(_parse_with_placeholders)
+            if hidden:
+                reason = "archlint doesn't evaluate its conditions and loops"
+                self.template_gaps[path] = Gap.in_lines(hidden, reason, "render it and check the output")
+            return documents
         return tuple(item for document in file.documents for item in expand_template(document, path, self.repository))
 
     def _without_sops_values(self, path: str, documents: tuple[Part, ...]) -> tuple[Part, ...]:
@@ -73,22 +84,22 @@ def _unknown_if_encrypted(_: str, part: Part) -> Part:
     return part.with_value(UNKNOWN) if (part.text() or "").startswith("ENC[") else part
 
 
-def _parse_with_placeholders(file: SourceFile) -> tuple[Part, ...]:
-    """Return the documents of a file, with the placeholders of ytt and of template engines made unknown."""
+def _parse_with_placeholders(file: SourceFile) -> tuple[tuple[Part, ...], Extent]:
+    """Return a file's documents with the placeholders of ytt and template engines made unknown, and hidden lines."""
     if "#@" in file.text and (edits := [(*match.span(), UNKNOWN_TEXT) for match in _YTT_VALUE.finditer(file.text)]):
-        return read_edited(file, edits)
+        return read_edited(file, edits), frozenset()
     if not has_placeholders(file.text):
-        return file.documents
+        return file.documents, frozenset()
     try:
         plain = read_yaml(file)
     except SourceError:
-        return read_template(file)
+        return read_template_with_gaps(file)
     if _OWN_TEMPLATES.search(file.text) and not any(map(_has_bare_placeholder, plain)):
-        return plain
+        return plain, frozenset()
     try:
-        return read_template(file)
+        return read_template_with_gaps(file)
     except SourceError:
-        return plain
+        return plain, frozenset()
 
 
 def _has_bare_placeholder(part: Part) -> bool:

@@ -120,11 +120,16 @@ def _state_component(resource: Resource, component: Component, cloud: Cloud) -> 
         component.state("technology", slug, resource.origin)
 
 
+def is_unsupported(type: str) -> bool:
+    """Return whether no importer understands a resource type that may be a component of the system."""
+    return type not in KINDS and type not in RELATIONS and is_worth_a_note(type)
+
+
 def _note_unknown_types(cloud: Cloud, draft: Draft) -> None:
     """Add one note for each resource type that may matter and is not understood."""
     unknown: dict[str, list[Resource]] = {}
     for resource in cloud:
-        if resource.type not in KINDS and resource.type not in RELATIONS and is_worth_a_note(resource.type):
+        if is_unsupported(resource.type):
             unknown.setdefault(resource.type, []).append(resource)
     for type, resources in sorted(unknown.items()):
         labels = [resource.label for resource in resources]

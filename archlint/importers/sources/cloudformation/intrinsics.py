@@ -18,7 +18,7 @@ NOTHING = object()
 
 MAX_DEPTH = 60
 MAX_TEXT = 1024 * 1024
-_PLACEHOLDER = re.compile(r"\$\{(!?)([^${}]*)\}")
+PLACEHOLDER = re.compile(r"\$\{(!?)([^${}]*)\}")
 
 
 class Scope(Protocol):
@@ -132,7 +132,7 @@ def _evaluate_sub(argument: Any, scope: Scope, depth: int) -> Any:
         return UNKNOWN
     pieces: list[Any] = []
     offset = 0
-    for match in _PLACEHOLDER.finditer(argument):
+    for match in PLACEHOLDER.finditer(argument):
         pieces += [argument[offset : match.start()], _placeholder_value(match, variables, scope)]
         offset = match.end()
     return join_pieces([*pieces, argument[offset:]], "")

@@ -169,6 +169,10 @@ class _Event:
         return self.value.origin
 
 
+def is_unsupported_event(event: Part) -> bool:
+    return event["Type"].text() not in (None, *_EVENT_HANDLERS)
+
+
 def _draft_event(event: _Event) -> None:
     """Draft an enabled event with the handler for its type, or add a note if the type is unknown."""
     handler = _EVENT_HANDLERS.get(event.type)

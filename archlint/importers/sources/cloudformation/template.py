@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from archlint.importers.sources.cloudformation.intrinsics import (
@@ -14,7 +14,7 @@ from archlint.importers.sources.cloudformation.intrinsics import (
     list_at_span,
     resolve,
 )
-from archlint.production.parts import Fields, Part, SourceFile
+from archlint.production.parts import Fields, Origin, Part, SourceFile
 from archlint.production.values import Link
 
 if TYPE_CHECKING:
@@ -34,6 +34,8 @@ class Template:
         self.part, self.prefix, self._exports = part, prefix, exports
         self._chosen = chosen
         self.given: dict[str, Any] = {}
+        self.variable_inputs: Mapping[Origin, Sequence[Part]] = {}
+        """As in `Deployed`."""
         self.parent: Template | None = None
         self.nested_as, self.is_copy = "", False
         self.children: dict[str, Template] = {}
@@ -98,7 +100,7 @@ class Template:
             return UNKNOWN
         return Link(f"${{{self.id(name)}{'.' * bool(attribute)}{attribute}}}", (self.id(name),))
 
-    def _chosen_or_default(self, name: str) -> Part:
+    def chosen_or_default(self, name: str) -> Part:
         """Return the chosen value of a parameter, or else its default."""
         return (self._chosen or {}).get(name) or self.part["Parameters"][name]["Default"]
 
@@ -108,7 +110,7 @@ class Template:
         if self._chosen is None or depth > MAX_DEPTH:
             return None
         if name == "Ref" and isinstance(argument, str) and argument not in self.given:
-            return self._chosen_or_default(argument) or None
+            return self.chosen_or_default(argument) or None
         if name == "FindInMap" and isinstance(argument, list):
             return self.part["Mappings"].at(*(str(resolve(key, self, depth + 1)) for key in argument[:3])) or None
         if name == "If" and isinstance(argument, list) and len(argument) == 3 and isinstance(argument[0], str):
@@ -120,7 +122,7 @@ class Template:
         parameter = self.part["Parameters"][name]
         if name in self.given:
             return self.given[name]
-        default, type = self._chosen_or_default(name), parameter["Type"].text() or ""
+        default, type = self.chosen_or_default(name), parameter["Type"].text() or ""
         if parameter["NoEcho"].flag():
             return UNKNOWN
         text = "" if default.value == "" and self._chosen is not None else default.text()

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from functools import partial
 
-from archlint.importers.drafting.draft import Draft
-from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.expanded import Deployed
 from archlint.importers.sources.cloudformation.exports import Exports
 from archlint.importers.sources.cloudformation.intrinsics import UNKNOWN
 from archlint.importers.sources.cloudformation.template import Template, is_template
-from archlint.phrases import listed_names
+from archlint.importers.sources.cloudformation.unexpanded import skip_nested_stack
 from archlint.production.parts import Part, SourceError
 from archlint.production.values import Link
 
@@ -19,7 +17,7 @@ _MAX_STACKS = 1_000
 _NESTED = {"AWS::CloudFormation::Stack": "TemplateURL", "AWS::Serverless::Application": "Location"}
 
 
-def templates_of(sources: Sources, draft: Draft) -> list[Template]:
+def templates_of(sources: Sources) -> list[Template]:
     """Return a template for each use of a file, with nested stacks and exports linked."""
     exports = Exports()
     stated = [(file, part) for file in sources.files for part in file.documents if is_template(part)]
@@ -27,19 +25,19 @@ def templates_of(sources: Sources, draft: Draft) -> list[Template]:
         Template(part, str(index), exports, file.parameters if isinstance(file, Deployed) else None)
         for index, (file, part) in enumerate(stated)
     ]
+    for template, (file, _) in zip(templates, stated, strict=True):
+        if isinstance(file, Deployed):
+            template.variable_inputs = file.variable_inputs
     for parent in templates:
-        _link_nested_stacks(parent, templates, exports, sources, draft)
+        _link_nested_stacks(parent, templates, exports, sources)
     for template in templates:
         for name, output in template.exported():
             exports.offer(name, partial(template.output, output))
     return templates
 
 
-def _link_nested_stacks(
-    parent: Template, templates: list[Template], exports: Exports, sources: Sources, draft: Draft
-) -> None:
-    """Find the template of each stack that `parent` nests, and link it. Add notes on those that are not found."""
-    not_found: list[Part] = []
+def _link_nested_stacks(parent: Template, templates: list[Template], exports: Exports, sources: Sources) -> None:
+    """Find the template of each stack that `parent` nests, and link it. Skip those that are not found."""
     for name, resource in parent.resources():
         property = _NESTED.get(resource["Type"].text() or "")
         location = resource["Properties"][property or ""]
@@ -51,25 +49,21 @@ def _link_nested_stacks(
             _nest_child(parent, name, resource, uploaded, templates)
             continue
         if path is None or "://" in path:
-            not_found.append(resource)
+            skip_nested_stack(resource, "isn't in this folder", parent, sources)
             continue
         try:
             file = sources.beside(path, parent.file)
             documents = [part for part in file.documents if is_template(part)]
         except SourceError as error:
-            message = f"skipped the nested stack '{name}' ({error})"
-            draft.note(message, location.origin, kind="unread-nested-template", label=name)
+            skip_nested_stack(resource, f"can't be read ({error})", parent, sources)
             continue
         for part in documents:
             child = next((template for template in templates if template.file is file), None) or _append_template(
                 part, templates, exports
             )
             _nest_child(parent, name, resource, child, templates)
-    if not_found:
-        names = [str(template.name) for template in not_found]
-        message = f"skipped nested stacks whose templates aren't in this folder: {listed_names(names, most=2)}"
-        subjects = first_subjects(names, 1)
-        draft.note(message, not_found[0].origin, kind="missing-nested-templates", subjects=subjects, label=names[0])
+        if name not in parent.children:
+            skip_nested_stack(resource, "is invalid, circular or nested too often", parent, sources)
 
 
 def _nest_child(parent: Template, name: str, resource: Part, child: Template, templates: list[Template]) -> None:

@@ -9,7 +9,9 @@ from archlint.files.paths import relative_path, with_slashes
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.sources import Sources, report
 from archlint.importers.reading.expanded import ExpandedFile
+from archlint.importers.reading.extents import extent_of_files, extent_of_values
 from archlint.importers.selection.environments import Wanted
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.sources.compose.development import is_for_development
 from archlint.importers.sources.compose.environment import variables_of
 from archlint.importers.sources.compose.layers import Layers, Scope
@@ -148,7 +150,7 @@ class Project:
             if text is None:
                 continue
             if path is None or "://" in path or path.startswith("git@"):
-                self._draft.note("skipped an `include` that is remote or depends on a variable", part.origin)
+                self._skip_include(item, file)
                 continue
             try:
                 included = self._sources.beside(self.scope.seen_from(file, path), file)
@@ -164,6 +166,15 @@ class Project:
                 self._add_file(included, folder, variables, including)
             except SourceError as error:
                 report(self._draft, error)
+
+    def _skip_include(self, item: Part, file: SourceFile) -> None:
+        """Record an entry of `include` as unread, with its local files."""
+        names = (part.text() for value in item.values() for part in (value, *value.each()))
+        files = extent_of_files(self._sources.path_beside(name, file) for name in names if name)
+        reason = "an `include` is remote or depends on a variable"
+        advice = "pass the output of `docker compose config`"
+        gap = Gap(file.name, "Compose file", reason, advice, fed_by=extent_of_values([item]) | files)
+        self._sources.skip(gap, note_at=item.origin)
 
     def _include_context(
         self, item: Part, included: SourceFile, file: SourceFile, variables: Mapping[str, str]

@@ -29,6 +29,7 @@ from archlint.production.workloads import SCALED_OBJECT, SERVING, WORKING
 
 _GROUPS_OF_OTHER_SOURCES = ("openslo", "pyrra.dev", "sloth.slok.dev")
 """API groups that have sources of their own."""
+_UNSUPPORTED = "archlint doesn't support the kind {}"
 _WORKLOAD_KINDS = dict.fromkeys((*SERVING, *WORKING))
 _AROUND_WORKLOADS = ("Service", "Ingress", "HorizontalPodAutoscaler", "PodDisruptionBudget", SCALED_OBJECT)
 
@@ -45,7 +46,6 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     Objects of other environments are left out, and unknown kinds that run something are recorded as unread.
     """
     from archlint.importers.sources.kubernetes.drafting import draft_objects
-    from archlint.importers.sources.kubernetes.kinds import unread_custom_resources
     from archlint.importers.sources.kubernetes.loose import mark_possible_targets_unknown
 
     objects = objects_of(sources.files, _target_of)
@@ -54,14 +54,26 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     if excluded := dict.fromkeys(item.address for item in _objects_of_other_environments(objects, sources)):
         objects = Objects((item for item in objects if item.address not in excluded), objects.twice, objects.templates)
         draft.production.hidden += excluded
-    for item in unread_custom_resources(objects) if not sources.named else ():
-        reason = f"archlint doesn't support the kind {item.plain_kind}"
-        lines = extent_of_values([item.part])
-        sources.skip(Gap(item.origin.file.name, "custom resource", reason, "add it to a manifest", fed_by=lines))
+    _skip_unsupported_kinds(objects, sources)
     draft_objects(objects, draft, is_all_read=not (excluded or sources.inventory.of("unread")))
     for part in (part for file in sources.files for part in file.documents):
         if part["metadata"].is_mapping and part["spec"] and not (part["kind"].text() and part["apiVersion"].text()):
             draft.note("ignored an object that is missing `kind` or `apiVersion`", part.origin)
+            sources.skip(
+                Gap.in_lines(extent_of_values([part["spec"]]), "an object has no known `kind` or `apiVersion`")
+            )
+
+
+def _skip_unsupported_kinds(objects: Objects, sources: Sources) -> None:
+    """Record the objects of unknown kinds as unread. Only those that seem to run something are listed."""
+    from archlint.importers.sources.kubernetes.kinds import unread_custom_resources, unsupported_objects
+
+    for item in unread_custom_resources(objects) if not sources.named else ():
+        reason = _UNSUPPORTED.format(item.plain_kind)
+        lines = extent_of_values([item.part])
+        sources.skip(Gap(item.origin.file.name, "custom resource", reason, "add it to a manifest", fed_by=lines))
+    for item in unsupported_objects(objects):
+        sources.skip(Gap.in_lines(extent_of_values([item.spec]), _UNSUPPORTED.format(item.plain_kind)))
 
 
 def _target_of(file: SourceFile) -> Target:

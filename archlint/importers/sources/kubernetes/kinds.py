@@ -92,6 +92,12 @@ def unread_custom_resources(objects: Objects) -> list[Object]:
     return [item for item in items if item.spec and may_start_pods(item.kind)]
 
 
+def unsupported_objects(objects: Objects) -> list[Object]:
+    """Return the objects of unknown kinds for which an operator may run something permanently."""
+    kinds = (kind for kind in objects.kinds if kind not in _READ_KINDS and not _is_ignored_kind(kind))
+    return list(objects.of(*(kind for kind in kinds if may_start_pods(kind) and not kind.endswith(_RUN_ON_DEMAND))))
+
+
 def _has_sign_of_running(part: Part, depth: int) -> bool:
     """Return whether a value has a key such as `image` or `replicas`, down to `depth` levels."""
     if any(key in _SIGNS_OF_RUNNING for key, _ in part.items()):

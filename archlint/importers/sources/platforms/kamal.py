@@ -15,6 +15,7 @@ from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.expanded import ExpandedFile, merged
+from archlint.importers.reading.extents import extent_of_block
 from archlint.importers.reading.placeholders import has_placeholders, read_template
 from archlint.importers.selection.evidence import Application
 from archlint.importers.selection.gaps import Gap
@@ -29,6 +30,7 @@ from archlint.importers.sources.platforms.applications import (
     state_duration,
     state_memory,
 )
+from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN_TEXT, Part, SourceError, SourceFile
 from archlint.production.programs import Build, Program
 from archlint.records import replace
@@ -157,6 +159,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     for config in (part for file in sources.files for part in _documents(file) if _is_configuration(part)):
         service = as_name(config["service"].text() or "") or "app"
         record_settings(draft, service, config)
+        _skip_computed_hosts(config, sources)
         hosts: dict[str, str] = {}
         accessories = {
             _draft_accessory(config, as_name(f"{service}-{key}"), stated, hosts, draft): stated
@@ -179,6 +182,14 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             )
             for accessory, stated in accessories.items():
                 _draft_use_of_accessory(component, variables, accessory, stated, draft)
+
+
+def _skip_computed_hosts(config: Part, sources: Sources) -> None:
+    lists = [(role["hosts"] or role) for _, role in _roles(config)]
+    lists += (accessory["hosts"] for accessory in config["accessories"].values())
+    for hosts in lists:
+        if not is_certain(hosts):
+            sources.skip(Gap.in_lines(extent_of_block(hosts.origin), "its hosts are computed in ERB"))
 
 
 def _draft_role(config: Part, name: str, key: str, role: Part, draft: Draft) -> Component:

@@ -39,16 +39,19 @@ def index(source: Value, key: Value) -> Value:
     """Return `source[key]`, or an unknown value if that is not known. Raises EvaluationError for a missing key."""
     data = source.data
     if isinstance(data, Unknown):
-        return data.item or Value(Unknown(data.text), source.origin, source.links)
+        item = data.item or Value(Unknown(data.text), source.origin, source.links)
+        return item.derived("index", candidates=[source], key=key)
     if key.is_unknown:
-        return unknown_from(source)
+        return unknown_from(source).derived("index", candidates=[source], key=key)
     if isinstance(data, Lazy):
         return data.get(as_text(key))
     if isinstance(data, dict):
         if (name := as_text(key)) in data:
             return with_context_of(data[name], source)
-        if isinstance(data, OpenMap | BlockMap):
-            return source.holding(Unknown())
+        if isinstance(data, OpenMap):
+            return source.holding(Unknown()).derived("index", candidates=data.sources, key=key)
+        if isinstance(data, BlockMap):
+            return source.holding(Unknown()).derived("index", key)
     elif isinstance(data, list) and isinstance(position := as_number(key), int) and 0 <= position < len(data):
         return with_context_of(data[position], source)
     raise EvaluationError
@@ -83,9 +86,17 @@ def merge(*sources: Value) -> Value:
     for source in sources:
         entries = OpenMap() if source.is_unknown else {} if source.data is None else as_map(source)
         if isinstance(entries, OpenMap):
-            merged = OpenMap((key, unknown_from(value).at(value.origin)) for key, value in merged.items())
+            merged = OpenMap((key, _overridable(key, value, source)) for key, value in merged.items())
         merged.update(entries)
+    if isinstance(merged, OpenMap):
+        merged.sources = sources
     return Value(merged)
+
+
+def _overridable(key: str, value: Value, override: Value) -> Value:
+    """Return the unknown value of a map's entry that an unknown or open map may override."""
+    other = NOT_KNOWN.derived("index", candidates=[override], key=Value(key))
+    return unknown_from(value).at(value.origin).derived("merge", candidates=[value, other])
 
 
 def _coalesce(empty: tuple[object, ...], *values: Value) -> Value:

@@ -14,6 +14,7 @@ from archlint.importers.expanders.hcl.language.syntax import Attribute, Expressi
 from archlint.importers.expanders.hcl.language.values import (
     FALSE,
     NOT_KNOWN,
+    ONLY_KEYS,
     TRUE,
     EvaluationError,
     OpenMap,
@@ -31,6 +32,7 @@ from archlint.importers.expanders.hcl.language.values import (
 
 Names = Mapping[str, Value]
 NO_NAMES: Names = MappingProxyType({})
+_RETURN_AN_ARGUMENT = frozenset({"coalesce", "coalescelist", "tomap", "tolist", "toset", "sensitive", "nonsensitive"})
 
 
 class Evaluator(ABC):
@@ -121,20 +123,23 @@ class Evaluator(ABC):
             attempts = (self._evaluate_or_none(argument, names) for argument in expression.arguments)
             value = next((value for value in attempts if value is not None), None)
             if expression.name == "can":
-                return FALSE if value is None else NOT_KNOWN if value.is_unknown and not value.is_filled else TRUE
+                return _can(value)
             if value is None:
                 raise EvaluationError
+            if value.is_unknown and not value.is_filled:  # it may still fail, so the fallbacks are inputs too
+                return value.derived("try", candidates=[value, *filter(None, attempts)])
             return value
         if expression.name in ("&&", "||"):
             return self._evaluate_and_or(expression, names)
         arguments = [self.evaluate(argument, names) for argument in expression.arguments]
         if expression.expands:
             if arguments[-1].is_unknown:
-                return unknown_from(*arguments)
+                return unknown_from(*arguments).derived(expression.name, *arguments)
             arguments[-1:] = as_list(arguments[-1])
         if expression.name != "lookup" or not is_known(*arguments[1:2]):
             self.budget.spend(sum(argument.size for argument in arguments) >> 3)
-        return self.call(expression.name, arguments)
+        result = self.call(expression.name, arguments)
+        return _derived_from_call(result, expression.name, arguments) if result.is_unknown else result
 
     def _evaluate_and_or(self, expression: syntax.Call, names: Names) -> Value:
         """Return the value of `&&` or `||`. One deciding operand is enough, even if the other is unknown."""
@@ -143,7 +148,7 @@ class Evaluator(ABC):
         for operand in expression.arguments:
             value = self.evaluate(operand, names)
             if value.is_unknown:
-                result = NOT_KNOWN
+                result = NOT_KNOWN.derived(expression.name, result, value)
             elif as_flag(value) == deciding:
                 return Value(deciding, value.origin)
         return result
@@ -158,7 +163,7 @@ class Evaluator(ABC):
         self.budget.spend(sum(option.size for option in options) >> 2)
         if len(options) == 2 and equal(*options):
             return options[0]
-        return Value(Unknown(options=options), None, links_of(options))
+        return Value(Unknown(options=options), None, links_of(options)).derived("if", condition, candidates=options)
 
     def _object(self, expression: syntax.ObjectOf, names: Names) -> Value:
         """Return the map of an object expression. An unknown key makes the map open."""
@@ -176,7 +181,9 @@ class Evaluator(ABC):
         source = self.evaluate(expression.source, names)
         if source.is_unknown:
             item = index(source, NOT_KNOWN)
-            return unknown_from(item=self._evaluate_or_none(expression.each, {**names, syntax.SPLAT_ITEM: item}))
+            return _unknown_collection(
+                source, self._evaluate_or_none(expression.each, {**names, syntax.SPLAT_ITEM: item})
+            )
         items = as_list(source) if isinstance(source.data, list) else [] if source.data is None else [source]
         return Value([self.evaluate(expression.each, {**names, syntax.SPLAT_ITEM: item}) for item in items])
 
@@ -186,9 +193,10 @@ class Evaluator(ABC):
         source_pairs = pairs(source)
         if source_pairs is None:
             sample = {**names, loop.names[0]: NOT_KNOWN, loop.names[1]: index(source, NOT_KNOWN)}
-            return unknown_from(item=self._evaluate_or_none(loop.value, sample))
+            return _unknown_collection(source, self._evaluate_or_none(loop.value, sample))
         rows: list[tuple[Value, Value]] = []
-        is_certain, start = True, self.budget.spent
+        undecided: list[Value] = []
+        start = self.budget.spent
         for turn, pair in enumerate(source_pairs):
             self.budget.spend_on_turn(start, turn, len(source_pairs))
             loop_names = {**names, **dict(zip(loop.names, pair, strict=True))}
@@ -196,10 +204,34 @@ class Evaluator(ABC):
             if condition.is_unknown or as_flag(condition):
                 key = self.evaluate(loop.key, loop_names) if loop.key else TRUE
                 rows.append((key, self.evaluate(loop.value, loop_names)))
-                is_certain = is_certain and is_known(condition, key)
-        if not is_certain:
-            return unknown_from(*(value for _, value in rows))
+                if not is_known(condition, key):
+                    undecided += condition, key
+        if undecided:
+            items = [value for _, value in rows]
+            return unknown_from(*items).derived("for", *undecided, candidates=[Value([item]) for item in items])
         return Value([value for _, value in rows]) if loop.key is None else _map_from_rows(rows, loop.groups)
+
+
+def _can(value: Value | None) -> Value:
+    """Return the result of `can` for an expression's value, which is None after an error."""
+    if value is None:
+        return FALSE
+    return NOT_KNOWN.derived("can", value) if value.is_unknown and not value.is_filled else TRUE
+
+
+def _derived_from_call(result: Value, function: str, arguments: Sequence[Value]) -> Value:
+    """Return a function's unknown result with its derivation."""
+    if function == "lookup":  # `index` has already recorded the map and the key
+        return result.derived(function, candidates=[result, *arguments[2:]])
+    if function in _RETURN_AN_ARGUMENT:
+        return result.derived(function, candidates=arguments)
+    return result.derived(function, *arguments)
+
+
+def _unknown_collection(source: Value, item: Value | None) -> Value:
+    """Return the result of a loop over an unknown source. `item` is what each of its items looks like."""
+    size = NOT_KNOWN.derived("", candidates=[source], key=Value(ONLY_KEYS))
+    return unknown_from(item=item).derived("for", size, candidates=[Value([item])] if item else [])
 
 
 def _map_from_rows(rows: Sequence[tuple[Value, Value]], groups: bool) -> Value:

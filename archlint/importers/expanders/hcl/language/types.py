@@ -26,7 +26,9 @@ Evaluate = Callable[[Expression], Value]
 
 def concealed(value: Value) -> Value:
     """Return an unknown value in place of a sensitive one, so that nothing can print it. Null stays null."""
-    return value if value.data is None else Value(Unknown(), value.origin, links_of([value]))
+    if value.data is None:
+        return value
+    return Value(Unknown(), value.origin, links_of([value])).derived("", candidates=[value])
 
 
 def primitive(type: str, value: Value) -> Value:

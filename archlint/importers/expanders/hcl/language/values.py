@@ -20,11 +20,26 @@ _FLAGS = {
 _MAX_NUMBER = 1e40
 GAP = "${?}"
 """The placeholder for an unknown part of a text. `${id.attribute}` is one for a resource's future attribute."""
+ONLY_KEYS = "${keys}"
+"""As the key of a `Derivation`: the value depends on a collection's keys, but not on its entries."""
 _ANY_GAP = re.compile(r"\$\{(?:\?|[^{}]{0,300}:hcl:[^{}]{1,300})\}")
 
 
 class EvaluationError(Exception):
     """Terraform would report an error here. `try` and `can` catch it; else the value is unknown."""
+
+
+@dataclass(frozen=True, slots=True)
+class Derivation:
+    """How an unknown value was computed: by an `operation` on `operands`.
+
+    `candidates` are values that it may equal, or take its entries from. With `key`, it is that entry of a candidate.
+    """
+
+    operation: str
+    operands: tuple[Value, ...] = ()
+    candidates: tuple[Value, ...] = ()
+    key: Value | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,6 +49,7 @@ class Unknown:
     text: str = GAP
     item: Value | None = None
     options: tuple[Value, ...] = ()
+    derivation: Derivation | None = None
 
 
 class Lazy(ABC):
@@ -52,7 +68,9 @@ class SetOf(list["Value"]):
 
 
 class OpenMap(dict[str, "Value"]):
-    """A map that may have more keys."""
+    """A map that may have more keys. `sources` are the maps that these may come from."""
+
+    sources: tuple[Value, ...] = ()
 
 
 class BlockMap(dict[str, "Value"]):
@@ -86,6 +104,16 @@ class Value:
     def holding(self, data: Data) -> Value:
         """Return a value with other data, and the same origin and links."""
         return Value(data, self.origin, self.links)
+
+    def derived(
+        self, operation: str, *operands: Value, candidates: Iterable[Value] = (), key: Value | None = None
+    ) -> Value:
+        """Return an unknown value with this `Derivation`. A known value needs none, and is returned unchanged."""
+        data = self.data
+        if not isinstance(data, Unknown):
+            return self
+        derivation = Derivation(operation, operands, tuple(candidates), key)
+        return Value(Unknown(data.text, data.item, data.options, derivation), self.origin, self.links, self.encodes)
 
     @property
     def is_unknown(self) -> bool:
@@ -259,7 +287,9 @@ def joined(parts: Iterable[Value], separator: str = "") -> Value:
     parts = list(parts)
     check_size(sum(part.size for part in parts) + len(separator) * len(parts) / 16)
     text = separator.join([as_text(part) for part in parts])
-    return Value(Unknown(text) if any(part.is_unknown for part in parts) else text, None, links_of(parts))
+    if any(part.is_unknown for part in parts):
+        return Value(Unknown(text, derivation=Derivation("join", tuple(parts))), None, links_of(parts))
+    return Value(text, None, links_of(parts))
 
 
 def set_of(items: Iterable[Value]) -> SetOf:

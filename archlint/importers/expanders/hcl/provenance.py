@@ -1,0 +1,127 @@
+"""Traces unknown HCL values back to the known values, names and operations that they are computed from."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+
+from archlint.importers.drafting.resource_kinds import KINDS, canonical
+from archlint.importers.expanders.hcl.instances import Instance
+from archlint.importers.expanders.hcl.language.limits import MAX_NESTING
+from archlint.importers.expanders.hcl.language.values import (
+    GAP,
+    ONLY_KEYS,
+    Derivation,
+    Lazy,
+    OpenMap,
+    Unknown,
+    Value,
+    as_plain_data,
+)
+from archlint.production.parts import Origin
+from archlint.production.provenance import Feed, Keys, Provenance, code_at, feed_at, is_safeguard, provenance_from
+
+_Path = tuple[str | None, ...]
+"""The keys that are still to be looked up in a value. None is an unknown key."""
+_Step = tuple[Value, _Path, Origin]
+_MAX_PATHS = 20
+"""A value that is reached by more paths counts as a whole, which bounds the work."""
+
+
+def provenance_of(instance: Instance) -> Provenance:
+    """Return the inputs of a resource's unknown safeguards, including an unknown number of instances."""
+    provenance = provenance_of_arguments(instance.type, instance.body.evaluated, instance.origin)
+    counts = [copy.unknown_count for copy in (*instance.scope.calls, instance.copy) if copy.unknown_count]
+    if counts and _count_matters(instance.type):
+        key = "for_each" if "for_each" in instance.block.attributes else "count"
+        provenance[instance.type, key] = list(feeds_of(counts, instance.origin, (ONLY_KEYS,)))
+    return provenance
+
+
+def _count_matters(type: str) -> bool:
+    """Return whether resources of this type are components, members of a database cluster, or safeguards."""
+    return canonical(type) in KINDS or type.endswith("_cluster_instance") or is_safeguard((type,))
+
+
+def provenance_of_arguments(type: str, arguments: Mapping[str, Value], origin: Origin) -> Provenance:
+    """Return the inputs of the unknown safeguards among the arguments of a resource or module."""
+    seen: set[tuple[int, Keys]] = set()
+
+    def traces(value: Value, keys: Keys, conditions: tuple[Value, ...]) -> Iterator[tuple[Keys, Iterable[Feed]]]:
+        """Yield the unknown safeguards in a value. Under unknown `conditions`, even a literal is unknown."""
+        data = (value.encodes or value).data
+        if (id(value), keys) in seen or len(keys) > MAX_NESTING:
+            return
+        seen.add((id(value), keys))
+        if isinstance(data, dict):
+            for key, child in data.items():
+                # `set { name = "replicas", value = 3 }` states a key too.
+                name = data["name"].text if key == "value" and "name" in data else None
+                yield from traces(child, (*keys, name or key), conditions)
+        elif isinstance(data, list):
+            for item in data:
+                if not item.is_filled:
+                    yield from traces(item, keys, conditions)
+        elif (conditions or isinstance(data, Unknown)) and is_safeguard(keys):
+            yield keys, [*feeds_of([value], origin), *feeds_of(conditions, origin, (ONLY_KEYS,))]
+        elif isinstance(data, Unknown) and (choice := data.derivation) and choice.candidates and not choice.key:
+            yield keys, ()
+            for candidate in choice.candidates:
+                yield from traces(candidate, keys, (*conditions, *choice.operands))
+
+    return provenance_from(trace for name, value in arguments.items() for trace in traces(value, (type, name), ()))
+
+
+def feeds_of(values: Iterable[Value], origin: Origin, path: _Path = ()) -> Iterator[Feed]:
+    """Yield the inputs of the values, depth first. Of a map, only the entries that may be looked up count."""
+    waiting: list[_Step] = [(value, path, origin) for value in values][::-1]
+    paths_seen: dict[Value, set[_Path]] = {}
+    while waiting:
+        value, path, origin = waiting.pop()
+        seen = paths_seen.setdefault(value, set())
+        path = path if len(seen) < _MAX_PATHS else ()
+        if path not in seen:
+            seen.add(path)
+            origin = value.origin or origin
+            content, inputs = _content_and_inputs(value, path)
+            if content:
+                yield feed_at(origin, content)
+            waiting += ((inner, rest, origin) for inner, rest in reversed(inputs))
+
+
+def _content_and_inputs(value: Value, path: _Path) -> tuple[str, list[tuple[Value, _Path]]]:
+    """Return what a value itself contributes, and the values to follow next, each with its remaining path."""
+    data = value.data
+    if isinstance(data, Unknown):
+        if data.derivation:
+            return data.derivation.operation, _inputs_of(data.derivation, path)
+        return code_at(value.origin) if value.origin else GAP, []
+    if isinstance(data, Instance) and data.block.type == "data":
+        return data.type, [(data.body.get(name), ()) for name in data.body.names()]
+    if isinstance(data, Lazy):
+        return "", []
+    if isinstance(data, list | dict):
+        return _selected_entries(data, path)
+    return repr(data), []
+
+
+def _inputs_of(derivation: Derivation, path: _Path) -> list[tuple[Value, _Path]]:
+    inputs: list[tuple[Value, _Path]] = [(operand, ()) for operand in derivation.operands]
+    if key := derivation.key:
+        inputs.append((key, ()))
+        path = (None if key.is_unknown else str(as_plain_data(key)), *path)
+    return inputs + [(candidate, path) for candidate in derivation.candidates]
+
+
+def _selected_entries(data: list[Value] | dict[str, Value], path: _Path) -> tuple[str, list[tuple[Value, _Path]]]:
+    """Return the keys of a collection if they matter, and the entries that the path's first key may select."""
+    key = path[0] if path else None
+    if isinstance(data, list):
+        return str(len(data)), [(item, path if key == ONLY_KEYS else path[1:]) for item in data]
+    names = sorted(data)
+    if key == ONLY_KEYS:
+        return repr(names), []
+    if key is None:
+        return repr(names), [(data[name], path[1:]) for name in names]
+    if key in data:
+        return "", [(data[key], path[1:])]
+    return "", [(source, path) for source in data.sources] if isinstance(data, OpenMap) else []

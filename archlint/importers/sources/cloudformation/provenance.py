@@ -1,0 +1,131 @@
+"""Traces a template's values back to the parameters, mappings and conditions that they are computed from."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from archlint.importers.drafting.resource_kinds import KINDS, canonical
+from archlint.importers.sources.cloudformation import sam
+from archlint.importers.sources.cloudformation.intrinsics import MAX_DEPTH, PLACEHOLDER, function_of
+from archlint.importers.sources.cloudformation.template import Template
+from archlint.production.parts import Part
+from archlint.production.provenance import Feed, Keys, Provenance, feed_of, is_safeguard, provenance_from
+from archlint.production.values import Link
+
+_POLICIES = ("DeletionPolicy", "UpdatePolicy")
+_Traces = Iterator[tuple[Keys, Iterable[Feed]]]
+
+
+def provenance_of(resource: Part, template: Template) -> Provenance:
+    """Return the inputs of a resource's unknown safeguards, including an undecided `Condition`."""
+    type = resource["Type"].text() or ""
+    keys = (type,)
+    is_component = canonical(sam.TYPES.get(type, type)) in KINDS
+    traces = list(_unknown_safeguards(sam.with_globals(resource, template), keys, template, ()))
+    for policy in _POLICIES:
+        traces += _unknown_safeguards(resource[policy], (*keys, policy), template, ())
+    condition = resource["Condition"].text()
+    if condition and template.condition(condition) is None and (is_component or is_safeguard(keys)):
+        inputs = inputs_of([template.part["Conditions"][condition]], template)
+        traces.append(((*keys, "Condition"), map(feed_of, inputs)))
+    return provenance_from(traces)
+
+
+def _unknown_safeguards(part: Part, keys: Keys, template: Template, conditions: tuple[Part, ...]) -> _Traces:
+    """Yield the unknown safeguards in an unresolved part. Under undecided `conditions`, even a literal is unknown."""
+    if not part or len(keys) > MAX_DEPTH:
+        return
+    function, argument = _call_in(part)
+    if not function and (part.is_mapping or part.is_list):
+        for key, child in part.items():
+            yield from _unknown_safeguards(child, (*keys, key), template, conditions)
+        for item in part.each():
+            if item.is_mapping and _call_in(item)[0] in ("", "If"):
+                yield from _unknown_safeguards(item, keys, template, conditions)
+    elif (conditions or _is_unknown(template.resolved(part))) and is_safeguard(keys):
+        yield keys, map(feed_of, inputs_of([part, *conditions], template))
+    elif function == "If":
+        undecided, branches = _condition_and_branches(argument, template)
+        if undecided:
+            yield keys, ()
+        for branch in branches:
+            yield from _unknown_safeguards(branch, keys, template, (*conditions, *undecided))
+
+
+def _is_unknown(resolved: Part) -> bool:
+    return isinstance(resolved.value, Link)
+
+
+def _call_in(part: Part) -> tuple[str, Part]:
+    """Return the intrinsic function that a part calls and its argument, or "" and the part."""
+    call = function_of(part.value)
+    return (call[0], next(part.values())) if call else ("", part)
+
+
+def _condition_and_branches(argument: Part, template: Template) -> tuple[list[Part], list[Part]]:
+    """Return the condition of an `Fn::If` if it is undecided, and the branches that production may take."""
+    name = argument[0].text() or ""
+    decided = template.condition(name)
+    if decided is None:
+        return [template.part["Conditions"][name]], [argument[1], argument[2]]
+    return [], [argument[1 if decided else 2]]
+
+
+def inputs_of(parts: Iterable[Part], template: Template) -> Iterator[Part]:
+    """Yield the scalars and function names in unresolved parts, and in all that these refer to, depth first."""
+    waiting = [(part, template) for part in parts][::-1]
+    seen = set()
+    while waiting:
+        part, template = waiting.pop()
+        identity = template, part.origin, id(part.value)
+        if not part or identity in seen:
+            continue
+        seen.add(identity)
+        function, argument = _call_in(part)
+        if function:
+            yield part.with_value(function)
+            waiting += reversed(list(_read_by(function, argument, template)))
+        elif part.is_mapping or part.is_list:
+            children = [*part.values(), *part.each(), template.part["Conditions"][part["Condition"].text() or ""]]
+            waiting += ((child, template) for child in reversed(children))
+        else:
+            yield part
+            yield from template.variable_inputs.get(part.origin, ())
+
+
+def _read_by(function: str, argument: Part, template: Template) -> Iterator[tuple[Part, Template]]:
+    """Yield the parts that a function reads, each with its template."""
+    parts = [argument]
+    if function == "If":
+        undecided, branches = _condition_and_branches(argument, template)
+        parts = undecided + branches
+    elif function == "Condition":
+        parts = [template.part["Conditions"][argument.text() or ""]]
+    elif function == "FindInMap":
+        parts += _possible_entries(argument, template)
+    yield from ((part, template) for part in parts)
+    if function in ("Ref", "GetAtt"):
+        yield _named(argument.text() or ".".join(step.text() or "" for step in argument.each()), template)
+    elif function == "Sub":
+        for _, name in PLACEHOLDER.findall(argument.text() or argument[0].text() or ""):
+            yield _named(name.strip(), template)
+
+
+def _possible_entries(argument: Part, template: Template) -> list[Part]:
+    """Return the entries that an `Fn::FindInMap` may give. An unknown key may be any."""
+    entries = [template.part["Mappings"]]
+    for index in range(3):
+        key = template.resolved(argument[index]).text()
+        entries = [child for entry in entries for name, child in entry.items() if key in (None, name)]
+    return entries
+
+
+def _named(name: str, template: Template) -> tuple[Part, Template]:
+    """Return where a parameter or a nested stack's output is set. For any other name, the part is absent."""
+    stack, _, output = name.partition(".Outputs.")
+    if child := template.children.get(stack):
+        return child.part.at("Outputs", output, "Value"), child
+    if template.parent and name in template.given:
+        stack_properties = template.parent.part.at("Resources", template.nested_as, "Properties")
+        return stack_properties.at("Parameters", name), template.parent
+    return template.chosen_or_default(name), template

@@ -1,0 +1,76 @@
+"""Records the parts of a template that archlint can't expand: loops, macros, modules and missing nested stacks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from archlint.importers.drafting.resource_kinds import canonical
+from archlint.importers.drafting.sources import Sources
+from archlint.importers.reading.extents import Extent, extent_of_files, extent_of_values
+from archlint.importers.selection.gaps import Gap
+from archlint.importers.sources.cloud.drafting import is_unsupported
+from archlint.importers.sources.cloudformation import sam
+from archlint.importers.sources.cloudformation.provenance import inputs_of
+from archlint.importers.sources.cloudformation.template import Template
+from archlint.production.parts import Part
+
+_PROCESSED_ADVICE = "pass the TemplateBody from `aws cloudformation get-template --template-stage Processed`"
+_TRANSFORMS = ("Fn::Transform", "!Transform")
+_API_DEFINITIONS = ("DefinitionBody", "Body")
+
+
+def skip_unexpanded_parts(template: Template, sources: Sources) -> None:
+    for name, part in template.part["Resources"].items():
+        if name.startswith("Fn::"):
+            _skip_generator(part, template, sources)
+    resources = dict(template.resources())
+    for resource in resources.values():
+        type = resource["Type"].text() or ""
+        if type.endswith("::MODULE"):
+            _skip_generator(resource, template, sources)
+        elif is_unsupported(canonical(sam.TYPES.get(type, type))):
+            sources.skip(Gap.in_lines(_extent_of(resource, template), f"archlint doesn't support `{type}`"))
+        for event in filter(sam.is_unsupported_event, resource.at("Properties", "Events").values()):
+            reason = f"archlint doesn't support the type of the event '{event.name}'"
+            sources.skip(Gap.in_lines(_extent_of(event, template), reason))
+    if any(key in template.file.text for key in _TRANSFORMS):
+        sections = [part for name, part in template.part.items() if name not in ("Resources", "Metadata")]
+        for macro in (macro for part in (*sections, *resources.values()) for macro in _macros_in(part)):
+            lines = _extent_of(macro, template) | _included_file(macro, template, sources)
+            sources.skip(Gap.in_lines(lines, "archlint doesn't expand `Fn::Transform`", _PROCESSED_ADVICE))
+
+
+def skip_nested_stack(stack: Part, problem: str, template: Template, sources: Sources) -> None:
+    reason = f"the template of '{stack.name}' {problem}"
+    advice = "add the template to the repository, or describe it in a manifest"
+    lines = _extent_of(stack, template)
+    gap = Gap(stack.file.name, "nested stack", reason, advice, subject=str(stack.name), fed_by=lines)
+    sources.skip(gap, note_at=stack.origin)
+
+
+def _skip_generator(part: Part, template: Template, sources: Sources) -> None:
+    """Record a loop, macro or module that generates resources."""
+    reason = f"archlint can't expand the resources of `{part.name}`"
+    lines = _extent_of(part, template) | _included_file(part, template, sources)
+    gap = Gap(part.file.name, "template section", reason, _PROCESSED_ADVICE, subject=str(part.name), fed_by=lines)
+    sources.skip(gap, note_at=part.origin)
+
+
+def _macros_in(part: Part) -> Iterator[Part]:
+    """Yield each `Fn::Transform`, except the one that includes an API's definition, which is read."""
+    if part.name in _TRANSFORMS:
+        yield part
+    elif part.name not in _API_DEFINITIONS:
+        for child in (*part.values(), *part.each()):
+            yield from _macros_in(child)
+
+
+def _included_file(macro: Part, template: Template, sources: Sources) -> Extent:
+    """Return the local file that an `AWS::Include` inserts, if any."""
+    location = template.resolved(macro.at("Parameters", "Location")).text()
+    return extent_of_files([location and sources.path_beside(location, template.file)])
+
+
+def _extent_of(part: Part, template: Template) -> Extent:
+    """Return the lines of a part, and of the parameters, mappings and conditions that it reads."""
+    return extent_of_values([part, *inputs_of([part], template)])

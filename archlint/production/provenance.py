@@ -1,0 +1,67 @@
+"""Records what feeds the safeguards whose values are unknown.
+
+Two unknown values compare as equal, so only their inputs show that a change has edited them.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from hashlib import sha256
+
+from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
+from archlint.records import dataclass
+
+_COMMENT_OR_SPACE = re.compile(r"(?:^|(?<=\s))(?:#(?!@)|//).*|\s")
+
+
+@dataclass(frozen=True, slots=True)
+class Feed:
+    """An input of an unknown value: a known value, a name or an operation. It is hashed, as it may be sensitive."""
+
+    origin: Origin
+    fingerprint: str
+
+
+Keys = tuple[str, ...]
+"""The path of a value without list indexes, starting with the type of its resource or object."""
+Provenance = dict[Keys, list[Feed]]
+"""The inputs of each unknown safeguard, in evaluation order. An unknown section around safeguards has no inputs."""
+
+
+def provenance_from(traces: Iterable[tuple[Keys, Iterable[Feed]]]) -> Provenance:
+    """Return the inputs grouped by path. List items and branches share a path."""
+    provenance: Provenance = {}
+    for keys, feeds in traces:
+        provenance.setdefault(keys, []).extend(feeds)
+    return provenance
+
+
+def is_safeguard(keys: Keys) -> bool:
+    """Return whether some change of the value at this path weakens a safeguard."""
+    from archlint.production.safeguards import weakened_safeguard
+
+    return weakened_safeguard(keys, None, None) is not None
+
+
+def feed_at(origin: Origin, content: object) -> Feed:
+    return Feed(origin, sha256(ascii(content).encode()).hexdigest()[:16])
+
+
+def feed_of(part: Part) -> Feed:
+    """Return a part as an input: its value, or its source code if that has a placeholder."""
+    if part.is_unknown or UNKNOWN_TEXT in (part.text() or ""):
+        return feed_at(part.origin, code_at(part.origin))
+    return feed_at(part.origin, part.value)
+
+
+def line_at(origin: Origin) -> str:
+    """Return the text from the origin to the end of its last line."""
+    text = origin.file.text
+    end = text.find("\n", origin.end)
+    return text[origin.start : end if end >= 0 else None]
+
+
+def code_at(origin: Origin) -> str:
+    """Return the origin's line without comments and white space."""
+    return _COMMENT_OR_SPACE.sub("", line_at(origin))

@@ -1,0 +1,112 @@
+"""Finds the safeguards that are unknown in both revisions, and whose inputs a change edits."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+
+from archlint.checks.changes.value_pairs import is_disabled
+from archlint.production.certainty import is_certain
+from archlint.production.changes import Revisions
+from archlint.production.findings import key_in_file
+from archlint.production.identity import TERRAFORM
+from archlint.production.inputs import Inputs
+from archlint.production.model import Production, tracers_of
+from archlint.production.objects import Object
+from archlint.production.parts import Origin, Part
+from archlint.production.provenance import (
+    Feed,
+    Keys,
+    Provenance,
+    code_at,
+    feed_at,
+    feed_of,
+    is_safeguard,
+    line_at,
+    provenance_from,
+)
+from archlint.production.safeguards import type_of
+
+_HELM_VALUE = re.compile(r"\.Values\.([\w.]+)")
+_TEMPLATE_VARIABLE = re.compile(r"\$\w+")
+
+
+def edited_unknown_safeguards(revisions: Revisions) -> Iterator[str]:
+    """Yield "KEY in FILE" for each such safeguard, and each file with an edited input."""
+    for old, new in _provenance_pairs(revisions):
+        for keys, feeds in old.items():
+            # A key that is deleted from an unknown section is still unknown.
+            if any(keys[:length] in new for length in range(1, len(keys) + 1)):
+                yield from (key_in_file(keys[-1], feed.origin) for feed in _differing(feeds, new.get(keys, ())))
+
+
+def _differing(old: Sequence[Feed], new: Sequence[Feed]) -> list[Feed]:
+    """Return the inputs that were added or removed, or else those that changed places."""
+    balance = Counter(feed.fingerprint for feed in old)
+    balance.subtract(feed.fingerprint for feed in new)
+    if any(balance.values()):
+        return [feed for feed in (*old, *new) if balance[feed.fingerprint]]
+    return [after for before, after in zip(old, new, strict=True) if before.fingerprint != after.fingerprint]
+
+
+def _provenance_pairs(revisions: Revisions) -> Iterator[tuple[Provenance, Provenance]]:
+    """Yield the old and new provenance of each resource, object, release and service that both revisions have."""
+    for address, trace_old in tracers_of(revisions.before).items():
+        if (old := trace_old()) and (trace_new := tracers_of(revisions.after).get(revisions.new_address(address))):
+            yield old, trace_new()
+    for old_object, new_object in revisions.kept_objects:
+        if old := _provenance_of_object(old_object, revisions.before):
+            yield old, _provenance_of_object(new_object, revisions.after)
+    for old_inputs, new_inputs in revisions.kept_inputs:
+        if not new_inputs.is_rendered and new_inputs.address.format != TERRAFORM:
+            yield _provenance_of_inputs(old_inputs), _provenance_of_inputs(new_inputs)
+
+
+def _provenance_of_object(item: Object, production: Production) -> Provenance:
+    if is_certain(item.spec):
+        return {}
+    values = [inputs.values for inputs in production.inputs if item.name in inputs.object_names]
+    return provenance_from(_placeholders(item.spec, (type_of(item.address), "spec"), values))
+
+
+def _provenance_of_inputs(inputs: Inputs) -> Provenance:
+    return provenance_from(_placeholders(inputs.values, (type_of(inputs.address),), ()))
+
+
+def _placeholders(section: Part, keys: Keys, values: Sequence[Part]) -> Iterator[tuple[Keys, Iterable[Feed]]]:
+    """Yield the path and inputs of each safeguard that a placeholder hides. `values` are those of its Helm release."""
+    for item in section.each():
+        yield from _placeholders(item, keys, values)
+    for key, part in section.items():
+        if is_certain(part):
+            continue
+        path = (*keys, key)
+        if part.is_mapping or part.is_list:
+            yield from () if is_disabled(part) else _placeholders(part, path, values)
+        elif is_safeguard(path):
+            yield path, [feed_of(part), *_template_feeds(section.written_key(key), values)]
+
+
+def _template_feeds(start: Origin, values: Sequence[Part]) -> Iterator[Feed]:
+    """Yield a template's line, the assignments of the variables in it, and the Helm values that these lines read."""
+    origins = [start]
+    followed: set[str] = set()
+    for origin in origins:
+        yield feed_at(origin, code_at(origin))
+        line = line_at(origin)
+        for path in _HELM_VALUE.findall(line):
+            yield from (feed for release in values for feed in _value_feeds(release.at(*path.split("."))))
+        for variable in sorted(set(_TEMPLATE_VARIABLE.findall(line)) - followed):
+            followed.add(variable)
+            assignments = re.finditer(rf"{re.escape(variable)} *:?=", origin.file.text)
+            origins.extend(Origin(origin.file, *assignment.span()) for assignment in assignments)
+
+
+def _value_feeds(part: Part) -> Iterator[Feed]:
+    """Yield each leaf of a merged mapping, because each may be in another file."""
+    if part.is_mapping:
+        for child in part.values():
+            yield from _value_feeds(child)
+    else:
+        yield feed_of(part)
