@@ -138,7 +138,7 @@ def _as_path_if_manifest(argument: str) -> str:
 )  # fmt: skip
 @click.option(
     "--allow-new-ignores", is_flag=True,
-    help="With --new-since, allow a change to suppress its own findings if it gives a reason for each.",
+    help="With --new-since, let a change suppress its findings with a reason, and document existing risks.",
 )  # fmt: skip
 @click.option(
     "--fail-on-not-judged", is_flag=True,

@@ -86,7 +86,8 @@ def _is_accepted_in(report: Report, finding: ReportedFinding) -> bool:
 
 
 def _new_findings_of(pair: ProductionPair, other: Compared, first: Compared) -> Iterator[ReportedFinding]:
-    """Yield the findings that the change adds or accepts in a further production."""
+    """Yield the findings that the change adds, accepts or reveals in a further production."""
+    yield from other.report.since.revealed if other.report.since else ()
     for finding in (*other.report.unsuppressed, *other.report.newly_accepted):
         # How well the manifest fits is reported only for the first production.
         if finding.file in pair.manifests and not finding.harm:

@@ -1,0 +1,309 @@
+"""Filling in a blank documents a risk and anything else is a change, in a hand-written manifest and its live twin."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+import yaml
+
+from tests.engine.comparing.test_gate import codes, commit, edit, gate, repository, write  # noqa: F401
+
+# ruff: noqa: F811
+
+pytestmark = pytest.mark.tier("ci")
+
+HOOK = "--allow-new-ignores"
+GATE = ("check", "--new-since", "HEAD", "--fail-on", "warning", HOOK)
+MANIFEST = """
+archlint: 1
+system: {name: shop}
+defaults: {call: {timeout: 2s}}
+flows:
+  buy: {entry: web, peak: 50/s, slo: 99.9%}
+services:
+  web:
+    calls:
+      - {to: orders, access: read, pool: {size: 20}}
+      - {to: bank, access: write, idempotency: none}
+      - {to: rates, access: read, retries: {attempts: 3}}
+    publishes: [{to: events/placed}]
+  worker:
+    consumes:
+      - {from: events/placed}
+      - {from: tasks/exports, processing: {p99: 10s}, dedupe: {by: export_id}}
+    calls: [{to: ledger, access: write}]
+datastores:
+  orders: {technology: postgresql, nodes: 2}
+  ledger: {technology: postgresql, nodes: 2, backup: {every: 1d, retention: 35d}}
+  drafts: {technology: postgresql, backup: none}
+brokers:
+  events: {technology: kafka, nodes: 3, topics: {placed: {partitions: 6, replication_factor: 3}}}
+  tasks: {technology: sqs, topics: {exports: {}}}
+externals:
+  bank: {duplicates: harmful}
+  rates: {rate_limit: 500/s}
+"""
+WORKLOAD = """\
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: NAME}
+spec:
+  replicas: 3
+  selector: {matchLabels: {app: NAME}}
+  template:
+    metadata: {labels: {app: NAME}}
+    spec:
+      containers:
+        - name: NAME
+          image: shop/NAME:1
+          ports: [{containerPort: 80}]
+          env:
+            - {name: MODE, value: live}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: NAME}
+spec: {selector: {app: NAME}, ports: [{port: 80}]}
+"""
+WORKLOADS = {f"k8s/{name}.yaml": WORKLOAD.replace("NAME", name) for name in ("web", "worker")}
+BANK, RATES = "services.web.calls.1", "services.web.calls.2"
+PUBLISH, CONSUMER = "services.web.publishes.0", "services.worker.consumes.0"
+NO_BACKUP = {"datastores.orders.backup": "none"}
+RETRIES = {f"{BANK}.retries.attempts": 3}
+CHARGE = {"to": "stripe", "access": "write", "retries": {"attempts": 3}, "idempotency": "none"}
+
+BLANKS = {
+    "no backup": (NO_BACKUP, "OPS010"),
+    "no backup, through defaults": ({"defaults.store.backup": "none"}, "OPS010"),
+    "no backup, with an alias": (NO_BACKUP | {"datastores.orders.technology": "postgres"}, "OPS010"),
+    "no backup, beside a harmless change": (NO_BACKUP | {f"{RATES}.timeout": "1900ms"}, "OPS010"),
+    "no failover": ({"datastores.orders.failover": "none"}, "LAW120"),
+    "capacity": ({"services.web.capacity.per_replica": "10/s"}, "LAW130"),
+    "retries of outside clients": ({"flows.buy.retries.attempts": 3}, "PRM070"),
+    "no deduplication": (
+        {
+            f"{CONSUMER}.dedupe": "none",
+            f"{CONSUMER}.duplicates": "harmful",
+            "brokers.events.topics.placed.delivery": "at-least-once",
+        },
+        "PRM072",
+    ),
+    "backoff of existing retries": ({f"{RATES}.retries.backoff": "none"}, "PRM080"),
+    "a provider's rate limit": ({"externals.bank.rate_limit": "10/s"}, "LIM009"),
+}
+CHANGES = {
+    "new component": ({"datastores.carts": {"technology": "postgresql", "backup": "none"}}, "OPS010"),
+    "new flow": ({"flows.sale": {"entry": "web", "peak": "900/s"}}, "LIM009"),
+    "new call": ({"externals.stripe.technology": "stripe", "services.web.calls.3": CHARGE}, "PRM070"),
+    "new consumer": ({"services.web.consumes": [{"from": "events/placed", "dedupe": "none"}]}, "PRM072"),
+    "new publisher": (
+        {"services.worker.publishes": [{"to": "events/placed", "rate": "1/s", "acks": "none"}]},
+        "PRM076",
+    ),
+    "first retries": (RETRIES, "PRM070"),
+    "first retries, through defaults": ({"defaults.call.retries.attempts": 3}, "PRM070"),
+    "hedge": ({f"{BANK}.hedge.after": "100ms"}, "PAT060"),
+    "timer": ({f"{RATES}.every": "1ms"}, "LAW092"),
+    "fan-out": ({f"{RATES}.per_request": 20}, "LIM009"),
+    "a value that was set": ({"flows.buy.peak": "900/s"}, "LIM009"),
+    "a safeguard that was set": ({"datastores.ledger.backup": "none"}, "OPS010"),
+    "a value that defaults set": ({f"{BANK}.timeout": "none"}, "PRM092"),
+    "acks": ({f"{PUBLISH}.acks": "none"}, "PRM076"),
+    "commit": ({f"{CONSUMER}.commit": "before-work"}, "PRM075"),
+    "lease": ({"services.worker.consumes.1.lease": "1s"}, "PRM074"),
+    "spot": ({"datastores.orders.spot": "only"}, "OPS101"),
+    "deployment strategy": ({"services.web.deploy.strategy": "recreate"}, "OPS092"),
+    "settings": ({"datastores.orders.settings.max_connections": 20}, "LAW022"),
+    "own rate limit": ({"services.web.rate_limit": "10/s"}, "PRM121"),
+    "blank on a new technology": (NO_BACKUP | {"datastores.orders.technology": "mysql"}, "OPS010"),
+    "blank that names a new component": (
+        {"services.host": {"replicas": 1}, "services.web.runs_on": ["host"]},
+        "LAW120",
+    ),
+    "blank that a change turns into a risk": (
+        {"services.web.capacity.per_replica": "50/s", "flows.buy.peak": "160/s"},
+        "LAW130",
+    ),
+}
+
+
+def put(holder: dict | list, path: str, value: object) -> None:
+    key, _, rest = path.partition(".")
+    if isinstance(holder, list) and rest:
+        put(holder[int(key)], rest, value)
+    elif isinstance(holder, list):
+        holder.insert(int(key), value)
+    elif rest:
+        put(holder.setdefault(key, {}), rest, value)
+    else:
+        holder[key] = value
+
+
+def files(setup: str, values: dict[str, object] | None = None) -> dict[str, str]:
+    """Return the system with these values. In the live twin, deployment files give the replicas."""
+    data = yaml.safe_load(MANIFEST)
+    for path, value in yaml.safe_load(yaml.safe_dump(values or {})).items():
+        put(data, path, value)
+    if setup == "hand-written":
+        data["services"]["web"]["replicas"] = data["services"]["worker"]["replicas"] = 3
+        return {"archlint.yaml": yaml.safe_dump(data, sort_keys=False)}
+    for section in ("services", "datastores", "brokers"):
+        for name in data[section].keys() - {"web", "worker"}:
+            data[section][name]["deployed"] = "elsewhere"
+    return WORKLOADS | {"archlint.yaml": yaml.safe_dump(data | {"from": "auto"}, sort_keys=False)}
+
+
+def documented(report: dict) -> list[str]:
+    listed = (finding for finding in report["findings"] if finding["fingerprint"] in report["since"]["revealed"])
+    serious = (finding for finding in listed if finding["severity"] != "info")
+    return codes([finding for finding in serious if "documents" in finding["suppressed"]["reason"]])
+
+
+@pytest.fixture(params=["hand-written", "live"])
+def setup(request):
+    commit(files(request.param))
+    return request.param
+
+
+@pytest.mark.parametrize("name", BLANKS)
+def test_a_blank_passes_and_is_listed(gate, setup, name):
+    values, code = BLANKS[name]
+    write(files(setup, values))
+    assert codes(gate(HOOK)) == []
+    assert code in documented(gate.report)
+    assert gate.report["since"]["fixed"] == []
+
+
+@pytest.mark.parametrize("name", CHANGES)
+def test_a_change_blocks_and_names_its_cause(gate, setup, name):
+    values, code = CHANGES[name]
+    write(files(setup, values))
+    blocking = gate(HOOK)
+    assert code in codes(blocking)
+    assert all(finding["edits"] for finding in blocking)
+
+
+def test_without_the_flag_a_blank_passes_only_in_a_live_manifest(gate, setup):
+    write(files(setup, NO_BACKUP))
+    assert codes(gate()) == {"hand-written": ["OPS010"], "live": []}[setup]
+
+
+def test_a_blank_does_not_excuse_a_change_in_the_same_commit(gate, setup):
+    write(files(setup, NO_BACKUP | RETRIES))
+    assert "PRM070" in codes(gate(HOOK))
+    assert documented(gate.report) == ["OPS010"]
+
+
+def test_a_value_that_settings_gave_is_no_blank(gate, setup):
+    configured = {"datastores.orders.settings.max_connections": 200}
+    commit(files(setup, configured))
+    write(files(setup, configured | {"datastores.orders.connections.max": 20}))
+    assert "LAW022" in codes(gate(HOOK))
+
+
+def test_a_first_safeguard_counts_as_a_fix(gate, setup):
+    write(files(setup, {f"{CONSUMER}.dedupe.by": "order_id"}))
+    assert gate(HOOK) == []
+    assert codes(gate.report["since"]["fixed"]) == ["PRM072"]
+
+
+def test_the_printed_origin_documents_first_retries(archlint, gate, setup):
+    values = RETRIES | {f"{BANK}.retries.backoff": "none"}
+    write(files(setup, values))
+    text = " ".join(archlint(*GATE).out.split())
+    assert "web.calls.bank.retries.attempts is new" in text
+    origins = re.search(r"`origins: (.+?)` on service 'web'", text)[1]
+    write(files(setup, values | {"services.web.origins": yaml.safe_load(origins)}))
+    assert gate(HOOK) == []
+    assert "PRM070" in documented(gate.report)
+
+
+@pytest.mark.parametrize("name", ["new call", "hedge", "acks"])
+def test_no_origin_is_offered_for_other_changes(archlint, setup, name):
+    write(files(setup, CHANGES[name][0]))
+    result = archlint(*GATE)
+    assert result.code == 1
+    assert "origins" not in result.out
+
+
+@pytest.mark.parametrize("form", ["text", "concise", "full", "markdown"])
+def test_a_documented_risk_is_counted_and_not_folded(archlint, setup, form):
+    write(files(setup, NO_BACKUP))
+    result = archlint(*GATE, "--format", form)
+    unfolded = result.out.partition("<details")[0]
+    assert result.code == 0
+    assert "1 existing risk documented" in unfolded
+    assert "OPS010" in unfolded
+    assert result.out.count("OPS010") == 1
+
+
+def test_a_documented_risk_is_annotated(archlint, setup):
+    write(files(setup, NO_BACKUP))
+    assert re.search(r"(?m)^::notice file=archlint.yaml,line=\d+.*OPS010", archlint(*GATE, "--format", "github").out)
+
+
+def test_not_checked_names_only_what_the_change_touches(archlint, setup):
+    write(files(setup, CHANGES["new component"][0]))
+    not_checked = archlint(*GATE).out.partition("Not checked:")[2]
+    assert set(re.findall(r"'(\w+)'", not_checked)) == {"carts"}
+
+
+LIVE = (
+    "archlint: 1\nfrom: auto\nsystem: {name: shop, slo: 99.9%}\nservices:\n  web:\n    capacity: {per_replica: 10/s}\n"
+)
+PUBLIC_WEB = WORKLOADS["k8s/web.yaml"].replace("spec: {selector", "spec: {type: LoadBalancer, selector")
+CALLS_WORKER = "            - name: WORKER_URL\n              value: http://worker\n"
+
+
+def test_naming_an_inferred_flow_fills_in_its_load(gate):
+    commit({"archlint.yaml": LIVE, "k8s/web.yaml": PUBLIC_WEB})
+    write({"archlint.yaml": LIVE + "flows:\n  buy: {entry: web, peak: 50/s}\n"})
+    assert gate() == []
+    assert documented(gate.report) == ["LAW130"]
+
+
+def test_a_blank_on_a_call_passes_only_if_the_files_had_the_call(gate):
+    calling = {"k8s/web.yaml": PUBLIC_WEB.replace("env:\n", f"env:\n{CALLS_WORKER}")}
+    answered = {"archlint.yaml": LIVE + "    calls: [{to: worker, timeout: none}]\n"}
+    commit(WORKLOADS | {"archlint.yaml": LIVE, "k8s/web.yaml": PUBLIC_WEB})
+    write(calling | answered)
+    blocking = gate(HOOK)
+    assert "PRM092" in codes(blocking)
+    assert {cause["name"] for finding in blocking for cause in finding["edits"]} == {"web.calls.worker"}
+    commit({"archlint.yaml": LIVE})
+    write(answered)
+    assert gate(HOOK) == []
+    assert documented(gate.report) == ["PRM092"]
+
+
+def test_a_first_value_in_a_deployment_file_is_a_change(gate):
+    commit({"archlint.yaml": LIVE, "k8s/web.yaml": PUBLIC_WEB})
+    write({"archlint.yaml": LIVE + "    startup: 5s\n"})
+    edit("k8s/web.yaml", "  replicas: 3\n", "  replicas: 3\n  strategy: {type: Recreate}\n")
+    assert gate(HOOK) != []
+    assert documented(gate.report) == []
+
+
+def test_a_blank_passes_in_every_production_environment(gate):
+    single = PUBLIC_WEB.replace("replicas: 3", "replicas: 1")
+    without_slo = LIVE.replace(", slo: 99.9%", "")
+    commit({"archlint.yaml": without_slo, "prod-eu/web.yaml": PUBLIC_WEB, "prod-us/web.yaml": single})
+    write({"archlint.yaml": LIVE})
+    edit("prod-us/web.yaml", "web:1", "web:2")
+    assert gate() == []
+    assert "LAW120" in documented(gate.report)
+
+
+def test_a_blank_that_overloads_another_team_is_listed_at_the_own_line(gate):
+    ledger = "{replicas: 3, load: {peak: 10/s}, capacity: {per_replica: 20/s}}"
+    shop = "flows:\n  buy: {entry: web}\nservices:\n  web: {calls: [{to: billing/ledger, timeout: 1s}]}\n"
+    commit({"billing/archlint.yaml": f"archlint: 1\nsystem: {{name: billing}}\nservices:\n  ledger: {ledger}\n"})
+    commit({"shop/archlint.yaml": f"archlint: 1\nsystem: {{name: shop}}\n{shop}"})
+    edit("shop/archlint.yaml", "entry: web", "entry: web, peak: 55/s")
+    assert codes(gate()) == ["LAW130"]
+    assert gate(HOOK) == []
+    assert documented(gate.report) == ["LAW130"]
+    (overload,) = (finding for finding in gate.report["findings"] if finding["code"] == "LAW130")
+    assert Path(overload["file"]) == Path("shop/archlint.yaml")
