@@ -5,15 +5,17 @@ from __future__ import annotations
 import os
 import posixpath
 from collections.abc import Iterator, Sequence
-from functools import partial
+from functools import cached_property, partial
 
 from archlint.files.gitignore import Rules
 from archlint.importers.selection.environments import PRODUCTION, Wanted, production_of, read_path, stage_beside
 from archlint.importers.selection.files import Files
 from archlint.importers.selection.folder import Folder
+from archlint.importers.selection.forms import forms_by_name
 from archlint.importers.selection.pipelines import Pipelines
-from archlint.importers.selection.purposes import purpose_of
+from archlint.importers.selection.purposes import is_named_as_mock, purpose_of
 from archlint.importers.selection.record import Inventory, Role, StatedRole
+from archlint.knowledge.words import word_list
 from archlint.records import dataclass
 
 
@@ -87,7 +89,26 @@ class Layout(Folder):
     def purpose_of(self, path: str) -> Role | None:
         """Return the role for which a path deploys nothing, such as `tests`, or None if it may deploy."""
         statement = self.statement(path)
-        return statement.role if statement and statement.role != "deploys" else purpose_of(self.name_of(path))
+        if statement and statement.role != "deploys":
+            return statement.role
+        name = self.name_of(path)
+        if role := purpose_of(name):
+            return role
+        # A mock is the product if it is named for production, or if nothing else is deployed.
+        is_mock = is_named_as_mock(name) and not self.is_wanted(path) and self._deploys_more_than_mocks
+        return "tests" if is_mock else None
+
+    @cached_property
+    def _deploys_more_than_mocks(self) -> bool:
+        for path in self.named(*(f"*{ending}" for ending in word_list("ending of a deployment file"))):
+            name = self.name_of(path)
+            if purpose_of(name) or is_named_as_mock(name):
+                continue
+            forms = forms_by_name(path)
+            text = self.content(path).decode(errors="replace") if forms else ""
+            if any(form.has_own_file(path, text) for form in forms):
+                return True
+        return False
 
     def named_steps(self, path: str) -> Iterator[tuple[str, str]]:
         """Yield the parent folder and the name of each step of a path below `top_of`."""

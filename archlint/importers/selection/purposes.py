@@ -6,6 +6,7 @@ import re
 from functools import cache
 from typing import cast
 
+from archlint.importers.selection.environments import words_of
 from archlint.importers.selection.record import Role
 from archlint.knowledge.words import word_list, word_set, words_by_kind
 
@@ -14,6 +15,11 @@ _GENERATED = word_list("generated file")
 _ALSO_COMPONENTS = word_set("purpose or component")
 _COMPONENT_FOLDERS = word_set("folder of components")
 _TEST_ENDINGS = word_list("ending of tests")
+_MOCKS = word_set("mock")
+_POSSIBLE_MOCKS = _MOCKS | word_set("mock or product")
+_MAY_NAME_MOCK = re.compile("|".join(sorted(_POSSIBLE_MOCKS)), re.IGNORECASE)
+_AROUND_MOCK = word_set("mocked thing") | word_set("word for a stack")
+_HUMP = re.compile(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])")
 _FORMER = re.compile(r"(?:^_?old|\.old\d?|[._-]bak|\.orig)(?:\.(?:ya?ml|json|toml))?$")
 _SAMPLE = re.compile(r"(?:^|[-_.])(?:example|sample)(?:\.[a-z]+)?\.(?:ya?ml|json|toml)$|\.(?:example|sample|dist)$")
 
@@ -32,3 +38,13 @@ def purpose_of(path: str) -> Role | None:
         if name in _PURPOSES and not (name in _ALSO_COMPONENTS and outer in _COMPONENT_FOLDERS):
             return _PURPOSES[name]
     return "examples" if _SAMPLE.search(segments[-1]) else None
+
+
+def is_named_as_mock(path: str) -> bool:
+    """Return whether a path has a name such as `MockServiceDeployment`, `sts-mock` or `stubs`."""
+    return _MAY_NAME_MOCK.search(path) is not None and any(map(_is_name_of_mock, path.split("/")))
+
+
+def _is_name_of_mock(name: str) -> bool:
+    words = [word for word in words_of(_HUMP.sub("-", name)) if word not in _AROUND_MOCK]
+    return bool(words) and (words[-1] in _MOCKS or _POSSIBLE_MOCKS.issuperset(words))

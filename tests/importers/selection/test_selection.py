@@ -300,3 +300,24 @@ def test_a_job_with_the_same_name_shows_no_second_production(check, has_overlays
     if has_overlays:
         files |= {f"{folder}/kustomization.yaml": overlay("a.yaml") for folder in ("ash", "elm")}
     assert check(files)["inventory"]["other_environments"] == others
+
+
+@pytest.mark.parametrize("name", ["MockServiceDeployment", "mock", "sts-mock", "SAPMockApi", "stubs", "fake-smtp"])
+def test_a_mock_is_skipped_next_to_another_deployment(check, name):
+    mock = {f"{name}/main.tf": ROOT}
+    assert set(drafted(check, mock, {})) == {"orders"}
+    assert set(drafted(check, {"a.yaml": A}, {})) == {"api"}
+    assert set(drafted(check, {}, {name: "deploys"})) == {"api", "orders"}
+
+
+@pytest.mark.parametrize(
+    "name", ["mock-exams", "MockInterviewService", "mockup", "hammock", "pay-stubs", "fake-news-api", "prod/mock-api"]
+)
+def test_a_product_with_mock_in_its_name_is_read(check, name):
+    assert set(drafted(check, {"a.yaml": A, f"{name}/main.tf": ROOT}, {})) == {"api", "orders"}
+
+
+def test_a_mock_that_production_includes_is_read(check):
+    files = {"prod/kustomization.yaml": overlay("a.yaml", "../sts-mock"), "prod/a.yaml": A}
+    files |= {"sts-mock/kustomization.yaml": overlay("b.yaml"), "sts-mock/b.yaml": B}
+    assert set(drafted(check, files, {})) == {"api", "billing"}
