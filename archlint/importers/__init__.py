@@ -14,6 +14,7 @@ Rules:
 
 - All files come through one `Tree` (`files/tree.py`): the disk, or a git revision. Each value keeps its place in a real
   file; one that cannot be resolved is `UNKNOWN`.
+- Whatever part of production is skipped goes to `skip` as a `Gap`, with the lines and files that feed it.
 - Readers report, and the table in `selection/rules.py` decides. A reader hands paths to `Repository.select`, or records
   of `selection/evidence.py` to `keep`, `judge` or `choose`, and follows the answer. It names no rule. So `roles` of the
   configuration wins in every source.

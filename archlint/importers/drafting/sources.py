@@ -58,7 +58,7 @@ class Sources:
         tree = self.opened.tree
         self.inventory.add_gap(gap, tree.real(gap.path), tree)
         if note_at and not any(repository.chooses for repository in self.searched):
-            message = f"skipped a {gap.form} because {gap.reason}. To include it, {gap.advice}"
+            message = f"a {gap.form} wasn't fully read because {gap.reason}. To include it, {gap.advice}"
             self.draft.note(message, note_at, kind=f"skipped {gap.form}")
 
     def allows(self, file: SourceFile) -> bool:

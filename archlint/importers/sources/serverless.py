@@ -7,10 +7,9 @@ from functools import partial
 
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.sources import Sources
-from archlint.importers.expanders.serverless.files import COMPOSE_NAMES, FORM, NAMES, is_a_service
+from archlint.importers.expanders.serverless.files import COMPOSE_NAMES, NAMES, is_a_service
 from archlint.importers.reading.expanded import Deployed
 from archlint.importers.selection.environments import Wanted
-from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources import cloudformation
 from archlint.production.parts import SourceFile
@@ -43,11 +42,10 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         if is_a_service(file):
             wanted = Wanted(sources.inventory.choice.environment)
             service = Service(file, partial(sources.beside, file=file))
-            template, omissions = template_of(service, choose_stage(wanted, [stage_signs(service, wanted)]))
+            template, gaps = template_of(service, choose_stage(wanted, [stage_signs(service, wanted)]))
             templates.append(template)
-            for omission in omissions:
-                draft.note(f"the service was only partly read because {omission}", file=file.name)
-                sources.skip(Gap(file.name, FORM, omission))
+            for gap in gaps:
+                sources.skip(gap, note_at=service.document.origin)
         else:
             templates.append(file)
     cloudformation.draft_from(replace(sources, files=templates), draft)

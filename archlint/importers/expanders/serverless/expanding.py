@@ -5,6 +5,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
+from fnmatch import fnmatchcase
 from functools import partial
 
 from archlint.importers.expanders.serverless import compose
@@ -71,20 +72,22 @@ def _open_service(repository: Repository, path: str, composed: Composed | None =
             # The files of other stages are opened to choose the stage, and are no inputs.
             service = Service(file, partial(_open_beside, repository, path), composed)
             signs = stage_signs(service, repository.wanted, repository.files_in(posixpath.dirname(path), ".env.*"))
-            yield _FoundService(path, replace(service, open_file=partial(_open_input, repository, path)), signs)
+            open_file = partial(_open_input, repository, path)
+            find_files = partial(_find_inputs, repository, path)
+            yield _FoundService(path, replace(service, open_file=open_file, find_files=find_files), signs)
         elif composed:
             raise SourceError(file.name, "it isn't a YAML or JSON file with `service` and `provider`")
 
 
 def _expand_service(repository: Repository, found: _FoundService, stage: str) -> SourceFile:
     """Return the CloudFormation template of a service, and record what was read and left out."""
-    template, omissions = template_of(found.service, stage)
+    template, gaps = template_of(found.service, stage)
     repository.deploys(found.path, FORM)
     if not repository.inventory.taken:
         repository.inventory.taken[repository.wanted.name] = None
-    for omission in omissions:
-        repository.skip(Gap(found.path, FORM, omission))
-    if omissions and (composed := found.service.composed):
+    for gap in gaps:
+        repository.skip(replace(gap, path=found.path))
+    if gaps and (composed := found.service.composed):
         lines = extent_of_values([composed.parameters, composed.project.document["stages"]])
         repository.skip(Gap.in_lines(lines, f"{repository.shown(found.path)} was only partly read"))
     return template
@@ -107,3 +110,15 @@ def _open_input(repository: Repository, path: str, name: str) -> SourceFile:
     repository.claim([included_path])  # `Resources` alone look like a template
     repository.add_inputs([included_path])
     return repository.open(included_path)
+
+
+def _find_inputs(repository: Repository, path: str, pattern: str) -> list[SourceFile]:
+    """Return the files that match a pattern relative to the file at `path`, and record them as inputs."""
+    full_pattern = posixpath.normpath(posixpath.join(posixpath.dirname(path), pattern))
+    start, wildcard, _ = full_pattern.partition("*")
+    place = repository.resolve("", posixpath.dirname(start) if wildcard else start)
+    if place is None or pattern.endswith("*"):  # without an ending, it would match source code too
+        return []
+    paths = [other for other in repository.below(place) if fnmatchcase(other, full_pattern)] if wildcard else [place]
+    with repository.opening_inputs():
+        return [file for other in paths if repository.is_file(other) and (file := repository.file(other))]

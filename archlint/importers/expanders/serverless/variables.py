@@ -34,6 +34,17 @@ class Service:
     file: SourceFile
     open_file: Open
     composed: Composed | None = None
+    find_files: Callable[[str], list[SourceFile]] | None = None
+    """Returns the files that match a path with wildcards. None if the service's folder isn't searched."""
+
+    def files_like(self, pattern: str) -> list[SourceFile]:
+        """Return the readable files that a variable's path may mean. `*` is an unknown piece of it."""
+        if self.find_files:
+            return self.find_files(pattern)
+        try:
+            return [self.open_file(pattern)]
+        except SourceError:  # a variable may name a file that only the pipeline has
+            return []
 
     @property
     def document(self) -> Part:
@@ -58,6 +69,7 @@ class Variables:
         self._composed = service.composed
         self._project = Variables(service.composed.project, stage) if service.composed else None
         self._stage = stage
+        self._parameter_tables = f"stages.{stage}.params", f"params.{stage}", "stages.default.params", "params.default"
         self._steps = 0
 
     def filled(self, part: Part, depth: int = 0) -> Part:
@@ -132,8 +144,7 @@ class Variables:
 
     def _resolve_source(self, source: str, place: Part, depth: int) -> Part:
         """Return the value of one source, such as `self:a.b`. Without a value, the next source is tried."""
-        match = _SOURCE.fullmatch(source)
-        kind, argument, path = (text.strip() for text in match.groups("")) if match else ("", "", "")
+        kind, argument, path = split_source(source)
         if (kind, path) in (("sls", "stage"), ("self", "provider.stage")):
             return place.with_value(self._stage)
         if kind in ("opt", "env") and _STAGE_OPTION.fullmatch(path):
@@ -155,8 +166,7 @@ class Variables:
 
     def _parameter(self, name: str, place: Part, depth: int) -> Part:
         """Return the value of `${param:name}` from the service or its Compose file. It may be absent."""
-        tables = (f"stages.{self._stage}.params", f"params.{self._stage}", "stages.default.params", "params.default")
-        values = (self.at(self._service, f"{table}.{name}", depth) for table in tables)
+        values = (self.at(self._service, f"{table}.{name}", depth) for table in self._parameter_tables)
         own = next(filter(None, values), place.with_value(None))
         if self._composed is None or self._project is None:
             return own
@@ -185,6 +195,13 @@ class Variables:
             return self._open_file(path).documents
         except SourceError:
             return ()
+
+
+def split_source(source: str) -> tuple[str, str, str]:
+    """Return the kind, argument and path of a source such as `file(a.yml):b.c`. Missing pieces are empty."""
+    match = _SOURCE.fullmatch(source)
+    kind, argument, path = match.groups("") if match else ("", "", "")
+    return kind, argument.strip(), path.strip()
 
 
 def _as_text(value: Part) -> str:
