@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import suppress
 from functools import wraps
 from typing import TypeVar
 
 from archlint.analysis.analyses import Analyses, with_typical_round_trips
+from archlint.analysis.values import unless_undecided
+from archlint.manifest.absent import AbsentOperand
 from archlint.plugin import Element, Finding, NotApplicable, Unknown, show
 from archlint.records import replace
 
@@ -24,6 +25,8 @@ def with_default_round_trips(function: _Check[_Subject]) -> _Check[_Subject]:
         undecided = None
         try:
             findings.extend(function(subject, analyses))
+        except AbsentOperand:
+            raise
         except (Unknown, NotApplicable) as reason:
             undecided = reason
         findings = findings or list(_findings_by_default(function, subject, analyses))
@@ -40,7 +43,7 @@ def _findings_by_default(function: _Check[_Subject], subject: _Subject, analyses
     if reading is None:
         return
     typical, defaults = reading
-    with suppress(Unknown, NotApplicable):
+    with unless_undecided():
         for finding in function(subject, typical):
             yield replace(finding, assumes="; ".join(filter(None, (finding.assumes, _describe(defaults)))))
 

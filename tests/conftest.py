@@ -35,7 +35,7 @@ def pytest_configure() -> None:
     for name in ("ARCHLINT_FORMAT", "NO_COLOR", "FORCE_COLOR"):  # they would change what a command prints
         os.environ.pop(name, None)
     gc.set_threshold(5_000, 100, 100)
-    visiting.NOTHING_TO_COMPUTE = ()  # a division by zero is a fault; test_extremes.py allows it again
+    visiting.NOTHING_TO_COMPUTE = ()  # an overflow is a fault; test_extremes.py allows it again
     plugins._entry_points_in_folder = read_once(plugins._entry_points_in_folder, sys.path)
     keys._file_stats = read_once(keys._file_stats, archlint.__path__)
 

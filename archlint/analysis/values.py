@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
 from math import fsum
 from typing import Any, Generic, Literal, TypeAlias, TypeVar, overload
 
+from archlint.manifest.absent import AbsentOperand, NotApplicable
 from archlint.records import dataclass
 
 T = TypeVar("T")
@@ -137,3 +139,14 @@ def _split_known_and_unknown(items: Iterable[Derived[T]]) -> tuple[list[T], Basi
             if item.basis == "default":
                 basis = "default"
     return values, basis, tuple(dict.fromkeys(sources)) if sources else (), Unknown(*fields) if fields else None
+
+
+@contextmanager
+def unless_undecided() -> Iterator[None]:
+    """End the block quietly if it misses a value or does not apply. Arithmetic with `none` is still a failure."""
+    try:
+        yield
+    except AbsentOperand:
+        raise
+    except (NotApplicable, Unknown):
+        pass

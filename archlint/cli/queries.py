@@ -27,9 +27,10 @@ from archlint.engine import exit_codes
 from archlint.engine.configuration.keys import FAIL_LEVELS
 from archlint.files.boundary import refuse_link_out
 from archlint.files.errors import NoManifestError
+from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.results import Report
+    from archlint.engine.findings.results import Fault, Report
     from archlint.engine.loading import LoadedWorkspace
     from archlint.engine.request import Request
     from archlint.plugin import Severity
@@ -89,11 +90,20 @@ def gate_options(meaning: str, kind: Any = None, metavar: str | None = None) -> 
 
 
 def answer_exit_code(
-    context: click.Context, report: Report, worst: Severity | None = None, level: str | None = None
+    context: click.Context,
+    report: Report,
+    worst: Severity | None = None,
+    level: str | None = None,
+    *,
+    faults: tuple[Fault, ...] = (),
 ) -> int:
-    """Return the exit code of an answer whose severity is `worst`, and print the checks and plug-ins that failed."""
+    """Return the exit code of an answer whose severity is `worst`, and print the checks and plug-ins that failed.
+
+    `faults` are the checks that failed while the answer was computed.
+    """
     from archlint.plugin import Severity
 
+    report = replace(report, faults=tuple(dict.fromkeys((*report.faults, *faults))))
     if report.faults:
         from archlint.report.closing import fault_line
 

@@ -12,6 +12,7 @@ from archlint.analysis.limits.disks import disk_use, is_enlarged
 from archlint.analysis.limits.growth import after, figures_date, month_name
 from archlint.analysis.values import Known
 from archlint.engine.findings.places import route_of
+from archlint.engine.findings.results import Fault
 from archlint.engine.request import Request
 from archlint.plugin import ERROR
 from archlint.queries.trials import OverrideTrials
@@ -56,6 +57,7 @@ class Headroom:
     Limits in `open` need one more value, and those in `not_compared` couldn't be calculated for other reasons. Either
     may be reached earlier. `assumed_loads` are undeclared loads, which can reveal a bottleneck but never prove there is
     enough capacity. `behind` lists consumers that start to lag before their limit, which allows for a backlog.
+    `faults` lists the checks that failed, whose limits may be missing.
     """
 
     to: float
@@ -74,6 +76,7 @@ class Headroom:
     not_compared: tuple[str, ...] = ()
     assumed_loads: tuple[str, ...] = ()
     behind: tuple[Behind, ...] = ()
+    faults: tuple[Fault, ...] = ()
 
     @property
     def is_complete(self) -> bool:
@@ -96,6 +99,7 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
     known = dict.fromkeys(part for part in busy if part.label in limited or use_at_peak(part, analyses.load))
     other_limits = (*sweep.other_limits, *pools_over_limit(sweep, walls), *measured_lags(sweep))
     behind = falling_behind(analyses.load, without_a_zone=loss is not None)
+    failed = (f"Check {fault.name} failed, so its limits may be missing" for fault in sweep.faults)
     return Headroom(
         to,
         tuple(wall for wall in walls if not exceeds(wall.at, to)),
@@ -111,9 +115,10 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         ),
         other_limits=tuple(f"{limit.finding.summary} ({limit.check.code})" for limit in other_limits),
         open=tuple(open_limits(opened, to)),
-        not_compared=tuple(not_compared(opened, to)),
+        not_compared=(*failed, *not_compared(opened, to)),
         assumed_loads=tuple(assumed_loads(opened)),
         behind=tuple(sorted((group for group in behind if group.at <= to), key=lambda group: group.at)),
+        faults=sweep.faults,
     )
 
 

@@ -16,6 +16,7 @@ from archlint.checks.capabilities.durable_writes import weak_acks_breach
 from archlint.checks.outbox_advice import advise_outbox
 from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
+from archlint.manifest.absent import AbsentOperand
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -163,6 +164,8 @@ def at_most_once_delivery(requirement: Requirement, journey: Journey, analyses: 
             continue
         try:
             default = delivered_again(topic, analyses)
+        except AbsentOperand:
+            raise
         except NotApplicable:
             yield Kept(topic, f"`delivery: {topic.spec.delivery}`")
         except Unknown:

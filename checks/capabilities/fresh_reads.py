@@ -15,6 +15,7 @@ from archlint.analysis.replication.counts import replication_of
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open
 from archlint.checks.capabilities.read_hops import judge_store_read
 from archlint.checks.primaries import from_primary
+from archlint.manifest.absent import present
 from archlint.plugin import (
     WARNING,
     Cache,
@@ -337,7 +338,7 @@ def staleness_breach(stale: OldRead, limit: float, limit_name: str) -> Breach:
 def _advise_overlapping_quorums(stale: OldRead) -> Remedy:
     """Return the Fix for a read that is stale because its stated quorum misses that of the writes; else ""."""
     copies = replication_of(stale.answers).most_copies
-    written = stated(stale.answers.spec, "replication.write_quorum")
+    written = present(stated(stale.answers.spec, "replication.write_quorum"))
     if stale.field != "replication.read_quorum" or copies is None or written is None:
         return ""
     quorum = edit("replication.read_quorum", int(copies) - written + 1)

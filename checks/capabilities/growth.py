@@ -66,7 +66,7 @@ def serial_work_breaches(journey: Journey, analyses: Analyses) -> Iterator[Breac
                     "Shorten the serial part (`capacity.serial_fraction`)", "Split it across shards or cells"
                 ),
                 severity=ERROR,
-                exposure=GROWTH / factor,
+                exposure=GROWTH / factor if factor else None,
                 evidence=(Evidence("load", load.value, "/s"), Evidence("most", replica_rate.value * max_speedup, "/s")),
                 formula="rate per replica / serial fraction >= 10 x load",
             )

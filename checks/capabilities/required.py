@@ -6,15 +6,17 @@ from collections.abc import Iterable, Iterator, Mapping
 from types import MappingProxyType
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.capabilities.journeys import Journey
 from archlint.analysis.capabilities.requirements import (
     PARAMETERS,
+    Entrance,
     Misnamed,
     Requirement,
     requires_anything,
     stated_labels,
 )
 from archlint.checks.capabilities.breaches import Breach, Open
-from archlint.checks.capabilities.verdicts import verdicts
+from archlint.checks.capabilities.verdicts import Verdict, verdicts_of
 from archlint.plugin import ERROR, Finding, Flow, Related, System, Unknown, check
 from archlint.system.naming import name_flows
 
@@ -183,7 +185,8 @@ def required_but_not_provided(system: System, analyses: Analyses) -> Iterator[Fi
     """
     broken: dict[tuple[object, ...], tuple[Breach, list[Requirement]]] = {}
     missing: list[str] = []
-    for verdict in verdicts(system, analyses):
+    verdicts, failures = _check_each_requirement(system, analyses)
+    for verdict in verdicts:
         requirement = verdict.requirement
         for hop in verdict.hops:
             if isinstance(hop, Open | Unknown):
@@ -199,8 +202,27 @@ def required_but_not_provided(system: System, analyses: Analyses) -> Iterator[Fi
             missing.extend(outcome.fields)
         else:
             yield _breach_finding(outcome, [])
+    if failures:
+        raise failures[0]
     if missing:
         raise Unknown(*missing)
+
+
+def _check_each_requirement(system: System, analyses: Analyses) -> tuple[list[Verdict], list[Exception]]:
+    """Return the verdicts, and the exceptions of the requirements that have none, so that one hides no other."""
+    verdicts: list[Verdict] = []
+    failures: list[Exception] = []
+    journeys: dict[Entrance, Journey] = {}
+    for requirement in stated_labels(system):
+        if not isinstance(requirement, Requirement):
+            continue
+        try:
+            verdicts += verdicts_of(requirement, analyses, journeys)
+        except Unknown as unknown:
+            verdicts.append(Verdict(requirement, None, (unknown,)))
+        except Exception as error:
+            failures.append(error)
+    return verdicts, failures
 
 
 def _staleness_breaches(system: System, analyses: Analyses) -> Iterator[Breach | Unknown]:

@@ -22,6 +22,7 @@ from archlint.analysis.requests.kinds import calls_of_message
 from archlint.checks.alternatives import ID_FROM_SENDER
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, technology_breach
 from archlint.checks.capabilities.safe_writes import multi_leader_breach
+from archlint.manifest.absent import AbsentOperand
 from archlint.plugin import (
     ERROR,
     Call,
@@ -156,6 +157,8 @@ def _judge_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
         return
     try:
         default = delivered_again(consume.topic, analyses)
+    except AbsentOperand:
+        raise
     except NotApplicable:
         yield from _judge_writes_outside_broker(consume)
         yield Kept(consume, "the topic never redelivers messages")

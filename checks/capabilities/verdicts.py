@@ -81,16 +81,20 @@ def verdicts(system: System, analyses: Analyses) -> Iterator[Verdict]:
     """Yield a verdict for each requirement and entrance, in the order of the manifest."""
     journeys: dict[Entrance, Journey] = {}
     for requirement in stated_labels(system):
-        if not isinstance(requirement, Requirement):
-            continue
-        by_entrance = []
-        for entrance in entrances(requirement):
-            route = journeys.get(entrance) or journeys.setdefault(entrance, journey(entrance))
-            # A requirement of the system does not concern a flow that has no hop of that kind.
-            if hops := _judge_hops(requirement, route, analyses):
-                by_entrance.append(Verdict(requirement, entrance, hops))
-        no_hop = Open(requirement.at, (), "the manifest declares no relevant calls or messages")
-        yield from by_entrance or [Verdict(requirement, None, (no_hop,))]
+        if isinstance(requirement, Requirement):
+            yield from verdicts_of(requirement, analyses, journeys)
+
+
+def verdicts_of(requirement: Requirement, analyses: Analyses, journeys: dict[Entrance, Journey]) -> list[Verdict]:
+    """Return the verdict of one requirement for each entrance. `journeys` keeps the paths for other requirements."""
+    by_entrance = []
+    for entrance in entrances(requirement):
+        route = journeys.get(entrance) or journeys.setdefault(entrance, journey(entrance))
+        # A requirement of the system does not concern a flow that has no hop of that kind.
+        if hops := _judge_hops(requirement, route, analyses):
+            by_entrance.append(Verdict(requirement, entrance, hops))
+    no_hop = Open(requirement.at, (), "the manifest declares no relevant calls or messages")
+    return by_entrance or [Verdict(requirement, None, (no_hop,))]
 
 
 def _judge_hops(requirement: Requirement, route: Journey, analyses: Analyses) -> tuple[Hop, ...]:

@@ -8,6 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.callers import of_processes, pooler_of
 from archlint.analysis.load.mitigations import limit_in_flight
 from archlint.checks.summaries import fitting
+from archlint.manifest.absent import present
 from archlint.plugin import (
     WARNING,
     Call,
@@ -232,8 +233,8 @@ def processes_follow_the_node(service: Service, analyses: Analyses) -> Iterator[
         services:
           scanner: {processes: 4, memory: {limit: 2GiB}}
     """
-    memory = stated(service.spec, "memory.limit") or stated(service.spec, "scheduling.limits.memory")
-    processors = stated(service.spec, "scheduling.limits.cpu")
+    memory = stated(service.spec, "memory.limit") or present(stated(service.spec, "scheduling.limits.memory"))
+    processors = present(stated(service.spec, "scheduling.limits.cpu"))
     if not memory and not processors:
         return
     limit = f"{show(memory, 'B')} of memory" if memory else show(processors, "CPUs")

@@ -110,6 +110,7 @@ SENTENCES: Mapping[str, str] = {
     "hottest_writes": "The hottest key in {0} receives {figure:writes}",
     "member_round_trip": "The round-trip time between members of {0} is {figure}",
     "prepared_transactions": "Two-phase commit for {0} keeps {figure} in the prepared state on {1}",
+    "prepared_without_timeout": "A step of {0} has no timeout, so any number of transactions can stay prepared on {1}",
     "reads": "{0} receives {figure:reads} at peak",
     "reads_per_node": "Each node of {0} receives {figure:reads} at peak",
     "reads_per_shard": "Each shard of {0} receives {figure:reads} at peak",

@@ -496,7 +496,7 @@ def synchronous_saga(transaction: Transaction, analyses: Analyses) -> Iterator[F
     What it finds: a saga with `synchronous: true` whose step timeouts add up to more than a waiting caller's timeout.
     The caller can reach the orchestrator directly or through other services. A step without a timeout uses its call's
     timeout, including all retries. Gateway timeouts on the path count too, including defaults. Reads and `async` calls
-    are ignored.
+    are ignored. A step with `timeout: none` outlasts any caller.
 
     Why it matters: the caller times out while the saga keeps running. The user then retries, which starts a second
     saga.
@@ -548,16 +548,17 @@ def synchronous_saga(transaction: Transaction, analyses: Analyses) -> Iterator[F
         raise Unknown("steps.timeout") if any(isinstance(waiter, Call) for waiter in waiting) else NotApplicable
     limit, first = min(limits, key=lambda pair: pair[0])
     waiter_name = first.caller.label if isinstance(first, Call) else first.name
-    total = total_time(transaction)
+    total = total_time(transaction, with_endless=True)
     has_key = stated(first.spec, "idempotency") not in (None, "none")
     consequence = "users see an error while the saga continues" if has_key else "a retry starts a duplicate saga"
     if total <= limit:
         return
+    duration = "forever" if total == math.inf else show(total, "s")
     yield Finding(
         at=transaction,
         field="synchronous",
         message=(
-            f"The '{transaction.name}' saga may take {show(total, 's')}, but '{waiter_name}' waits synchronously and "
+            f"The '{transaction.name}' saga may take {duration}, but '{waiter_name}' waits synchronously and "
             f"times out after {show(limit, 's')}, so {consequence}"
         ),
         summary=fitting(

@@ -152,7 +152,7 @@ def _overhead_findings(
             f"({show(passes, 'proxy hops')} in sequence, each at its {basis} latency)"
         ),
         summary=fitted(f"sidecars slow '{flow.name}' by {show(sidecar_time, 's')}"),
-        exposure=(call_time + sidecar_time) / limit.seconds,
+        exposure=(call_time + sidecar_time) / limit.seconds if limit.seconds else None,
         evidence=(
             Evidence("calls", call_time, "s"),
             Evidence("added by sidecars", sidecar_time, "s"),

@@ -14,6 +14,7 @@ from archlint.analysis.load.waiting import requests_making
 from archlint.analysis.timing.slow_targets import time_waited
 from archlint.checks.counts import show_all
 from archlint.checks.summaries import fitting
+from archlint.manifest.absent import present
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -38,7 +39,7 @@ from archlint.system.naming import name_targets
 
 
 def _names_a_pool(call: Call) -> bool:
-    return stated(call.spec, "pool.name") is not None and isinstance(call.caller, Service)
+    return present(stated(call.spec, "pool.name")) is not None and isinstance(call.caller, Service)
 
 
 @check(

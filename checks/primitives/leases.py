@@ -28,6 +28,7 @@ from archlint.checks.primitives.intervals import show_every
 from archlint.checks.setting_advice import CLIENT_SCOPES, set_settings
 from archlint.checks.summaries import fitting
 from archlint.fix import Fix, as_fix
+from archlint.manifest.absent import AbsentOperand
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -266,6 +267,8 @@ def advise_lease_for_late_commit(consume: Consume, analyses: Analyses) -> Remedy
         return ""
     try:
         lease = _lease_while_held(consume, consume.topic, analyses)
+    except AbsentOperand:
+        raise
     except (NotApplicable, Unknown):
         return ""
     worst = _worst_beyond(lease, _work_times(consume, lease, analyses))

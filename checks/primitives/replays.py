@@ -218,6 +218,8 @@ def infinite_retention(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     if growth is None:
         raise NotApplicable
     disk_size, nodes = need(topic.broker, "disk.size", greatest(topic.broker))
+    if not nodes:
+        raise NotApplicable
     rate, room = need(topic, growth), float(disk_size) * nodes
     if not rate or exceeds(room / rate, HORIZON * MONTH):
         return

@@ -11,6 +11,7 @@ from archlint.analysis.replication.failover import coordinates
 from archlint.analysis.technology import does, runs, technology_of
 from archlint.checks.citations import cite_limit
 from archlint.checks.summaries import fitted
+from archlint.manifest.absent import present
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -76,7 +77,7 @@ def global_lock(lock: Lock, analyses: Analyses) -> Iterator[Finding]:
     components = lock.system.components
     holders = [components[name] for name in given(lock.spec.holders) if name in components]
     for holder in sorted(analyses.requests.dependants(holders), key=lambda component: component.label):
-        name, cells = holder.name, stated(holder.spec, "cells.count") if isinstance(holder, Service) else None
+        name, cells = holder.name, present(stated(holder.spec, "cells.count")) if isinstance(holder, Service) else None
         if not _has_cells(holder) or (name not in given(lock.spec.holders) and any(map(_has_cells, holders))):
             continue
         ttl = lock.spec.ttl

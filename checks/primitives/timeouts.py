@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import may_be_late
-from archlint.analysis.cascades.held_slots import holds_a_slot, is_held_apart
+from archlint.analysis.cascades.held_slots import holds_a_slot, is_held_apart, requests_publishing
+from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.run_limits import run_limit
 from archlint.analysis.load.breakers import FEW
 from archlint.analysis.load.callers import calls_to
@@ -37,16 +38,21 @@ from archlint.plugin import (
     Finding,
     Iterator,
     Job,
+    Known,
     NotApplicable,
     Publish,
     Remedy,
+    Rise,
+    Severity,
     Trait,
     check,
     either,
+    given,
     need,
     show,
     stated,
 )
+from archlint.system.implied_calls import to_broker
 from archlint.system.naming import name_targets
 
 if TYPE_CHECKING:
@@ -75,6 +81,7 @@ def _needs_a_timeout(call: Call | Publish) -> bool:
     when=2,
     causes=("call.timeout", "target.timeout"),
     traits=(Trait.PRACTICE,),
+    rises=(Rise(8, WARNING, ERROR),),
 )
 def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
     """A call has no timeout and can wait forever.
@@ -153,11 +160,11 @@ def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
         message = f"'{caller}' calls {target} with no timeout{zero}. If {target} hangs, {waiting} {wait_text}"
     else:
         message = f"'{caller}' doesn't set a timeout for {target}. If {target} hangs, each request may wait {wait_text}"
-    spreads = timeout is not None and _hang_spreads(call, analyses) and not may_be_late(call.caller, analyses)
+    spreads = timeout is not None and _hang_spreads(call, analyses)
     yield Finding(
         at=call,
         field="timeout",
-        severity=INFO if by_client or by_job else ERROR if spreads else WARNING,
+        severity=INFO if by_client or by_job else _severity(call.caller, analyses, spreads=spreads),
         message=message,
         summary=_wait_summary(caller, short_wait_text, target),
         unstated="" if timeout is not None else "timeout",
@@ -226,6 +233,10 @@ def _wait_limit_phrases(caller: Component, analyses: Analyses, *, in_request: bo
     return f"until '{caller.label}' reaches its {default}time limit of {time}", time
 
 
+def _severity(caller: Component, analyses: Analyses, *, spreads: bool) -> Severity:
+    return ERROR if spreads and not may_be_late(caller, analyses) else WARNING
+
+
 def _hang_spreads(call: Call, analyses: Analyses) -> bool:
     """Return whether callers retry while the first try still waits, or the wait takes the slots of other requests."""
     return _can_starve_others(call, analyses) or _is_retried_while_it_waits(first_with_same_causes(call))
@@ -243,6 +254,15 @@ def _can_starve_others(call: Call, analyses: Analyses) -> bool:
     has_slots = stated(call.caller.spec, "capacity.concurrency") is not None and holds_a_slot(call)
     shares_slots = has_slots and not (call.is_hard and is_always_made(call))
     return shares_slots and not is_held_apart(call, analyses.capacity, analyses.retries)
+
+
+def _publish_can_starve_others(publish: Publish, analyses: Analyses) -> bool:
+    """Return whether requests that wait for the broker can take the slots of requests that publish nothing."""
+    messages = analyses.load.of_publish(publish)
+    if stated(publish.publisher.spec, "capacity.concurrency") is None or not isinstance(messages, Known):
+        return False
+    waiting = requests_publishing(publish, messages.value)
+    return waiting > 0 and exceeds(analyses.load.at_least(publish.publisher), waiting)
 
 
 def _remedy(call: Call, analyses: Analyses) -> Remedy:
@@ -263,10 +283,13 @@ def _fallback_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Findi
     wait_text, short_wait_text = _wait_limit_phrases(call.caller, analyses, in_request=call.follows_request)
     for fallback, target in zip(call.fallback_steps, call.fallbacks, strict=True):
         if target is not None and fallback.timeout in (NONE, 0):
+            spreads = _is_retried_while_it_waits(first_with_same_causes(call))
             yield Finding(
                 at=call,
                 field="fallback.timeout" if fallback is call.spec.fallback else "fallback.then",
-                severity=INFO if isinstance(call.caller, Client | Job) else WARNING,
+                severity=INFO
+                if isinstance(call.caller, Client | Job)
+                else _severity(call.caller, analyses, spreads=spreads),
                 message=(
                     f"When {name_targets(call)} fails, '{caller}' falls back to '{target.label}' with no timeout. "
                     f"If '{target.label}' hangs, the call waits {wait_text}"
@@ -281,10 +304,14 @@ def _publish_timeout_finding(publish: Publish, analyses: Analyses) -> Finding:
     """Return the finding for a publish without a timeout."""
     name = publish.publisher.label
     wait_text, short_wait_text = _wait_limit_phrases(publish.publisher, analyses, in_request=True)
+    is_retried = _is_retried_while_it_waits(given(to_broker(publish))) if publish.topic else False
+    spreads = is_retried or _publish_can_starve_others(publish, analyses)
     return Finding(
         at=publish,
         field="timeout",
-        severity=INFO if isinstance(publish.publisher, Job) else WARNING,
+        severity=INFO
+        if isinstance(publish.publisher, Job)
+        else _severity(publish.publisher, analyses, spreads=spreads),
         message=(
             f"'{name}' publishes to '{publish.name}' with no timeout. If the broker blocks, "
             f"the publisher waits {wait_text}"

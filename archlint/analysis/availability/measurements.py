@@ -7,6 +7,7 @@ can show that an objective is met, and never that one is broken.
 from __future__ import annotations
 
 from archlint.analysis.memo import once
+from archlint.manifest.absent import present
 from archlint.manifest.units import Ranged
 from archlint.system.elements import Component, System, stated
 
@@ -51,4 +52,4 @@ def has_too_few_requests(component: Component) -> bool:
 def strictest_objective(system: System) -> float:
     """Return the highest availability objective of the system, its flows and its components; 0 without any."""
     holders = (system, *system.flows.values(), *system.components.values())
-    return max(float(stated(holder.spec, "slo.availability") or 0) for holder in holders)
+    return max(float(present(stated(holder.spec, "slo.availability")) or 0) for holder in holders)

@@ -19,6 +19,7 @@ from archlint.analysis.formulas.graph import Graph, cyclic_components, path_in
 from archlint.analysis.formulas.requirements import Group, Requirements
 from archlint.analysis.requests.paths import alternatives
 from archlint.analysis.requests.units import restriction_of
+from archlint.manifest.absent import present
 from archlint.records import dataclass, replace
 from archlint.system.build import listed
 from archlint.system.elements import (
@@ -233,7 +234,7 @@ class RecoveryCycles:
 
     @staticmethod
     def _autoscaling_needs(component: Component) -> Iterator[ComponentNeed]:
-        for reference in listed(stated(component.spec, "autoscaling.needs")):
+        for reference in listed(present(stated(component.spec, "autoscaling.needs"))):
             target = component.system.components.get(reference)
             if target is not None:
                 yield Need(component, (target,), Why("scaling", component, "autoscaling.needs"))

@@ -8,7 +8,7 @@ from archlint.analysis.load.breakers import can_trip
 from archlint.analysis.load.capacity import Capacity
 from archlint.analysis.load.mitigations import limit_in_flight, limits_calls
 from archlint.analysis.timing.retries import Retries
-from archlint.system.elements import Call, Service
+from archlint.system.elements import Call, Publish, Service
 
 
 def holds_a_slot(call: Call) -> bool:
@@ -29,3 +29,8 @@ def is_bounded(call: Call, capacity: Capacity) -> bool:
 def fills_its_bulkhead(call: Call, capacity: Capacity) -> bool:
     """Return whether only a stated limit on calls in flight bounds the requests that wait for a slow target."""
     return limit_in_flight(call) < math.inf and limits_calls(call) and can_trip(call, capacity) is False
+
+
+def requests_publishing(publish: Publish, messages: float) -> float:
+    """Return the requests per second that wait for the broker, if they publish so many messages per second."""
+    return messages / max(1.0, publish.spec.per_request or 1.0, publish.spec.batch or 1)

@@ -89,7 +89,7 @@ def _window_of_broker(publish: Publish) -> KeyWindow | None:
         return None
     technology = known_technology(publish.topic.broker)
     limit = None if technology is None else next(iter(technology.limits_named(_DUPLICATE_WINDOW)), None)
-    ttl = stated(publish.spec, "idempotency.ttl")
+    ttl = present(stated(publish.spec, "idempotency.ttl"))
     if limit is not None and limit.kind == "hard" and (ttl is None or ttl >= limit.amount):
         return KeyWindow(limit.amount, limit)
     if ttl is None and limit is not None:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
-
 from archlint.analysis.capabilities.guaranteed import Answer, answer_of, missing
 from archlint.analysis.duplicates.causes import (
     Crash,
@@ -38,7 +36,7 @@ from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import does, is_table_queue, known_technology, mode_of, slug_of
-from archlint.analysis.values import Known, Unknown
+from archlint.analysis.values import Known, Unknown, unless_undecided
 from archlint.manifest.absent import NotApplicable
 from archlint.system.elements import NONE, Call, Component, Consume, Publish, Topic
 
@@ -142,7 +140,7 @@ def redelivery_behind(call: Call, analyses: HasMeasures) -> RepeatedWork | None:
     if call not in effects_of_messages(call.caller):
         return None
     for consume in consumes_causing(call):
-        with suppress(NotApplicable, Unknown):
+        with unless_undecided():
             cause = repeat_of_message(consume, analyses)
             is_handled_once = verdict_of_deliveries(consume) is ONE_DELIVERY or acknowledges_late(consume) is False
             if isinstance(cause, Restart | SecondCopy) or not is_handled_once:

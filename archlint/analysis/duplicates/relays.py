@@ -7,8 +7,7 @@ from archlint.analysis.duplicates.detection import Duplicate, RepeatedMessage, d
 from archlint.analysis.primitives.effects import publishes_of_message
 from archlint.analysis.primitives.repeats import consumes_behind
 from archlint.analysis.primitives.unsafe_writes import exposed_effects_of, has_only_safe_effects
-from archlint.analysis.values import Unknown
-from archlint.manifest.absent import NotApplicable
+from archlint.analysis.values import unless_undecided
 from archlint.records import dataclass
 from archlint.system.elements import Consume, stated
 
@@ -59,10 +58,9 @@ def _last_consumes(relay: Consume) -> tuple[list[Consume], bool]:
 
 
 def _repeated_writes(consume: Consume, analyses: Analyses) -> list[RepeatedMessage]:
-    try:
+    duplicates = []
+    with unless_undecided():
         duplicates = list(duplicates_of_consume(consume, analyses))
-    except (NotApplicable, Unknown):
-        return []
     return [duplicate for duplicate in duplicates if isinstance(duplicate, RepeatedMessage) and duplicate.writes]
 
 

@@ -14,8 +14,7 @@ from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.primitives.repeats import Sent
 from archlint.analysis.requests.send_counts import count_per_request
 from archlint.analysis.requests.units import NO_FLOW, causes_of
-from archlint.analysis.values import Unknown
-from archlint.manifest.absent import NotApplicable
+from archlint.analysis.values import unless_undecided
 from archlint.system.elements import Call, Consume, Element
 
 
@@ -58,10 +57,9 @@ class RepeatedWrites:
     def _first_writes(self, repeated: Element) -> list[Call]:
         if not isinstance(repeated, Consume):
             return [repeated] if isinstance(repeated, Call) else []
-        try:
+        duplicates = []
+        with unless_undecided():
             duplicates = list(duplicates_of_consume(repeated, self._analyses))
-        except (NotApplicable, Unknown):
-            return []
         return [write for found in duplicates if isinstance(found, RepeatedMessage) for write in found.writes]
 
     def _register(self, sent: Sent) -> int:

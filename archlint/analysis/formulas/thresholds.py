@@ -52,6 +52,13 @@ def exceeds(value: float, limit: float) -> bool:
     return value > limit * (1 + TOLERANCE)
 
 
+def quotient(demand: float, supply: float) -> float:
+    """Return demand divided by supply. Without any supply, that is infinity, or 0 if there is no demand either."""
+    if not supply:
+        return math.inf if demand > 0 else 0.0
+    return demand / supply
+
+
 def at_least(value: float, unit: str = "") -> Threshold:
     """Return the smallest round value that is not below `value`. `unit` is canonical, or "" for a count."""
     return _round_to_threshold(value, unit, math.ceil)

@@ -11,6 +11,7 @@ import math
 from collections.abc import Callable, Iterator, Mapping
 from typing import TYPE_CHECKING, Protocol
 
+from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.load.instances import greatest, instances_field
 from archlint.analysis.settings.protocols import HasSettings
 from archlint.analysis.values import Unknown
@@ -58,9 +59,7 @@ class Bound(NamedTuple):
     def exposure(self, measured: float) -> float:
         """Return the demand divided by the limit: 1 is at the limit, and more breaks it, for a minimum too."""
         demand, supply = (measured, self.usable) if self.limit.direction == "max" else (self.amount, measured)
-        if supply == 0:
-            return math.inf if demand > 0 else 0.0
-        return demand / supply
+        return quotient(demand, supply)
 
 
 class HasLoad(Protocol):
@@ -148,7 +147,7 @@ class Relation(NamedTuple):
 
     def at(self, value: float) -> float:
         """Return the value that the field must have for the figure to be `value`."""
-        return self.factor / value if self.inverse else (value - self.rest) / self.factor
+        return quotient(self.factor, value) if self.inverse else quotient(value - self.rest, self.factor)
 
 
 class Figure(NamedTuple):

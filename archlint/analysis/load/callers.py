@@ -77,7 +77,7 @@ def pools_of(calls: Iterable[Call]) -> Iterator[tuple[Call, Network | None]]:
 def pool_of(call: Call) -> object:
     """Return a key that identifies the call's pool: the caller and the pool's name, or else its target and size."""
     # A process usually keeps one pool for a target, whatever it reads or writes there.
-    return call.caller, stated(call.spec, "pool.name") or (call.targets, stated(call.spec, "pool.size"))
+    return call.caller, present(stated(call.spec, "pool.name")) or (call.targets, stated(call.spec, "pool.size"))
 
 
 def sharing_pool(call: Call) -> list[Call]:
@@ -139,7 +139,7 @@ def mean_time(component: Component) -> float | None:
 
 def connections_in_use(call: Call, load: Load) -> Derived[float]:
     """Return the connections that the call uses at once over all instances, by Little's law: rate x hold time."""
-    hold, rate = stated(call.spec, "pool.hold"), load.of_call_at_least(call)
+    hold, rate = present(stated(call.spec, "pool.hold")), load.of_call_at_least(call)
     if hold is None and call.target is not None:
         hold = usual_time(call.target)
     if hold is None or isinstance(rate, Unknown):

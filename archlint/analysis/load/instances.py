@@ -245,7 +245,7 @@ def servers(component: Component) -> Known[int] | Unknown:
         missing = {"capacity.concurrency": slots, "capacity.service_time": service_time}
         return Unknown(*(name for name, value in missing.items() if value is None))
     if per_replica is None:
-        return Known(int(slots))
+        return Known(int(slots) or math.ceil(slots))  # a fraction of a slot is still one server
     return Known(max(1, min(int(slots), math.ceil(per_replica * service_time - 1e-9))))
 
 

@@ -67,7 +67,7 @@ def admitted_in_a_second(component: Component) -> float:
     rate = rate_limit(component)
     if rate is None:
         return math.inf
-    return rate + float(stated(component.spec, "rate_limit.burst") or 0) * (limiters(component) or 1)
+    return rate + float(present(stated(component.spec, "rate_limit.burst")) or 0) * (limiters(component) or 1)
 
 
 def admitted(component: Component) -> float:

@@ -132,7 +132,7 @@ def share_of_cell(component: Component) -> float:
     cells = stated(component.spec, "cells")
     if cells is None or cells == NONE or not cells.count:
         return 1.0
-    return 1 / cells.count if cells.largest_share is None else float(cells.largest_share)
+    return float(cells.largest_share or 1 / cells.count)
 
 
 def needed_with_a_lost_zone(service: Service, law: Usl, times_one: float) -> int | None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from typing import Literal
 
+from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.formulas.utilisation import BUSY
 from archlint.analysis.load.amplification import Amplification, Overload, Storm, ends_given_up_work, longest_wait
 from archlint.analysis.load.instances import greatest, rate_of_one
@@ -39,7 +40,7 @@ class Hit:
     def exposure(self) -> float:
         """Return demand / capacity if the target does not recover, and otherwise the storm's tries / MUCH."""
         if self.overload is not None and not self.overload.recovers:
-            return self.overload.demand / self.overload.capacity
+            return quotient(self.overload.demand, self.overload.capacity)
         return self.storm.tries / MUCH
 
 

@@ -105,12 +105,15 @@ def longest_time(transaction: Transaction, step: Any) -> float | None:
     return min(_time_of_tries(call, timeout) for call in calls_for(transaction, step))
 
 
-def total_time(transaction: Transaction) -> float:
-    """Return the most seconds that the steps with a timeout take. Calls of the same `stage` run in parallel."""
+def total_time(transaction: Transaction, *, with_endless: bool = False) -> float:
+    """Return the most seconds that the steps with a timeout take. Calls of the same `stage` run in parallel.
+
+    With `with_endless`, a step that is stated to have no timeout makes the result infinite.
+    """
     stages: dict[object, dict[str, float]] = {}
     for index, step in enumerate(transaction.steps):
         time, calls = longest_time(transaction, step), calls_for(transaction, step)
-        if time is None or time == math.inf:
+        if time is None or (time == math.inf and not with_endless):
             continue
         has_stage = len(calls) == 1 and calls[0].spec.stage is not None
         time_by_target = stages.setdefault((calls[0].operation, calls[0].spec.stage) if has_stage else index, {})

@@ -131,7 +131,7 @@ def _implied_voters(replication: Replication) -> Voters | None:
     if replication.copies_field == "replication.mode" or not isinstance(nodes, Known):
         return None
     if not behaves(store, "lets-each-node-vote") and not pauses_a_minority(store):
-        technology, factor = stated(store.spec, "technology"), stated(store.spec, "replication.factor")
+        technology, factor = stated(store.spec, "technology"), present(stated(store.spec, "replication.factor"))
         by_mode = not technology and stated(store.spec, "replication.mode") == "quorum"
         by_mode = by_mode and stated(store.spec, "replication.write_quorum") is None
         has_arbiters = runs(store, "mongodb")  # which vote, and keep no copy

@@ -80,7 +80,7 @@ class StrongWrites:
         if isinstance(quorum, Unknown) and self._standbys:
             quorum = Known(1)
         missing = [name for figure in (quorum, limit) if isinstance(figure, Unknown) for name in figure.fields]
-        if not origins and not self._leaders:
+        if not self._leaders:
             missing.append("zones")
         if call.access is None:
             missing.append("access")

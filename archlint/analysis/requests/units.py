@@ -16,6 +16,7 @@ from archlint.analysis.formulas.closures.bits import Bits, chosen
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.memo import first_system_of
 from archlint.analysis.requests.links import Link, RequestLinks, links_from
+from archlint.manifest.absent import present
 from archlint.records import NamedTuple
 from archlint.system.elements import (
     Cache,
@@ -386,7 +387,7 @@ def _may_start_a_flow(consume: Consume, send: Send) -> bool:
     """Return whether nobody publishes the messages, and a flow that enters at their consumer may mean them."""
     if consume.topic is not None and (consume.topic.publishers or consume.topic.entered_by):
         return False
-    return any(stated(flow.spec, "slo.completion") and makes(send, flow) for flow in send.owner.entered_by)
+    return any(present(stated(flow.spec, "slo.completion")) and makes(send, flow) for flow in send.owner.entered_by)
 
 
 def units_of(system: System) -> Units:

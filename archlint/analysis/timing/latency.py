@@ -15,6 +15,7 @@ from archlint.analysis.timing.retry_policy import try_limit
 from archlint.analysis.timing.slow_targets import rounds, time_held, tries_of_slow
 from archlint.analysis.timing.steps import DIRECT, Transit
 from archlint.analysis.values import Known
+from archlint.manifest.absent import present
 from archlint.system.elements import Call, Component, Flow, System, given, is_stated, stated, works
 
 
@@ -209,7 +210,7 @@ class _PromisedLatencies(Latencies):
         if measured.points:
             return measured
         promises = (
-            (q, stated(component.spec, f"slo.latency_{name}") or stated(component.spec, f"sla.latency_{name}"))
+            (q, present(stated(component.spec, f"slo.latency_{name}")) or stated(component.spec, f"sla.latency_{name}"))
             for name, q in NAMES.items()
         )
         return Quantiles(

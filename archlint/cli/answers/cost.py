@@ -38,9 +38,10 @@ def command(context: click.Context, /, **_: Any) -> int:
     from archlint.report.answers.cost_text import cost_text
 
     analyses = workspace.analyses
-    answer = with_full_resources(cost(analyses), analyses, headroom(analyses, request, 1.0))
+    limits = headroom(analyses, request, 1.0)
+    answer = with_full_resources(cost(analyses), analyses, limits)
     answer = replace(answer, assumptions=workspace.assumptions)
     if workspace.mistakes.inventory is not None:
         answer = replace(answer, other_environments=workspace.mistakes.inventory.other_environments)
     put_answer(context, "cost", answer, cost_text)
-    return answer_exit_code(context, workspace.mistakes, cost_severity(answer))
+    return answer_exit_code(context, workspace.mistakes, cost_severity(answer), faults=limits.faults)

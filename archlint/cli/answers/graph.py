@@ -53,10 +53,11 @@ def command(context: click.Context, /, by: Any, around: str | None, format: str,
     with progress("drawing"):
         report = run(request)
         drawn = with_finding_counts(graph(workspace.analyses, by, centre), report)
-        drawn = with_usage_of_limits(drawn, headroom(workspace.analyses, request, MAX_MULTIPLE))
+        limits = headroom(workspace.analyses, request, MAX_MULTIPLE)
+        drawn = with_usage_of_limits(drawn, limits)
         text = render_graph(replace(drawn, assumptions=workspace.assumptions), format)
     put(text, output, json=format == "json")
-    return answer_exit_code(context, report)
+    return answer_exit_code(context, report, faults=limits.faults)
 
 
 def render_graph(graph: Any, format: str) -> str:

@@ -86,11 +86,13 @@ def command(context: click.Context, /, to: float, after: str | None, format: str
             wider_search = headroom(workspace.analyses, request, _MAX_FACTOR, after)  # people ask for the first limit
             walls = (
                 replace(wider_search, walls=wider_search.walls[:1])
-                if wider_search.walls and wider_search.is_complete
+                if wider_search.faults or (wider_search.walls and wider_search.is_complete)
                 else replace(walls, open=wider_search.open)
             )
         answer = replace(
             with_tried_values(walls, OverrideTrials(request, workspace.analyses)), assumptions=workspace.assumptions
         )
     put_answer(context, "headroom", answer, partial(headroom_text, every=show_all))
-    return answer_exit_code(context, workspace.mistakes, headroom_severity(answer, needed_factor), level)
+    return answer_exit_code(
+        context, workspace.mistakes, headroom_severity(answer, needed_factor), level, faults=answer.faults
+    )

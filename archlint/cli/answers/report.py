@@ -41,6 +41,7 @@ def command(context: click.Context, /, output: str | None, **_: Any) -> int:
         if (manual := settings.manual()) is not None:
             report = with_links(report, manual)
         shown = replace(report, assumptions=(*report.assumptions, *all_estimates(workspace.analyses.own_systems)))
-        text = page(review(workspace.analyses, with_unproven_joined(shown), request), settings.fail_on)
+        reviewed = review(workspace.analyses, with_unproven_joined(shown), request)
+        text = page(reviewed, settings.fail_on)
     put(text, output)
-    return answer_exit_code(context, report)
+    return answer_exit_code(context, report, faults=reviewed.headroom.faults)

@@ -6,8 +6,10 @@ import math
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TypeAlias
 
+from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.onset import WIDTH, Use, is_over, onset
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
+from archlint.engine.findings.results import Fault
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.partial_loads import reruns_on_hidden_load, reruns_on_known_load
 from archlint.engine.running.subsumption import Place, place_of
@@ -56,22 +58,30 @@ class Probe:
         self._growing, self._check, self._options, self._subject = growing, check, options, subject
         self._visited: SubjectGroups | None = None
         self._known: dict[float, Mapping[Key, Raised]] = {}
+        self.fault: Fault | None = None
 
     def at(self, multiple: float) -> Mapping[Key, Raised]:
         """Return the findings of the check that report demand over a limit, at a multiple of the load."""
         if multiple not in self._known:
-            self._visited, outcomes = self._visited or SubjectGroups([self._subject], [self._check]), Outcomes()
+            outcomes = Outcomes()
             with self._growing.at(multiple) as analyses:
-                Visit(self._check, analyses, self._options, outcomes).all(self._visited)
+                self._visit(analyses, outcomes)
             if outcomes.unknown and reruns_on_known_load(self._check, self._subject, self._growing.partly_known):
                 with self._growing.known_part_at(multiple) as analyses:
-                    Visit(self._check, analyses, self._options, outcomes).all(self._visited)
+                    self._visit(analyses, outcomes)
             if reruns_on_hidden_load(self._check, self._subject, self._growing.behind_hidden):
                 with self._growing.demanded_at(multiple) as demanded:
                     if demanded is not None:
-                        Visit(self._check, demanded, self._options, outcomes).all(self._visited)
+                        self._visit(demanded, outcomes)
             self._known[multiple] = overloads(outcomes.raised)
         return self._known[multiple]
+
+    def _visit(self, analyses: Analyses, outcomes: Outcomes) -> None:
+        self._visited = self._visited or SubjectGroups([self._subject], [self._check])
+        visit = Visit(self._check, analyses, self._options, outcomes)
+        visit.all(self._visited)
+        if visit.failure:
+            self.fault = Fault("check", self._check.code, visit.failure)
 
     def use(self, key: Key, multiple: float) -> float:
         """Return the demand over limit of a finding at a multiple of the load, or 0 if it is not reported."""

@@ -18,10 +18,11 @@ from archlint.analysis.growing.drivers import drivers_of, replica_steps
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.analysis.load.demand import DemandedLoad, HiddenLoad
 from archlint.analysis.load.known_load import with_defaults
+from archlint.engine.findings.results import Fault
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request, settings_finder
 from archlint.engine.running.deferral import load_check
-from archlint.engine.running.outcomes import Raised
+from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.partial_loads import hidden_load_of, reruns_on_hidden_load, reruns_on_known_load
 from archlint.engine.running.runner import run_checks
 from archlint.engine.trials import analyses_with_multiplier
@@ -85,6 +86,13 @@ class Sweep:
         self._probes: dict[tuple[str, Element], Probe] = {}
         self.missing: dict[str, None] = {}
         self.other_limits: list[Raised] = []
+        self._faults: list[Fault] = []
+
+    @property
+    def faults(self) -> tuple[Fault, ...]:
+        """Return one fault for each check that has failed at any load so far."""
+        of_probes = (probe.fault for probe in self._probes.values() if probe.fault)
+        return tuple({fault.name: fault for fault in (*of_probes, *self._faults)}.values())
 
     def read(self, multiple: float, figure: Callable[[Analyses], T]) -> T:
         """Return a figure of the analyses at a multiple of the load."""
@@ -133,9 +141,8 @@ class Sweep:
         raised: list[Raised] = []
         undecided: list[tuple[str, Element]] = []
         with self.growing.at(multiple) as analyses:
-            for system, settings in self._settings.items():
-                checks = [check for check in settings.checks if check.code in self._codes]
-                outcomes = run_checks(checks, (system,), analyses, settings.options)
+            for system in self._settings:
+                outcomes = self._run_checks(system, analyses)
                 self.missing.update((field, None) for _, fields in outcomes.unknown for field in fields)
                 raised += outcomes.raised
                 for (code, _), subjects in outcomes.unknown.items():
@@ -145,14 +152,20 @@ class Sweep:
                 raised += self.probe(code, subject).at(multiple).values()
         return overloads((*raised, *self._behind_protections(multiple)))
 
+    def _run_checks(self, system: System, analyses: Analyses) -> Outcomes:
+        settings = self._settings[system]
+        checks = [check for check in settings.checks if check.code in self._codes]
+        outcomes = run_checks(checks, (system,), analyses, settings.options)
+        self._faults += outcomes.faults
+        return outcomes
+
     def _behind_protections(self, multiple: float) -> list[Raised]:
         """Return the findings on partitions whose load a rate limit refuses, or a contradicted stated load hides."""
         raised: list[Raised] = []
         if hidden := self.growing.behind_hidden:
             with self.growing.demanded_at(multiple) as demanded:
-                for system, settings in self._settings.items() if demanded else ():
-                    checks = [check for check in settings.checks if check.code in self._codes]
-                    raised += run_checks(checks, (system,), given(demanded), settings.options).raised
+                for system in self._settings if demanded else ():
+                    raised += self._run_checks(system, given(demanded)).raised
         return [finding for finding in raised if reruns_on_hidden_load(finding.check, finding.subject, hidden)]
 
     def hidden_load(self, raised: Raised, multiple: float) -> HiddenLoad | None:

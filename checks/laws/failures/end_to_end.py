@@ -25,6 +25,7 @@ from archlint.checks.laws.failures.ways_around import (
 )
 from archlint.checks.summaries import fitting
 from archlint.fix import Alternative, FieldEdit, manual_step
+from archlint.manifest.absent import present
 from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
@@ -549,7 +550,7 @@ def _format_chain(chain: tuple[Component, ...]) -> str:
 
 def _has_only_provider_sla(component: Component) -> bool:
     """Return whether the component is a managed service whose availability the manifest does not state."""
-    is_stated = any(stated(component.spec, field) for field in ("availability", "measured.availability"))
+    is_stated = any(present(stated(component.spec, field)) for field in ("availability", "measured.availability"))
     return not has_nodes(component) and not is_stated and not isinstance(component, External)
 
 

@@ -20,6 +20,7 @@ from archlint.analysis.replication.members import replication_mode
 from archlint.analysis.technology import behaves
 from archlint.checks.replication_advice import advise_synchronous_writes
 from archlint.checks.summaries import fitting
+from archlint.manifest.absent import present
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -215,7 +216,7 @@ def _is_rpo_implied(store: Store, kind: str) -> bool:
 def _unfenced_leader_findings(store: Store, lag: float, rpo: float, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if an isolated leader that is not fenced can lose more writes than the RPO allows."""
     # A dead leader accepts no writes. An isolated leader does, until the new leader is ready.
-    fencing, time = stated(store.spec, "failover.fencing"), stated(store.spec, "failover.time")
+    fencing, time = stated(store.spec, "failover.fencing"), present(stated(store.spec, "failover.time"))
     if fencing is True:
         return
     if fencing is False and time is None:

@@ -21,6 +21,7 @@ from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.requests.objectives import Promise
 from archlint.analysis.requests.units import is_for_each_message
 from archlint.analysis.technology import reached_by, served_at
+from archlint.analysis.values import unless_undecided
 from archlint.analysis.work_outages import arrival_rate, catch_up_after_outage, consumer_outage, tolerated_downtime
 from archlint.checks.alternatives import with_step_in_each
 from archlint.checks.replica_counts import add_consumers
@@ -139,10 +140,9 @@ def drain_time_after_outage(consume: Consume, analyses: Analyses) -> Iterator[Fi
     if (lag_finding := _max_lag_finding(consume)) is None:
         yield from _backlog_findings(consume, analyses)
         return
-    try:
+    findings = []
+    with unless_undecided():
         findings = list(_backlog_findings(consume, analyses))
-    except (NotApplicable, Unknown):
-        findings = []
     if not findings:
         yield lag_finding
     for finding in findings:

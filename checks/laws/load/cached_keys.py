@@ -22,6 +22,7 @@ from archlint.analysis.settings.configuration import size as size_in
 from archlint.analysis.technology import behaves, mode_of, runs, with_capacity
 from archlint.checks.split_keys import copies_of_entry
 from archlint.checks.summaries import fitting
+from archlint.manifest.absent import AbsentOperand
 from archlint.phrases import upper_first
 from archlint.plugin import (
     INFO,
@@ -108,6 +109,8 @@ def cache_cannot_reach_hit_ratio(cache: Cache, analyses: Analyses) -> Iterator[F
         expiring = _short_ttl_finding(cache, keys, exponent, claimed, *by_ttl)
     try:
         reached, evicting = _hit_ratio_by_memory(cache, keys, exponent, claimed, analyses)
+    except AbsentOperand:
+        raise
     except (Unknown, NotApplicable):
         if expiring is None:
             raise

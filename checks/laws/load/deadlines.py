@@ -46,7 +46,6 @@ from archlint.plugin import (
     Unknown,
     check,
     either,
-    given,
     need,
     quoted_edit,
     show,
@@ -121,7 +120,7 @@ def queue_outlives_deadline(service: Service, analyses: Analyses) -> Iterator[Fi
             capacity: {per_replica: 100/s, service_time: 40ms}
             queue: {depth: 40, timeout: 5s}
     """
-    queue = given(service.spec.queue)
+    queue = need(service, "queue")
     callers = [call for call in calls_to(service) if call.is_awaited and not ends_given_up_work(call)]
     callers += ways_in(service).values()
     if isinstance(queue, str) or queue.order == "lifo" or not callers:

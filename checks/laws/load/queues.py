@@ -41,6 +41,7 @@ from archlint.checks.setting_advice import quote_settings
 from archlint.checks.split_keys import with_shortfalls
 from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
+from archlint.manifest.absent import AbsentOperand
 from archlint.phrases import upper_first
 from archlint.plugin import (
     ERROR,
@@ -359,6 +360,8 @@ def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Ite
     lag_finding = _measured_lag_finding(consume, analyses)
     try:
         rate_finding = _slow_consumers_finding(consume, analyses) or _slow_service_finding(consume, analyses)
+    except AbsentOperand:
+        raise
     except (NotApplicable, Unknown):
         if lag_finding is None:
             raise

@@ -18,7 +18,7 @@ from archlint.analysis.load.scaling import (
     scales_below_linear,
     shares_state,
 )
-from archlint.analysis.values import first_known
+from archlint.analysis.values import first_known, unless_undecided
 from archlint.checks.counts import edit_count
 from archlint.checks.harms import OUTAGE, overload_harm
 from archlint.checks.summaries import fitting
@@ -30,11 +30,9 @@ from archlint.plugin import (
     Finding,
     Iterator,
     Known,
-    NotApplicable,
     Options,
     Service,
     Trait,
-    Unknown,
     check,
     either,
     need,
@@ -160,10 +158,9 @@ def _throughput_drop_in_load_test(service: Service, analyses: Analyses) -> Findi
 
 def _best_count(service: Service, best_tested: int) -> int:
     """Return the tested size that served most, or fewer replicas if the curve through the tests peaks earlier."""
-    try:
+    with unless_undecided():  # too few sizes for a curve
         return min(best_tested, model_of(service).law.peak_instances or best_tested)
-    except (Unknown, NotApplicable):  # too few sizes for a curve
-        return best_tested
+    return best_tested
 
 
 def _past_peak_findings(service: Service, analyses: Analyses) -> Iterator[Finding]:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import may_be_late
-from archlint.analysis.cascades.held_slots import fills_its_bulkhead, holds_a_slot, is_held_apart
+from archlint.analysis.cascades.held_slots import fills_its_bulkhead, holds_a_slot, is_held_apart, requests_publishing
 from archlint.analysis.formulas.tail import slowest_healthy
 from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
 from archlint.analysis.load.breakers import FEW, largest_single_cause
@@ -26,6 +26,7 @@ from archlint.checks.outbox_advice import advise_outbox
 from archlint.checks.summaries import fitting
 from archlint.checks.timeouts import healthy_calls_must_fit, timeout_advice
 from archlint.fix import joined
+from archlint.manifest.absent import present
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -48,7 +49,6 @@ from archlint.plugin import (
     check,
     edit,
     either,
-    given,
     is_stated,
     need,
     quoted_edit,
@@ -162,12 +162,14 @@ def _summarise(dependency: str, caller: Component) -> str:
 
 def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if requests that wait for a slow broker would hold all slots of the publisher."""
-    service, timeout = publish.publisher, given(publish.spec.timeout)
+    service, timeout = publish.publisher, present(publish.spec.timeout)
+    if not timeout:
+        raise NotApplicable  # no-timeout reports the cause
     slots = value_of(stated(service.spec, "capacity.concurrency"), "services.*.capacity.concurrency")
     messages, slots_each, count = need(
         publish, analyses.load.of_publish(publish), slots, analyses.capacity.most_at_peak(service)
     )
-    rate, available = messages / max(1.0, publish.spec.per_request or 1.0, publish.spec.batch or 1), slots_each * count
+    rate, available = requests_publishing(publish, messages), slots_each * count
     if not available or not exceeds(rate * timeout, available):
         return
     has_other_requests, limit = exceeds(analyses.load.at_least(service), rate), at_most(available / rate, "s")

@@ -351,10 +351,6 @@ def _too_few_partitions_finding(overload: TooFewPartitions, analyses: Analyses) 
     when = f"during a {overload.rise.name}" if overload.rise else "at peak"
     takes = f"the recommended maximum of {limit}" if _is_recommended(overload.lane) else f"its {limit} capacity"
     comparison = f"over {NEAR:.0%} of" if overload.fits else "more than"
-    # The Fix leaves headroom. Under a documented limit, this finding already ends where the load fits.
-    fewest = remedies.partitions_needed(overload.lane)
-    if isinstance(overload.lane, DocumentedLane):
-        fewest = at_least(overload.lane.load / overload.lane.limit)
     return Finding(
         at=topic,
         field="partitions",
@@ -375,10 +371,20 @@ def _too_few_partitions_finding(overload: TooFewPartitions, analyses: Analyses) 
             Evidence("limit of one", overload.takes, "B/s"),
         ),
         formula="sum of rate x size / partitions",
-        clears=() if overload.missing else (Clear("partitions", fewest.value, fewest.text, WARNING),),
+        clears=_clears_of_partitions(overload),
         remedy=remedies.for_too_few_partitions(overload, analyses),
         explains=analyses.measures.limit_names(topic, THROUGHPUT) or (THROUGHPUT,),
     )
+
+
+def _clears_of_partitions(overload: TooFewPartitions) -> tuple[Clear, ...]:
+    if overload.missing or not overload.lane.limit:
+        return ()
+    # The Fix leaves headroom. Under a documented limit, this finding already ends where the load fits.
+    fewest = remedies.partitions_needed(overload.lane)
+    if isinstance(overload.lane, DocumentedLane):
+        fewest = at_least(overload.lane.load / overload.lane.limit)
+    return (Clear("partitions", fewest.value, fewest.text, WARNING),)
 
 
 def _even_keys_assumption(overload: Overload) -> tuple[str, ...]:

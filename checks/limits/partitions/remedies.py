@@ -128,11 +128,16 @@ def for_too_few_values(overload: TooFewValues, load: Load) -> Remedy:
     return advise_more_values(store, max(overload.gets, by_size)) + "."
 
 
+_NO_THROUGHPUT = "Declare the throughput that one partition can handle. At zero, no number of partitions is enough."
+
+
 def partitions_needed(lane: Lane) -> Threshold:
     return at_least(lane.load / (lane.limit * NEAR))
 
 
 def for_too_few_partitions(overload: TooFewPartitions, analyses: Analyses) -> Remedy:
+    if not overload.lane.limit:
+        return _NO_THROUGHPUT
     return _raise_partitions(overload.component, partitions_needed(overload.lane).value, analyses)
 
 
@@ -151,6 +156,8 @@ def _raise_partitions(topic: Component, needed: float, analyses: Analyses) -> Re
 
 def for_flooded_shards(overload: TooFewPartitions) -> Remedy:
     """Return the advice for a store whose shards are all overloaded by a burst."""
+    if not overload.lane.limit:
+        return _NO_THROUGHPUT
     shards = int(partitions_needed(overload.lane).value)
     return "Raise " + _shards_and_capacity(overload.lane, shards) + "."
 

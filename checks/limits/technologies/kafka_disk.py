@@ -145,6 +145,8 @@ def kafka_retention_over_disk(broker: Broker, analyses: Analyses) -> Iterator[Fi
     if not total.parts and not total.missing:
         raise NotApplicable
     size, nodes = need(broker, "disk.size", greatest(broker))
+    if not nodes:
+        raise NotApplicable
     total_disk = float(size) * nodes
     is_over, is_near = exceeds(total.bytes, total_disk), exceeds(total.bytes, NEAR * total_disk)
     if is_over or (is_near and total.is_certain):
@@ -215,7 +217,7 @@ def _full_disk_finding(
         ),
         formula="sum of bytes in x retention x replicas / brokers",
         clears=()
-        if total.missing
+        if total.missing or not size
         else tuple(_disk_clears(broker, total, largest, size, nodes, allowed_bytes, severity)),
         remedy=either(
             f"Raise `disk.size` on '{broker.label}' to "

@@ -17,8 +17,7 @@ from archlint.engine.session import Request, run
 from archlint.manifest.absent import NONE, NotApplicable
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.reader import read
-from archlint.manifest.text.short_forms import spelled_out
-from archlint.manifest.validation import compiled
+from tests.edge_values import changed, is_valid
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -29,7 +28,7 @@ FAMILIES = sorted({folder.name.rstrip("0123456789") for folder in CHECKS.iterdir
 
 @pytest.fixture(autouse=True)
 def as_for_users(monkeypatch):
-    monkeypatch.setattr(visiting, "NOTHING_TO_COMPUTE", (ArithmeticError,))
+    monkeypatch.setattr(visiting, "NOTHING_TO_COMPUTE", (OverflowError,))
 
 
 def document_in(file):
@@ -55,23 +54,6 @@ def changes_of(tree, path=()):
         for key in tree if isinstance(tree, dict) else range(len(tree)):
             yield from (((*path, key), other) for other in variants(tree[key]))
             yield from changes_of(tree[key], (*path, key))
-
-
-def changed(tree, path, value):
-    """Return a tree with this value, which shares all that is not on the path."""
-    if not path:
-        return value
-    copy = tree.copy()
-    copy[path[0]] = changed(tree[path[0]], path[1:], value)
-    return copy
-
-
-def is_valid(document, known=None):
-    try:
-        compiled(spelled_out(document), known)
-    except (ValueError, KeyError):
-        return False
-    return True
 
 
 class Sweep:

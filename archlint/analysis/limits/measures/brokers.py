@@ -96,7 +96,7 @@ def broker_read_throughput_per_node(subject: Subject) -> Found:
             yield Unknown(*read.fields, *no_nodes)
         elif isinstance(nodes, Unknown):
             yield Unknown(*read.missing, *no_nodes)
-        else:
+        elif nodes.value:
             yield read._replace(
                 value=read.value / nodes.value, field="nodes", means="node_read_bytes",
                 terms=(Term("read in total", read.value, "B/s"), Term("nodes", nodes.value)),
@@ -159,6 +159,8 @@ def _total_inflow(subject: Subject, *, of_bytes: bool, each_node: bool, with_cop
             yield Unknown(*unknown)
         return
     count = nodes.value if nodes is not None else 1
+    if not count:
+        return
     unit, in_total = "B/s" if of_bytes else "/s", "in total" + ", copies included" * with_copies
     node = "node_bytes" if with_copies else "node_client_bytes"
     yield Figure(

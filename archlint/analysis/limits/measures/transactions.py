@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.limits.figures import Figure, Found, MeasureTable, Relation, Subject, missing_if
 from archlint.analysis.values import Unknown
+from archlint.manifest.absent import NONE
 from archlint.phrases import listed_names
 from archlint.system.elements import Broker, Cache, Datastore, Service, Transaction, given, stated
 
@@ -17,20 +18,26 @@ def prepared_transactions(subject: Subject) -> Found:
     for transaction in subject.others.involved.taking_part(subject.component):
         if transaction.spec.protocol != "2pc":
             continue
-        times = [step.timeout for step in transaction.spec.steps or []]
-        rate = transaction.spec.rate
-        seconds_in_doubt = sum(map(given, times)) if all(isinstance(time, float | int) for time in times) else None
-        total += (
-            max(1.0, math.ceil(rate * seconds_in_doubt)) if rate is not None and seconds_in_doubt is not None else 1.0
-        )
+        total += _prepared_at_once(transaction)
         names.append(transaction.name)
     if names:
         yield Figure(
             total, subject.component, None,
-            "prepared_transactions", of=(listed_names(names),),
+            "prepared_without_timeout" if total == math.inf else "prepared_transactions", of=(listed_names(names),),
             formula="sum of rate x time spent prepared, at least one each",
             least_advised=_max_sessions(subject),  # each session can have a prepared transaction pending
         )  # fmt: skip
+
+
+def _prepared_at_once(transaction: Transaction) -> float:
+    """Return the rate x the sum of the step timeouts: at least 1, and infinity if a step has `timeout: none`."""
+    rate = transaction.spec.rate
+    times = [step.timeout for step in transaction.steps]
+    if rate and NONE in times:
+        return math.inf
+    if not rate or None in times:
+        return 1.0
+    return max(1.0, math.ceil(rate * sum(map(given, times))))
 
 
 def _max_sessions(subject: Subject) -> float:
