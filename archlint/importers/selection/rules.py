@@ -67,7 +67,9 @@ RULES = (
          finds=each(seen.Named, lambda _, chart: chart.by == "other environments")),
     Rule("generated-name", "name", "generated", "Flux's controllers (`gotk-components.yaml`)",
          finds=names.named_for("generated") | each(seen.Named, names.is_generated)),
-    Rule("tests-name", "name", "tests", "A folder such as `tests`, `fixtures` or `smoke-tests`",
+    Rule("tests-name", "name", "tests",
+         "A folder such as `tests`, `fixtures` or `smoke-tests`. Also a mock such as `mock-api` or `sts-mock`, unless "
+         "it is named for production or nothing else is deployed",
          finds=names.named_for("tests")),
     Rule("examples-name", "name", "examples",
          "A folder such as `examples` or `docs`, or a file such as `db.sample.yaml`",
@@ -94,8 +96,8 @@ RULES = (
          | each(seen.LooseValues, lambda layout, file: layout.stage_of(file.path))
          | each(seen.Deployer, alternatives.stage_of_targets)),
     Rule("environment-name", "name", _OTHER,
-         "Its name indicates another environment (`staging/`), or a second region or cluster (`prod-us` next to "
-         "`prod-eu`)",
+         "Its name indicates another environment (`staging/`, `feature-branch/`), or a second region or cluster "
+         "(`prod-us` next to `prod-eu`)",
          finds=among(str, names.other_environments)
          | among(seen.Root, names.unnamed_production)
          | each(seen.Environment, lambda _, declared: declared.name)),
