@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.production.identity import TERRAFORM, Address
-from archlint.production.parts import Origin, Part
+from archlint.production.parts import Origin, Part, SourceFile
 from archlint.records import dataclass
 
 HELM = "helm"
@@ -22,6 +22,8 @@ class Inputs:
     is_rendered: bool = False
     object_names: tuple[str, ...] = ()
     """The names of the objects that a release renders."""
+    helpers: tuple[SourceFile, ...] = ()
+    """The files with the named templates of its chart."""
 
     @property
     def is_of_service(self) -> bool:

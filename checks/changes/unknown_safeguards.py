@@ -14,7 +14,7 @@ from archlint.production.identity import TERRAFORM
 from archlint.production.inputs import Inputs
 from archlint.production.model import Production, tracers_of
 from archlint.production.objects import Object
-from archlint.production.parts import Origin, Part
+from archlint.production.parts import Origin, Part, SourceFile
 from archlint.production.provenance import (
     Feed,
     Keys,
@@ -29,6 +29,9 @@ from archlint.production.provenance import (
 from archlint.production.safeguards import type_of
 
 _HELM_VALUE = re.compile(r"\.Values\.([\w.]+)")
+_INCLUDE = re.compile(r'\b(?:include|template) +"([^"]+)"')
+_DEFINITION = re.compile(r'\bdefine +"([^"]+)".*?(?=\bdefine +"|\Z)', re.DOTALL)
+_MAX_DEFINITIONS = 200
 _TEMPLATE_VARIABLE = re.compile(r"\$\w+")
 
 
@@ -66,41 +69,53 @@ def _provenance_pairs(revisions: Revisions) -> Iterator[tuple[Provenance, Proven
 def _provenance_of_object(item: Object, production: Production) -> Provenance:
     if is_certain(item.spec):
         return {}
-    values = [inputs.values for inputs in production.inputs if item.name in inputs.object_names]
-    return provenance_from(_placeholders(item.spec, (type_of(item.address), "spec"), values))
+    releases = [inputs for inputs in production.inputs if item.name in inputs.object_names]
+    return provenance_from(_placeholders(item.spec, (type_of(item.address), "spec"), releases))
 
 
 def _provenance_of_inputs(inputs: Inputs) -> Provenance:
     return provenance_from(_placeholders(inputs.values, (type_of(inputs.address),), ()))
 
 
-def _placeholders(section: Part, keys: Keys, values: Sequence[Part]) -> Iterator[tuple[Keys, Iterable[Feed]]]:
-    """Yield the path and inputs of each safeguard that a placeholder hides. `values` are those of its Helm release."""
+def _placeholders(section: Part, keys: Keys, releases: Sequence[Inputs]) -> Iterator[tuple[Keys, Iterable[Feed]]]:
+    """Yield the path and inputs of each safeguard that a placeholder hides. `releases` may have rendered it."""
     for item in section.each():
-        yield from _placeholders(item, keys, values)
+        yield from _placeholders(item, keys, releases)
     for key, part in section.items():
         if is_certain(part):
             continue
         path = (*keys, key)
         if part.is_mapping or part.is_list:
-            yield from () if is_disabled(part) else _placeholders(part, path, values)
+            yield from () if is_disabled(part) else _placeholders(part, path, releases)
         elif is_safeguard(path):
-            yield path, [feed_of(part), *_template_feeds(section.written_key(key), values)]
+            yield path, [feed_of(part), *_template_feeds(section.written_key(key), releases)]
 
 
-def _template_feeds(start: Origin, values: Sequence[Part]) -> Iterator[Feed]:
-    """Yield a template's line, the assignments of the variables in it, and the Helm values that these lines read."""
+def _template_feeds(start: Origin, releases: Sequence[Inputs]) -> Iterator[Feed]:
+    """Yield a template's line, and the variables, named templates and Helm values that it reads."""
+    helpers = [file for release in releases for file in release.helpers]
     origins = [start]
-    followed: set[str] = set()
     for origin in origins:
         yield feed_at(origin, code_at(origin))
-        line = line_at(origin)
-        for path in _HELM_VALUE.findall(line):
-            yield from (feed for release in values for feed in _value_feeds(release.at(*path.split("."))))
-        for variable in sorted(set(_TEMPLATE_VARIABLE.findall(line)) - followed):
-            followed.add(variable)
-            assignments = re.finditer(rf"{re.escape(variable)} *:?=", origin.file.text)
-            origins.extend(Origin(origin.file, *assignment.span()) for assignment in assignments)
+        for path in _HELM_VALUE.findall(line_at(origin)):
+            for release in releases:
+                yield from _value_feeds(release.values.at(*path.split(".")))
+        if len(origins) < _MAX_DEFINITIONS:
+            origins.extend(definition for definition in _definitions(origin, helpers) if definition not in origins)
+
+
+def _definitions(use: Origin, helpers: Sequence[SourceFile]) -> Iterator[Origin]:
+    """Yield the assignments of the variables that a piece of a template uses, and the templates that it includes."""
+    code = line_at(use)
+    for variable in dict.fromkeys(_TEMPLATE_VARIABLE.findall(code)):
+        for assignment in re.finditer(rf"{re.escape(variable)} *:?=", use.file.text):
+            yield Origin(use.file, *assignment.span())
+    included = _INCLUDE.findall(code)
+    for file in (use.file, *helpers) if included else ():
+        for definition in _DEFINITION.finditer(file.text):
+            if definition[1] in included:
+                last_end = file.text.rfind("end", *definition.span())
+                yield Origin(file, definition.start(), max(last_end, definition.start()))
 
 
 def _value_feeds(part: Part) -> Iterator[Feed]:

@@ -10,7 +10,7 @@ from itertools import accumulate
 from typing import Any, Protocol
 
 from archlint.importers.expanders.helm.budget import CHARACTERS_IN_STEP, Budget
-from archlint.importers.expanders.helm.conditions import either, has_objects, output_of
+from archlint.importers.expanders.helm.conditions import either, has_objects, hidden_safeguards, output_of
 from archlint.importers.expanders.helm.functions import entry_of, printed
 from archlint.importers.expanders.helm.gotpl_library import nodes, number
 from archlint.importers.expanders.helm.traced import (
@@ -33,6 +33,8 @@ class Host(Protocol):
     """How many undecidable conditions are around the code that runs now."""
     guessed: list[str]
     """The texts with objects that were printed under such conditions."""
+    hidden: list[Part]
+    """The template lines and values of safeguards that such conditions hide."""
 
     def stop(self, reason: str) -> None:
         """Record that Helm would stop here. Rendering continues, because the pipeline may give what is missing."""
@@ -238,7 +240,11 @@ def _run_both(frame: Frame, likely: Callable[[], object], other: Callable[[], ob
     texts = "".join(pieces), "".join(other_pieces)
     host.budget.spend(len(old_variables) + sum(map(len, texts)) // CHARACTERS_IN_STEP)
     host.guessed += filter(has_objects, texts)
-    output += output_of(pieces, other_pieces)
+    kept = output_of(pieces, other_pieces)
+    output += kept
+    for dropped in (pieces, other_pieces):
+        if dropped is not kept and texts[0] != texts[1]:
+            host.hidden += hidden_safeguards(dropped)
     old_variables.update({slot: either(variables[slot], other_variables[slot]) for slot in old_variables})
 
 

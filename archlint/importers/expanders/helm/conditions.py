@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from itertools import pairwise
 
-from archlint.importers.expanders.helm.traced import MISSING, is_undecided, is_unknown
-from archlint.production.parts import UNKNOWN_TEXT
+from archlint.importers.expanders.helm.traced import MISSING, is_undecided, is_unknown, places_in
+from archlint.production.parts import UNKNOWN_TEXT, Part
 
 _ENTRY = re.compile(r"^( *)(?:- |[\w./-]{1,300}:(?!\S))", re.MULTILINE)
+_KEY = re.compile(r"^[ -]*+(\w{1,300}):", re.MULTILINE)
 _OBJECT = re.compile(r"^kind:", re.MULTILINE)
 _API_VERSION = re.compile(r"(?:apiVersion: )?[\"']?(?:[a-z0-9.]+/)?v\d(?:(?:alpha|beta)\d)?[\"']?")
 _NAME_PIECE = re.compile(r"-[\w-]*|[\w-]*-")
@@ -38,6 +40,15 @@ def output_of(likely: Sequence[str], other: Sequence[str]) -> Sequence[str]:
         return likely
     printed = text if text.strip() else other_text
     return [printed.replace(printed.strip(), UNKNOWN_TEXT)]
+
+
+def hidden_safeguards(branch: Sequence[str]) -> list[Part]:
+    """Return the template lines and values of a branch that was dropped, if it sets a safeguard."""
+    from archlint.production.provenance import is_safeguard
+
+    keys = _KEY.findall("".join(branch))
+    # Some safeguards are only recognised together with the key above them.
+    return list(places_in(branch)) if any(map(is_safeguard, pairwise(["", *keys]))) else []
 
 
 def either(likely: object, other: object) -> object:

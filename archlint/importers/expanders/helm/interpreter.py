@@ -108,6 +108,7 @@ class Interpreter:
         self.misses_helper = False
         self.guesses = 0
         self.guessed: list[str] = []
+        self.hidden: list[Part] = []
         self.stopped = ""
         """The first reason for which Helm would stop."""
         self._templates, self._fallback, self._includes = templates, fallback, includes or Includes({})

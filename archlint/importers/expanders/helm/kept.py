@@ -22,6 +22,8 @@ class Outcome:
     """All that the templates of a release give."""
 
     documents: list[Part] = field(default_factory=list)
+    hidden: list[Part] = field(default_factory=list)
+    """The template lines and values of safeguards under undecided conditions."""
     lacks_library: bool = False
     """Whether a template gave nothing, because the helper that prints its objects is missing."""
     misses_helper: bool = False
@@ -72,7 +74,7 @@ def cached_rendering(
         entry = memory.get(memory.key((key, requested_files, read)), texts(read))
         if entry is not None and budget.repeat(*entry[0]):
             debug("cache: hit for a release of %s", charts[-1].path or ".")
-            return Outcome(packer.unpacked(entry[1]), *entry[2:])
+            return Outcome(packer.unpacked(entry[1]), packer.unpacked(entry[2]), *entry[3:])
     debug("cache: miss for a release of %s", charts[-1].path or ".")
     since = budget.mark()
     outcome = render()
@@ -90,4 +92,4 @@ def cached_rendering(
 def _cache_entry(outcome: Outcome, work: object, packer: Packer) -> list[Any]:
     """Return an outcome and the work that it took as data for JSON."""
     other_fields = outcome.lacks_library, outcome.misses_helper, outcome.lost, outcome.undecided, outcome.unread
-    return [work, packer.packed(outcome.documents), *other_fields]
+    return [work, packer.packed(outcome.documents), packer.packed(outcome.hidden), *other_fields]

@@ -284,8 +284,7 @@ class Charts:
         editable_values = layers if chart.anchor else [chart.values, *layers]
         is_rendered = not (outcome.lost or outcome.misses_helper)
         inputs += (_inputs(release, absent.values, dependency=absent.key) for absent in rendering.absent)
-        names = tuple(document["metadata"]["name"].text() or "" for document in objects)
-        inputs.append(replace(_inputs(release, values, is_rendered=is_rendered), object_names=names))
+        inputs.append(_with_templates(_inputs(release, values, is_rendered=is_rendered), chart, objects))
         if is_rendered:
             self._record_rendered_chart(chart, editable_values, values, objects)
         else:
@@ -376,6 +375,13 @@ def _inputs(release: Release, values: Part, *, dependency: str = "", is_rendered
     """Return the values of a release, or of one of its dependencies, as inputs with its Helm address."""
     name = f"{release.name}/{dependency}" if dependency else release.name
     return Inputs(Address(HELM, release.namespace, "release", name), values, release.origin, is_rendered)
+
+
+def _with_templates(inputs: Inputs, chart: Chart, objects: Iterable[Part]) -> Inputs:
+    """Return a release's inputs with what it takes to trace an unknown value of its objects."""
+    names = tuple(document["metadata"]["name"].text() or "" for document in objects)
+    helpers = (chart.file(name) for name in chart.templates if posixpath.basename(name).startswith("_"))
+    return replace(inputs, object_names=names, helpers=tuple(filter(None, helpers)))
 
 
 def _parse_set_value(text: str) -> object:

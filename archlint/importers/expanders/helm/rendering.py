@@ -21,6 +21,7 @@ from archlint.importers.expanders.helm.release import Release
 from archlint.importers.expanders.helm.traced import is_undecided, traced
 from archlint.importers.expanders.helm.values import flag_of, layered
 from archlint.importers.reading.expanded import as_undecided, placed
+from archlint.importers.reading.extents import extent_of_block
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceError
@@ -101,6 +102,10 @@ class Rendering:
         )
         for path, form, reason, advice, is_refused in outcome.unread:
             self._repository.skip(Gap(path, form, reason, advice, is_refused=is_refused))
+        if outcome.hidden:
+            lines = frozenset().union(*(extent_of_block(part.origin) for part in outcome.hidden))
+            reason = "an unknown value decides whether the chart uses these lines"
+            self._repository.skip(Gap.in_lines(lines, reason, "pass that value with `--values`"))
         definitions = (
             document for instance in instances if instance.is_certain for document in _outdated_crds(instance.chart)
         )
@@ -258,6 +263,7 @@ class Rendering:
             return []
         documents = [document for document in output.documents if document.is_mapping]
         is_lost = output.has_unknown_document or any(document["kind"].text() is None for document in documents)
+        self._outcome.hidden += (part.with_value(None) for part in interpreter.hidden)
         self._outcome.misses_helper |= interpreter.misses_helper
         if interpreter.misses_helper and (is_lost or output.fault):
             self._outcome.lacks_library = True

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from types import MappingProxyType
 from typing import Any
 
@@ -87,6 +87,21 @@ def place_of(value: object) -> Part | None:
     """Return the part of a file that a value came from, or None."""
     place: Part | None = getattr(value, "place", None)
     return place
+
+
+def places_in(pieces: Sequence[str]) -> Iterator[Part]:
+    """Yield the template lines and the values that printed these pieces."""
+    waiting = list(pieces)
+    seen: set[int] = set()
+    while waiting:
+        piece = waiting.pop()
+        if isinstance(piece, TemplateText):
+            yield from (place for _, place in piece.lines)
+        elif isinstance(piece, Text) and id(piece) not in seen:
+            seen.add(id(piece))
+            waiting += piece.pieces
+            if piece.place is not None:
+                yield piece.place
 
 
 def is_unknown(value: object) -> bool:

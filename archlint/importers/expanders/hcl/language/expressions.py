@@ -52,9 +52,7 @@ class Evaluator(ABC):
     def value_of(self, attribute: Attribute, names: Names = NO_NAMES) -> Value:
         """Return the value of an attribute. It is unknown after an error or beyond a limit: nothing is raised."""
         try:
-            return self.evaluate(attribute.expression, names).at(attribute.origin)
-        except EvaluationError:
-            pass
+            return self._evaluate_or_unknown(attribute.expression, names).at(attribute.origin)
         except LimitError as error:
             self.budget.exceeded[str(error)] = None
         except RecursionError:
@@ -116,6 +114,15 @@ class Evaluator(ABC):
             return self.evaluate(expression, names)
         except EvaluationError:
             return None
+
+    def _evaluate_or_unknown(self, expression: Expression, names: Names) -> Value:
+        """Return the value of an expression. After an error it is unknown, and derived from its parts."""
+        if (value := self._evaluate_or_none(expression, names)) is not None:
+            return value
+        parts = [self._evaluate_or_unknown(part, names) for part in syntax.parts_of(expression)]
+        if isinstance(expression, syntax.Index):
+            return NOT_KNOWN.derived("index", candidates=parts[:1], key=parts[1])
+        return NOT_KNOWN.derived(expression.name if isinstance(expression, syntax.Call) else "", *parts)
 
     def _call(self, expression: syntax.Call, names: Names) -> Value:
         """Evaluate the arguments of a function or operator, and return its result. `try` and `can` catch errors."""

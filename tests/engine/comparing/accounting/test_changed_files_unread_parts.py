@@ -1,0 +1,78 @@
+"""An edit of something that archlint can't expand or evaluate never passes, and an edit next to it does."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+import yaml
+
+from tests.engine.comparing.test_gate import FILES, commit, edit, gate, not_judged, repository, write  # noqa: F401
+
+pytestmark = pytest.mark.tier("ci")
+
+TABLE = Path(__file__).parents[4] / "fixtures" / "gate" / "unread_parts.yaml"
+SYSTEMS = yaml.safe_load(TABLE.read_text(encoding="utf-8"))
+
+
+def edits(kind: str) -> list:
+    return [
+        pytest.param(system["files"], change, id=f"{name}: {title}")
+        for name, system in SYSTEMS.items()
+        for title, change in system[kind].items()
+    ]
+
+
+@pytest.mark.parametrize(("files", "change"), edits("harmful"))
+def test_a_harmful_edit_is_blocked_or_its_file_is_not_judged(gate, files, change):  # noqa: F811
+    commit(files)
+    edit(*change)
+    assert gate(*FILES) or change[0] in not_judged(gate.report)
+
+
+@pytest.mark.parametrize(("files", "change"), edits("harmless"))
+def test_a_harmless_edit_passes(gate, files, change):  # noqa: F811
+    commit(files)
+    edit(*change)
+    assert gate(*FILES) == []
+    assert [(file["file"], file["status"]) for file in gate.report["since"]["files"]] == [(change[0], "compared")]
+
+
+@pytest.mark.parametrize("name", ["terraform-maps", "helm-helpers"])
+def test_the_cache_keeps_the_inputs(gate, name, monkeypatch, tmp_path):  # noqa: F811
+    monkeypatch.delenv("ARCHLINT_NO_CACHE")
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    commit(SYSTEMS[name]["files"])
+    change = list(SYSTEMS[name]["harmful"].values())[1]
+    edit(*change)
+    # Another objective misses the cached report, and still finds the cached modules and releases.
+    for objective in ("99.9%", "99.5%"):
+        gate(*FILES[:-1], objective)
+        assert not_judged(gate.report) == [change[0]]
+
+
+def test_adding_resources_with_unknown_safeguards_is_compared(gate):  # noqa: F811
+    files = SYSTEMS["terraform-maps"]["files"]
+    commit(files | {"main.tf": files["main.tf"].partition('resource "aws_elasticache')[0]})
+    write(files)
+    gate(*FILES)
+    assert not_judged(gate.report) == []
+
+
+@pytest.mark.parametrize(("environment", "status"), [("production", "unused"), ("staging", "other-environment")])
+def test_the_base_of_an_overlay_that_flux_does_not_apply(gate, environment, status):  # noqa: F811
+    files = SYSTEMS["gitops"]["files"]
+    flux = files["clusters/production/apps.yaml"].partition("---")[0]
+    commit(
+        {
+            "clusters/production/apps.yaml": flux.replace("./apps", "./overlays/production"),
+            "overlays/production/kustomization.yaml": "resources: [web.yaml]\n",
+            "overlays/production/web.yaml": files["apps/web.yaml"],
+            f"overlays/{environment}/gateway/kustomization.yaml": "resources: [../../../gateway]\n",
+            "gateway/kustomization.yaml": "resources: [app.yaml]\n",
+            "gateway/app.yaml": files["apps/web.yaml"].replace("web", "gateway"),
+        }
+    )
+    edit("gateway/app.yaml", ":=3", ":=1")
+    gate(*FILES)
+    assert [file["status"] for file in gate.report["since"]["files"]] == [status]
