@@ -189,5 +189,5 @@ def _filling_disks(analyses: Analyses) -> Iterator[Filling]:
             use = disk_use(store)
             full = after(figures_date(store, analyses.today), use.value.months) if isinstance(use, Known) else None
             if full is not None and isinstance(use, Known) and use.value.months < DISK_HORIZON_MONTHS:
-                share = use.value.data / use.value.disk
+                share = use.value.data / use.value.disk if use.value.disk else 1.0
                 yield Filling(store.label, share, route_of(store, "disk.size"), month_name(full))

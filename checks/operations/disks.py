@@ -6,7 +6,7 @@ import datetime
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds, round_down, round_up
+from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds, quotient, round_down, round_up
 from archlint.analysis.limits.disks import disk_of, disk_use, is_enlarged, share_of_a_node
 from archlint.analysis.limits.growth import after, figures_date, month_name
 from archlint.analysis.settings.meanings import bytes_in, setting_for
@@ -135,7 +135,7 @@ def disk_full_within_horizon(store: Datastore, analyses: Analyses, options: Hori
         yield _nearly_full_finding(store, data, disk)
         return
     # A disk that the growth alone fills is full whatever it holds today.
-    use = need(store, disk_use(store, size_if_unknown=0.0 if store.spec.growth and disk else None))
+    use = need(store, disk_use(store, size_if_unknown=0.0 if store.spec.growth and disk is not None else None))
     start = figures_date(store, analyses.today)
     months_past = (analyses.today - start).total_seconds() / MONTH
     months_ahead = months_past + options.months
@@ -160,7 +160,7 @@ def disk_full_within_horizon(store: Datastore, analyses: Analyses, options: Hori
             f"{show(use.growth, 'B')} per month{' on each node' if share_of_a_node(store) < 1 else ''}"
         ),
         summary=f"'{store.label}' disk {state}",
-        exposure=use.after(months_ahead) / use.disk,
+        exposure=quotient(use.after(months_ahead), use.disk),
         evidence=(
             Evidence("disk of a node", use.disk, "B"),
             Evidence("data on a node", use.data, "B"),

@@ -169,7 +169,7 @@ class OpenCeilings:
         # Consumers that catch up after the peak do not have to handle all of it.
         rate = must_handle(consume, self._load) or self._load.at_least(topic)
         slots = slots_of_consumer(consume)
-        if slots is None or may_batch(consume):
+        if not slots or may_batch(consume):
             return OpenCeiling(topic, consume, "per_instance", "rate", rate / active, rate, active, "messages")
         at_once = active * slots
         return OpenCeiling(topic, consume, "per_instance", "time", at_once / rate, rate, at_once, "messages")

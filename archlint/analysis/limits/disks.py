@@ -61,7 +61,9 @@ def disk_of(store: Datastore) -> float | None:
     sizes = [bytes_in(setting_for("disk-size", store))]
     if switch_for("disk-grows", store) is not False:
         sizes.append(bytes_in(setting_for("disk-grows-to", store)))
-    return max((float(size) for size in (stated(store.spec, "disk.size"), *sizes) if size), default=None)
+    declared: float | None = stated(store.spec, "disk.size")
+    # A setting of 0 is switched off, but a declared 0 is a size.
+    return max((float(size) for size in (declared, *sizes) if size), default=declared)
 
 
 def _bytes_at_retention_limit(store: Datastore, rate: float) -> float:

@@ -88,7 +88,7 @@ def _stated_override(subject: Subject, measured: Figure, limit: Limit) -> tuple[
             value = stated(spec, limit_field)
             if isinstance(value, int | float):
                 return limit_field, float(value) * (limit.per_key or 1.0)
-            if value == NONE and limit_field == "timeout":
+            if value == NONE and limit_field == "timeout" and limit.kind != "quota":  # a quota can't be switched off
                 return limit_field, math.inf
         if limit.measure == "upstream_wait" and isinstance(timeout := stated(spec, "timeout"), float):
             return "timeout", timeout

@@ -1,0 +1,51 @@
+"""A `none` or a 0 that mitigates nothing leaves the finding of a risky fixture in place."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from archlint.manifest.text.reader import read
+from archlint.manifest.text.short_forms import spelled_out
+from tests.edge_values import edge_changes, with_changes
+
+CHECKS = Path(__file__).resolve().parents[3] / "fixtures" / "checks"
+
+
+def codes_of(archlint, text, code):
+    result = archlint("check", "-", "--select", code, "--format", "json", stdin=text.encode())
+    assert result.code in (0, 1), result.err
+    return {finding["code"] for finding in json.loads(result.out)["findings"]}
+
+
+@pytest.mark.parametrize(
+    ("code", "field", "value"),
+    [
+        ("PRM083", "pool", "none"),
+        ("PRM083", "capacity.per_replica", 0),
+        ("LAW028", "bulkhead", "none"),
+        ("LAW028", "cells", "none"),
+        ("CAP010", "measured", "none"),
+        ("OPS041", "disk.size", 0),
+        ("LIM107", "disk.size", 0),
+    ],
+)
+def test_the_finding_stays(archlint, code, field, value):
+    document = spelled_out(read((CHECKS / code / "risky.yaml").read_bytes(), "a.yaml").data)
+    steps = tuple(field.split("."))
+    of_field = (change for change in edge_changes(document) if change.path[-len(steps) :] == steps)
+    edited = with_changes(document, [change for change in of_field if change.value == value])
+    assert edited != document
+    assert code in codes_of(archlint, json.dumps(edited, default=str), code)
+
+
+@pytest.mark.parametrize(("technology", "codes"), [("api-gateway", {"LIM180"}), ("envoy", set())])
+def test_timeout_none_lifts_a_default_but_no_quota(archlint, technology, codes):
+    manifest = f"""
+archlint: 1
+system: {{name: shop}}
+networks: {{edge: {{kind: gateway, technology: {technology}, timeout: none}}}}
+services: {{ingest: {{technology: lambda, timeout: 60s}}}}
+flows: {{send: {{entry: ingest, through: [edge]}}}}
+"""
+    assert codes_of(archlint, manifest, "LIM180") == codes
