@@ -57,7 +57,8 @@ def choose_stage(
     def rank(name: str) -> tuple[int, ...]:
         return (
             selecting[name],
-            name in deployed,
+            # Only a tie-breaker: otherwise, adding a pipeline would seem to rename resources.
+            name in deployed and name in selecting,
             any(name in signs.declared for signs in own),
             # Services refer to each other by names that contain the stage.
             any(name in signs.selecting or name in signs.declared for signs in neighbours),
