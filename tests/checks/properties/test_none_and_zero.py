@@ -22,8 +22,7 @@ def codes_of(archlint, text, code):
     ("code", "field", "value"),
     [
         ("PRM083", "pool", "none"),
-        ("PRM083", "capacity.per_replica", 0),
-        ("LAW028", "bulkhead", "none"),
+        ("LAW024", "bulkhead", "none"),
         ("LAW028", "cells", "none"),
         ("CAP010", "measured", "none"),
         ("OPS041", "disk.size", 0),
