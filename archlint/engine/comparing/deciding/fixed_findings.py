@@ -47,7 +47,7 @@ class Repairs:
 
     def is_fixed(self, old: ReportedFinding) -> bool:
         """Return whether an old finding is cleared, and not only because its work was deleted or switched off."""
-        if not self.is_cleared(old):
+        if not self.is_cleared(old) or self._matching.has_joined_other_outage(old):
             return False
         if old.code in MANIFEST_ERRORS:
             # The older files with the newer manifest may have errors that no commit had.

@@ -183,6 +183,12 @@ class Matching:
         affected = set(self.newly_affected(finding))
         return affected.intersection(self._spreads.in_trial(trial, finding)) if affected and self._spreads else set()
 
+    def has_joined_other_outage(self, old: ReportedFinding) -> bool:
+        """Return whether an old finding is gone only because its component moved into another single host or zone."""
+        if Trait.FAILURE_DOMAIN not in old.traits or self._spreads is None:
+            return False
+        return old.fingerprint in self._spreads.merged_outages
+
     @cached_property
     def _spreads(self) -> Spreads | None:
         """Return the comparison of whom findings affect, or None if no finding can have spread."""

@@ -50,6 +50,22 @@ class Spreads:
         with remembering():
             return self._spread_of(finding, self._radius_in(trial))
 
+    @cached_property
+    def merged_outages(self) -> set[str]:
+        """Return the fingerprints of old outages whose component now fails with another domain of the same kind."""
+        with remembering():
+            return {
+                old.fingerprint
+                for finding in self._pairing.after.report.with_subsumed
+                for old in self._ended_outages_in(finding)
+                if finding.severity >= old.severity and self._has_same_domain_kind(finding, old)
+            }
+
+    def _has_same_domain_kind(self, finding: ReportedFinding, old: ReportedFinding) -> bool:
+        outage = self._after.outage_of(finding)
+        old_outage = self._before.outage_of(old)
+        return bool(outage and old_outage and outage.domain_kinds & old_outage.domain_kinds)
+
     def _spread_of(self, finding: ReportedFinding, after: BlastRadius) -> tuple[Affected, ...]:
         affected: list[Affected] = []
         for risk in (finding, *self._replaced.get((finding.code, finding.system, finding.path), ())):

@@ -46,6 +46,10 @@ class ReportedOutage:
     def hit_flows(self) -> list[Flow]:
         return [hit.flow for point in self.points for hit in point.hits if hit.flow is not None]
 
+    @property
+    def domain_kinds(self) -> set[str]:
+        return {point.element.kind for point in self.points if isinstance(point.element, Domain)}
+
     def is_significant_for(self, flow: Flow) -> bool:
         """Return whether the outage uses a significant share of the flow's error budget.
 
