@@ -81,3 +81,12 @@ def test_the_publishers_and_consumers_of_other_teams_count(company, has_other_co
         "Messages from 'shop/web' keep arriving and will never be processed"
     )
     assert messages == ([] if has_other_consumer else [expected])
+
+
+@pytest.mark.parametrize(
+    ("access", "blocking"), [(", access: read", []), (", access: write", ["CHG009"]), ("", ["CHG009"])]
+)
+def test_only_a_reading_call_replaces_a_consumer(gate, access, blocking):
+    commit({FILE: SHOP})
+    edit(FILE, CONSUME, f", calls: [{{to: queues/parcels, timeout: 1s{access}}}]")
+    assert [finding["code"] for finding in gate("--select", "CHG009")] == blocking

@@ -1,0 +1,23 @@
+"""An ignore follows a zone's finding to another component, unless the finding gets worse."""
+
+import pytest
+
+from tests.engine.comparing import test_gate
+from tests.engine.comparing.spread import cases
+from tests.engine.comparing.spread.cases import manifest
+from tests.engine.comparing.test_gate import codes, commit, edit
+
+pytestmark = pytest.mark.tier("ci")
+
+gate, repository = test_gate.gate, test_gate.repository
+
+FILE = "archlint.yaml"
+IGNORE = "  # archlint: ignore[LAW121] only staff use it\n"
+
+
+@pytest.mark.parametrize(("slo", "blocking"), [("99.9%", []), ("99.999%", ["LAW121"])])
+def test_a_displaced_ignore_does_not_cover_a_worse_finding(gate, slo, blocking):
+    existing = cases.ONE_ZONE | cases.book(f"slo: {slo}") | {"services.web": "replicas: 3, zones: [a, b, c]"}
+    commit({FILE: manifest(existing).rstrip() + IGNORE})
+    edit(FILE, "[a, b, c]", "[a]")
+    assert codes(gate("--select", "LAW121,MAN")) == blocking

@@ -1,0 +1,30 @@
+"""A finding spreads only to flows that need its subject and weren't exposed to it before."""
+
+import pytest
+
+from tests.engine.comparing import test_gate
+from tests.engine.comparing.spread import cases
+from tests.engine.comparing.spread.cases import manifest
+from tests.engine.comparing.test_gate import codes, commit, write
+
+pytestmark = pytest.mark.tier("ci")
+
+gate, repository = test_gate.gate, test_gate.repository
+
+FILE = "archlint.yaml"
+
+
+@pytest.mark.parametrize(("required", "blocking"), [("true", ["PRM070"]), ("false", [])])
+def test_a_duplicate_charge_spreads_only_through_required_calls(gate, required, blocking):
+    caller = cases.service("web", f"{{to: rota, timeout: 9s, required: {required}}}")
+    commit({FILE: manifest(cases.RETRIED_CHARGE)})
+    write({FILE: manifest(cases.RETRIED_CHARGE, caller)})
+    assert codes(gate("--select", "PRM070")) == blocking
+
+
+@pytest.mark.parametrize(("old_call", "blocking"), [(cases.NEEDS_ROTA, []), ({}, ["LAW120"])])
+def test_moving_a_dependency_behind_a_queue_is_no_new_harm(gate, old_call, blocking):
+    existing = cases.ONE_REPLICA | cases.book("slo: {availability: 99.9%, completion: 1m}")
+    commit({FILE: manifest(existing, old_call)})
+    write({FILE: manifest(existing, cases.QUEUED, cases.WORKER_NEEDS_ROTA)})
+    assert codes(gate("--select", "LAW120")) == blocking
