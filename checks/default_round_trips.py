@@ -8,9 +8,9 @@ from typing import TypeVar
 
 from archlint.analysis.analyses import Analyses, with_typical_round_trips
 from archlint.analysis.values import unless_undecided
-from archlint.manifest.absent import AbsentOperand
 from archlint.plugin import Element, Finding, NotApplicable, Unknown, show
 from archlint.records import replace
+from archlint.system.elements import AbsentOperand
 
 _Subject = TypeVar("_Subject", bound=Element)
 _Check = Callable[[_Subject, Analyses], Iterator[Finding]]

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Literal
 
 from archlint.manifest.absent import NONE as NONE
 from archlint.manifest.absent import Absent
+from archlint.manifest.absent import AbsentOperand as AbsentOperand
 from archlint.manifest.absent import given as given
 from archlint.manifest.absent import is_stated as is_stated
 from archlint.manifest.absent import present as present

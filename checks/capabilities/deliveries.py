@@ -16,7 +16,6 @@ from archlint.checks.capabilities.durable_writes import weak_acks_breach
 from archlint.checks.outbox_advice import advise_outbox
 from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
-from archlint.manifest.absent import AbsentOperand
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -31,6 +30,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.elements import AbsentOperand
 
 
 def at_least_once_delivery(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Hop]:

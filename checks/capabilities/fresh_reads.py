@@ -15,7 +15,6 @@ from archlint.analysis.replication.counts import replication_of
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open
 from archlint.checks.capabilities.read_hops import judge_store_read
 from archlint.checks.primaries import from_primary
-from archlint.manifest.absent import present
 from archlint.plugin import (
     WARNING,
     Cache,
@@ -30,6 +29,7 @@ from archlint.plugin import (
     Unknown,
     edit,
     either,
+    present,
     quoted_edit,
     show,
     stated,

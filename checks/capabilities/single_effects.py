@@ -22,7 +22,6 @@ from archlint.analysis.requests.kinds import calls_of_message
 from archlint.checks.alternatives import ID_FROM_SENDER
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, technology_breach
 from archlint.checks.capabilities.safe_writes import multi_leader_breach
-from archlint.manifest.absent import AbsentOperand
 from archlint.plugin import (
     ERROR,
     Call,
@@ -35,6 +34,7 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
+from archlint.system.elements import AbsentOperand
 from archlint.system.naming import name_targets
 
 _REQUEST_LIFETIME = 86_400.0

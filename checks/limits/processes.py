@@ -8,7 +8,6 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.callers import of_processes, pooler_of
 from archlint.analysis.load.mitigations import limit_in_flight
 from archlint.checks.summaries import fitting
-from archlint.manifest.absent import present
 from archlint.plugin import (
     WARNING,
     Call,
@@ -22,7 +21,9 @@ from archlint.plugin import (
     Trait,
     check,
     edit,
+    given,
     need,
+    present,
     quoted_edit,
     show,
     stated,
@@ -237,7 +238,7 @@ def processes_follow_the_node(service: Service, analyses: Analyses) -> Iterator[
     processors = present(stated(service.spec, "scheduling.limits.cpu"))
     if not memory and not processors:
         return
-    limit = f"{show(memory, 'B')} of memory" if memory else show(processors, "CPUs")
+    limit = f"{show(memory, 'B')} of memory" if memory else show(given(processors), "CPUs")
     count = show(need(service, "processes_per_core"), "processes")
     yield Finding(
         at=service,

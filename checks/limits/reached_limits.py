@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.formulas.thresholds import exceeds, quotient
 from archlint.analysis.technology import LIMIT_KEYS, may_have_limits
 from archlint.checks.summaries import fitting
 from archlint.fix import in_lower_case
@@ -352,7 +352,7 @@ def limit_older_than_two_years(component: Component, analyses: Analyses, options
             f"limits for '{component.label}' come from {oldest} documentation",
             f"limits for '{component.label}' may be outdated",
         ),
-        exposure=(analyses.today.year - oldest) / options.years,
+        exposure=quotient(analyses.today.year - oldest, options.years),
         evidence=tuple(
             Evidence(name, f"{breach.bound.limit.source.title}, {breach.bound.limit.source.year}")
             for name, breach in sorted(old.items())

@@ -14,7 +14,6 @@ from archlint.analysis.load.waiting import requests_making
 from archlint.analysis.timing.slow_targets import time_waited
 from archlint.checks.counts import show_all
 from archlint.checks.summaries import fitting
-from archlint.manifest.absent import present
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -32,6 +31,7 @@ from archlint.plugin import (
     either,
     given,
     need,
+    present,
     show,
     stated,
 )

@@ -28,7 +28,6 @@ from archlint.checks.primitives.intervals import show_every
 from archlint.checks.setting_advice import CLIENT_SCOPES, set_settings
 from archlint.checks.summaries import fitting
 from archlint.fix import Fix, as_fix
-from archlint.manifest.absent import AbsentOperand
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -61,7 +60,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import NamedTuple, replace
-from archlint.system.elements import Caller
+from archlint.system.elements import AbsentOperand, Caller
 from archlint.system.schedules import shortest_gap
 
 BATCH, MESSAGE, EXECUTION = "batch_processing_time", "message_processing_time", "execution_time"

@@ -11,7 +11,6 @@ from archlint.analysis.replication.failover import coordinates
 from archlint.analysis.technology import does, runs, technology_of
 from archlint.checks.citations import cite_limit
 from archlint.checks.summaries import fitted
-from archlint.manifest.absent import present
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -32,6 +31,7 @@ from archlint.plugin import (
     check,
     either,
     given,
+    present,
     quoted_edit,
     show,
     stated,

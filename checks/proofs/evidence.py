@@ -6,6 +6,7 @@ import datetime
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import dated_fields, holder_of, of_protection, shown_at, verification_of
+from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.memo import once
 from archlint.analysis.operations.derived_data import has_a_source
 from archlint.checks.summaries import fitting
@@ -157,7 +158,7 @@ def restore_not_tested_for_a_quarter(store: Datastore, analyses: Analyses, optio
         summary=fitting(
             f"no restore test of '{store.label}' in {days} days", f"'{store.label}' restore test is overdue"
         ),
-        exposure=days / options.days,
+        exposure=quotient(days, options.days),
         evidence=(Evidence("last restore", str(last)), Evidence("age", days, "days")),
         remedy=(
             f"Restore the latest backup of '{store.label}' to an empty server, and record the date in `backup.proven`."
@@ -225,7 +226,7 @@ def evidence_stale(system: System, analyses: Analyses, options: Age) -> Iterator
         else fitting(
             f"{names[0]} was last verified {days} days ago", f"{names[0]} needs retesting", f"retest {names[0]}"
         ),
-        exposure=days / options.days,
+        exposure=quotient(days, options.days),
         evidence=(Evidence("oldest proof", str(stale[oldest])), Evidence("controls", len(names))),
         remedy=(
             "Rerun the tests, and update each `proven` date. `archlint obligations --write DIR` generates draft tests."

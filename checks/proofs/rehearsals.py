@@ -7,6 +7,7 @@ from typing import Any
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import latest, of_control, of_experiment, of_rehearsals, plays
+from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.operations.survived_zones import spreads_over_unnamed_zones, survived_zones
 from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
@@ -382,7 +383,7 @@ def game_day_older_than_a_quarter(system: System, analyses: Analyses, options: Q
             "incident in this system"
         ),
         summary=f"the last game day was {days} days ago",
-        exposure=days / options.days,
+        exposure=quotient(days, options.days),
         evidence=(Evidence("last game day", str(day)), Evidence("age", days, "days")),
         remedy="Replay a past incident in staging with the on-call team, and record the date in `game_day.proven`.",
     )

@@ -25,7 +25,6 @@ from archlint.checks.laws.failures.ways_around import (
 )
 from archlint.checks.summaries import fitting
 from archlint.fix import Alternative, FieldEdit, manual_step
-from archlint.manifest.absent import present
 from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
@@ -49,6 +48,7 @@ from archlint.plugin import (
     Unknown,
     check,
     either,
+    present,
     show,
     stated,
 )

@@ -20,7 +20,6 @@ from archlint.analysis.replication.members import replication_mode
 from archlint.analysis.technology import behaves
 from archlint.checks.replication_advice import advise_synchronous_writes
 from archlint.checks.summaries import fitting
-from archlint.manifest.absent import present
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -39,7 +38,9 @@ from archlint.plugin import (
     check,
     edit,
     either,
+    given,
     need,
+    present,
     quoted_edit,
     show,
     stated,
@@ -224,7 +225,7 @@ def _unfenced_leader_findings(store: Store, lag: float, rpo: float, analyses: An
     if exceeds(lag + float(time or 0.0), rpo):
         if fencing is None:
             raise Unknown("failover.fencing")
-        yield _lost_writes_finding(store, None, lag, rpo, analyses, unfenced=float(time))
+        yield _lost_writes_finding(store, None, lag, rpo, analyses, unfenced=float(given(time)))
 
 
 def _lost_writes_finding(

@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.formulas.thresholds import exceeds, quotient
 from archlint.analysis.load.instances import estimated_rate, scale
 from archlint.analysis.timing.retry_policy import given_up_after
 from archlint.fix import named_edit
@@ -144,7 +144,7 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
             f"scale up. By then {show(waiting, 'requests')} are waiting, but "
             f"{queue_text if total_places else 'there is no queue'}"
         ),
-        exposure=load * factor / (count * rate + total_places / delay),
+        exposure=quotient(load * factor, count * rate + total_places / delay),
         evidence=(
             Evidence("load in the surge", load * factor, "/s"),
             Evidence("replicas at peak", count),

@@ -22,7 +22,6 @@ from archlint.analysis.settings.configuration import size as size_in
 from archlint.analysis.technology import behaves, mode_of, runs, with_capacity
 from archlint.checks.split_keys import copies_of_entry
 from archlint.checks.summaries import fitting
-from archlint.manifest.absent import AbsentOperand
 from archlint.phrases import upper_first
 from archlint.plugin import (
     INFO,
@@ -46,6 +45,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.elements import AbsentOperand
 
 _MODES_WITHOUT_SHARDS = (*UNSHARDED_MODES, "standalone", "single", "serverless")
 _FEWEST_NODES_WITH_SHARDS = 4

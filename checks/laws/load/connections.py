@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, round_down
+from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, quotient, round_down
 from archlint.analysis.load.callers import connects_each_time, reuses_ports
 from archlint.analysis.machines import is_managed
 from archlint.analysis.technology import does
@@ -167,7 +167,7 @@ def _port_exhaustion_findings(call: Call, analyses: Analyses, options: Ports) ->
             f"new connection per call. That ties up {show(ports_taken, 'ephemeral ports')}, but only "
             f"{show(options.ephemeral_ports)} are available"
         ),
-        exposure=ports_taken / options.ephemeral_ports,
+        exposure=quotient(ports_taken, options.ephemeral_ports),
         evidence=(
             Evidence("new connections of an instance", rate_per_instance, "/s"),
             Evidence("time that a port is taken", options.time_wait, "s"),

@@ -41,7 +41,6 @@ from archlint.checks.setting_advice import quote_settings
 from archlint.checks.split_keys import with_shortfalls
 from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
-from archlint.manifest.absent import AbsentOperand
 from archlint.phrases import upper_first
 from archlint.plugin import (
     ERROR,
@@ -74,6 +73,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import replace
+from archlint.system.elements import AbsentOperand
 
 UNLIMITED, NONE = "unlimited", "none"
 

@@ -10,7 +10,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import may_be_late
 from archlint.analysis.cascades.held_slots import fills_its_bulkhead, holds_a_slot, is_held_apart, requests_publishing
 from archlint.analysis.formulas.tail import slowest_healthy
-from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
+from archlint.analysis.formulas.thresholds import at_most, exceeds, quotient, round_down
 from archlint.analysis.load.breakers import FEW, largest_single_cause
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.storms import queue_wait
@@ -26,7 +26,6 @@ from archlint.checks.outbox_advice import advise_outbox
 from archlint.checks.summaries import fitting
 from archlint.checks.timeouts import healthy_calls_must_fit, timeout_advice
 from archlint.fix import joined
-from archlint.manifest.absent import present
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -51,6 +50,7 @@ from archlint.plugin import (
     either,
     is_stated,
     need,
+    present,
     quoted_edit,
     show,
     stated,
@@ -396,7 +396,7 @@ def _wide_bulkhead_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
             f"Other work needs another {show(usage.other, 'workers')}, but '{call.caller.label}' has only "
             f"{show(slots)} in total"
         ),
-        exposure=usage.needed / slots,
+        exposure=quotient(usage.needed, slots),
         evidence=(
             Evidence("requests waiting", usage.waiting),
             Evidence("slots of other work", usage.other),

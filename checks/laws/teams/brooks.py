@@ -7,6 +7,7 @@ from functools import lru_cache
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.mesh import pairs
+from archlint.analysis.formulas.thresholds import quotient
 from archlint.phrases import listed_names
 from archlint.plugin import (
     INFO,
@@ -90,7 +91,7 @@ def team_larger_than_two_pizzas(system: System, analyses: Analyses, options: Tea
                     f"which means {show(pairs(size), 'communication paths')} to maintain"
                 ),
                 summary=f"team '{team.name}' has {format_people(size)}",
-                exposure=size / options.most,
+                exposure=quotient(size, options.most),
                 evidence=(
                     Evidence("people", size),
                     Evidence("pairs", pairs(size)),

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.formulas.thresholds import exceeds, quotient
 from archlint.analysis.limits.counters import (
     LAST,
     WARNED,
@@ -174,7 +174,7 @@ def _overdue_vacuum_finding(store: Datastore, index: int, counter: Any, forced_a
             f"To prevent wraparound, PostgreSQL rejects all writes at age {show(LAST)}{days_note}"
         ),
         summary=_wraparound_summary(store.label, counter.name),
-        exposure=max(age / allowed, options.days / remaining_days if 0 < remaining_days < math.inf else 0.0),
+        exposure=max(quotient(age, allowed), options.days / remaining_days if 0 < remaining_days < math.inf else 0.0),
         evidence=(
             Evidence("age", age),
             Evidence("vacuum forced at", forced_age),
@@ -204,7 +204,7 @@ def _short_vacuum_window_finding(store: Datastore, counter: Any, forced_age: flo
             f"{show(window, 's')} to finish before PostgreSQL rejects all writes at age {show(LAST)}"
         ),
         summary=_wraparound_summary(store.label, counter.name),
-        exposure=options.least * DAY / window,
+        exposure=quotient(options.least * DAY, window),
         evidence=(
             Evidence("rate", rate, "/s"),
             Evidence("vacuum forced at", forced_age),

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.load.callers import calls_to, pooler_of
 from archlint.analysis.load.held_connections import HeldConnection, held_across_calls
 from archlint.analysis.settings.configuration import time
@@ -118,7 +119,7 @@ def _idle_finding(store: Datastore, connection: HeldConnection | None, *, is_sta
         summary=fitting(
             f"'{store.label}' never times out idle transactions", f"'{store.label}' leaves idle transactions open"
         ),
-        exposure=connection.hold / (connection.own + connection.elsewhere) if connection is not None else None,
+        exposure=quotient(connection.hold, connection.own + connection.elsewhere) if connection is not None else None,
         evidence=(
             (
                 Evidence("connection held", connection.hold, "s"),

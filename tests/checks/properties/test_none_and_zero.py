@@ -1,10 +1,15 @@
 """A `none` or a 0 that mitigates nothing leaves the finding of a risky fixture in place."""
 
 import json
+from dataclasses import fields
+from itertools import product
 from pathlib import Path
 
 import pytest
 
+from archlint.engine import exit_codes
+from archlint.engine.configuration.options import option_name
+from archlint.engine.running.deferral import deferred_checks, load_check
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.short_forms import spelled_out
 from tests.edge_values import edge_changes, with_changes
@@ -48,3 +53,14 @@ services: {{ingest: {{technology: lambda, timeout: 60s}}}}
 flows: {{send: {{entry: ingest, through: [edge]}}}}
 """
     assert codes_of(archlint, manifest, "LIM180") == codes
+
+
+@pytest.mark.tier("ci")
+def test_an_option_of_zero_fails_no_check(archlint, tmp_path):
+    configuration = tmp_path / "archlint.toml"
+    for code, check in deferred_checks().items():
+        numbers = [field.name for field in fields(load_check(check).options) if type(field.default) in (int, float)]
+        for name, fixture in product(numbers, ("risky.yaml", "safe.yaml")):
+            configuration.write_text(f"[checks.{code}]\n{option_name(name)} = 0\n", encoding="utf-8")
+            result = archlint("check", CHECKS / code / fixture, "--select", code, "--config", configuration)
+            assert result.code != exit_codes.INTERNAL, (code, name, result.out, result.err)
