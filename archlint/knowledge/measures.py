@@ -383,7 +383,7 @@ _OF_WRITES = (
     "write_rate_per_shard", "write_throughput", "write_throughput_per_shard", "write_units", "writes_per_day",
 )  # fmt: skip
 
-ACCESS_OF_MEASURE: Mapping[str | None, str] = MappingProxyType(
+ACCESS_OF_MEASURE: Mapping[str, str] = MappingProxyType(
     dict.fromkeys(_OF_READS, "reads") | dict.fromkeys(_OF_WRITES, "writes")
 )
 """The measures that only "reads" or only "writes" can raise. A topic has none, because a message needs both."""

@@ -29,7 +29,7 @@ from archlint.analysis.settings.configuration import Setting, setting
 from archlint.analysis.settings.stated_settings import StatedSettings
 from archlint.analysis.technology import known_tier_in, platforms_of, protocols_of, running, server_of, technology_of
 from archlint.analysis.values import Unknown
-from archlint.knowledge.measures import MEASURES
+from archlint.knowledge.measures import ACCESS_OF_MEASURE, MEASURES
 from archlint.records import NamedTuple
 from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Component, Element, System, stated
@@ -80,6 +80,11 @@ class Breach(NamedTuple):
     """The breaches of lower limits on the same figure, which a smaller figure would meet next."""
     field_target: float | None = None
     """The value of the measured field that meets all other limits on it too, if a check has computed it."""
+
+    @property
+    def access(self) -> str | None:
+        """Return "reads" or "writes" if the limit counts only those, and otherwise None."""
+        return ACCESS_OF_MEASURE.get(self.bound.limit.measure or "")
 
     @property
     def tightest(self) -> Breach:
