@@ -46,5 +46,8 @@ def is_named_as_mock(path: str) -> bool:
 
 
 def _is_name_of_mock(name: str) -> bool:
-    words = [word for word in words_of(_HUMP.sub("-", name)) if word not in _AROUND_MOCK]
-    return bool(words) and (words[-1] in _MOCKS or _POSSIBLE_MOCKS.issuperset(words))
+    words = words_of(_HUMP.sub("-", name))
+    telling = [word for word in words if word not in _AROUND_MOCK]
+    if not telling:
+        return False
+    return telling[-1] in _MOCKS or (len(words) > 1 and _POSSIBLE_MOCKS.issuperset(telling))

@@ -302,7 +302,7 @@ def test_a_job_with_the_same_name_shows_no_second_production(check, has_overlays
     assert check(files)["inventory"]["other_environments"] == others
 
 
-@pytest.mark.parametrize("name", ["MockServiceDeployment", "mock", "sts-mock", "SAPMockApi", "stubs", "fake-smtp"])
+@pytest.mark.parametrize("name", ["MockServiceDeployment", "mock", "sts-mock", "SAPMockApi", "api-stubs", "fake-smtp"])
 def test_a_mock_is_skipped_next_to_another_deployment(check, name):
     mock = {f"{name}/main.tf": ROOT}
     assert set(drafted(check, mock, {})) == {"orders"}

@@ -40,11 +40,11 @@ def has_stub(imported) -> bool:
         ({"bank/main.tf": ROOT % '["dev", local.other]'}, True),
         ({"bank/main.tf": COUNTED, "bank/blue.tfvars": 'copies = 1\nenv = "staging"\n'}, False),
         ({"bank/main.tf": COUNTED, "bank/blue.tfvars": 'copies = 1\nenv = "blue"\n'}, True),
-        ({"helm/pay-stub/values.yaml": VALUES + "global: {environment: staging}\n"}, False),
-        ({"helm/pay-stub/values.yaml": VALUES}, True),
-        ({"helm/pay-stub/values-not-prod.yaml": VALUES}, False),
-        ({"helm/pay-stub/values-except-production.yaml": VALUES}, False),
-        ({"helm/pay-stub/values-no-prod.yaml": VALUES}, True),  # Norway
+        ({"helm/stub/values.yaml": VALUES + "global: {environment: staging}\n"}, False),
+        ({"helm/stub/values.yaml": VALUES}, True),
+        ({"helm/stub/values-not-prod.yaml": VALUES}, False),
+        ({"helm/stub/values-except-production.yaml": VALUES}, False),
+        ({"helm/stub/values-no-prod.yaml": VALUES}, True),  # Norway
     ],
 )
 def test_only_what_may_be_production_is_read(searched, files, is_read):
