@@ -74,8 +74,8 @@ _TEXT_ENDS = (
 
 # The current wording. These patterns match lines after wrapping is undone.
 _CHANGE_COUNTS = (
-    r"[Nn]o (?:new findings|changes) since |[\d,]+ (?:new finding|finding|waiver).* since |[\d,]+ files? not checked; "
-    r"|[Tt]his change relaxes the checks; "
+    r"[Nn]o (?:new findings|changes) since |[\d,]+ (?:new finding|finding|existing risk|waiver|caution).* since "
+    r"|[\d,]+ files? not checked; |[Tt]his change relaxes the checks; "
 )
 _VERDICT = re.compile(
     rf"(?:Passed|Failed|Incomplete): (?:{_COUNTS}|{_CHANGE_COUNTS})|No verdict: |\d[\w, ]+; no verdict: "

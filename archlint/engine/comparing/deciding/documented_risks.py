@@ -74,5 +74,5 @@ class DocumentedRisks:
 def _attempts_in(field: ChangedField) -> Iterator[ChangedField]:
     for value in field.leaves():
         is_declared = value.new is not None and not value.new.version.is_drafted(value.new.path)
-        if is_declared and value.route[-2:] == _ATTEMPTS and isinstance(value.either.value, int):
+        if is_declared and value.route[-2:] == _ATTEMPTS and value.either.is_number:
             yield value

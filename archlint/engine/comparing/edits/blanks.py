@@ -8,11 +8,12 @@ from typing import TYPE_CHECKING
 from archlint.engine.comparing.edits.effects import is_never_a_blank
 from archlint.engine.comparing.edits.judging import parts_near
 from archlint.engine.comparing.edits.owners import owner_of
-from archlint.engine.comparing.loading.rewriting import NEW_ITEM
-from archlint.engine.comparing.loading.values import element_at
+from archlint.engine.comparing.loading.rewriting import NEW_ITEM, Spot
+from archlint.engine.comparing.loading.values import element_at, field_at
 from archlint.engine.comparing.matching.parts import references_in
 from archlint.manifest.layering import is_guessed_call_field
 from archlint.manifest.origins import FigureOrigin
+from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.system.elements import stated
 
 if TYPE_CHECKING:
@@ -27,7 +28,7 @@ _IDENTITY_KEYS = frozenset({"technology", "name", "to", "any_of", "from", "on", 
 def filled_blanks(changes: Sequence[ChangedField], pairing: Pairing) -> Iterator[ChangedField]:
     """Yield each value that documents a system, given all the differences in that system."""
     for change in newly_set_fields(changes):
-        if not _names_new_part(change, pairing):
+        if not (_names_new_part(change, pairing) or _replaces_a_number(change)):
             yield from _blanks_in(change)
 
 
@@ -74,6 +75,19 @@ def _technology_of(field: Field) -> str:
 def _names_new_part(change: ChangedField, pairing: Pairing) -> bool:
     references = references_in(change.either.data, change.either.version, change.route[-1])
     return any(part in pairing.new_parts and part not in pairing.old_parts for _, part in references)
+
+
+def _replaces_a_number(change: ChangedField) -> bool:
+    """Return whether a number takes the place of one under another key, as `rate` may replace `share`."""
+    if change.old_spot is None or not change.either.is_number:
+        return False
+    old = _fields_beside(change.old_spot)
+    return any(old[key].is_number for key in old.keys() - _fields_beside(change.spot).keys())
+
+
+def _fields_beside(spot: Spot) -> dict[str, Field]:
+    parent = spot.path[:-1]
+    return {} if value_at(spot.version.merged, parent) is ABSENT else field_at(spot.version, parent).inner
 
 
 def _blanks_in(change: ChangedField) -> Iterator[ChangedField]:

@@ -60,6 +60,10 @@ class Field:
         return isinstance(self.data, list) and all(isinstance(item, dict) for item in self.data) and bool(self.data)
 
     @property
+    def is_number(self) -> bool:
+        return not self.is_mapping and type(self.value) in (int, float)
+
+    @property
     def is_whole(self) -> bool:
         """Return whether it is a thing of its own: a component, a topic, a flow or an item of a list."""
         is_topic = len(self.path) == 4 and self.path[2] == "topics"

@@ -23,6 +23,7 @@ MANIFEST = "archlint.yaml"
 NOTES = "decisions.md"
 ROOT = Path(__file__).parents[4]
 HINT = re.compile(r"(?:above (\S+):(\d+)|to any changed file): `([^`]*)`")
+IGNORE = re.compile(r"ignore\[([^]]+)\]")
 NOT_IGNORABLE = {*MANIFEST_ERRORS, *(f"MAN0{number}" for number in range(11, 17))}
 RISKY = [case for case in all_cases() if case.fires and case.code not in NOT_IGNORABLE]
 
@@ -73,6 +74,34 @@ def test_the_printed_ignores_accept_each_risk(stops, case):
     write(new)
     paste(stops("--today", str(case.today)))
     assert set(codes(stops("--today", str(case.today)))) <= NOT_IGNORABLE
+
+
+def assert_shows_what_it_ignores(archlint, *options: str) -> None:
+    for form in ("text", "markdown"):
+        report = archlint(*GATE, ALLOW, *options, "--format", form).out
+        ignored = {selector for selectors in IGNORE.findall(report) for selector in selectors.split(",")}
+        assert {selector for selector in ignored if selector not in IGNORE.sub("", report)} == set()
+
+
+@pytest.mark.tier("ci", one_in=16)
+@pytest.mark.parametrize("case", RISKY, ids=str)
+def test_each_printed_ignore_is_for_a_shown_finding(archlint, case):
+    old, new = revisions_of(case)
+    commit(old)
+    write(new)
+    assert_shows_what_it_ignores(archlint, "--today", str(case.today))
+
+
+def test_a_hidden_finding_that_needs_an_ignore_is_named(archlint, stops):
+    flow = "flows: {buy: {entry: web, peak: 800/s, slo: 99.9%}}"
+    service = "services:\n  web: {replicas: 9, zones: [a, b, c], capacity: {per_replica: 200/s}}"
+    manifest = f"archlint: 1\nsystem: {{name: shop}}\n{flow}\n{service}\n"
+    commit({MANIFEST: manifest})
+    write({MANIFEST: manifest.replace("replicas: 9", "replicas: 1").replace("a, b, c", "a")})
+    blocking = stops()
+    ignored = {code for *_, comment in hints(blocking) for code in IGNORE.findall(comment)[0].split(",")}
+    assert ignored > set(codes(blocking))
+    assert_shows_what_it_ignores(archlint)
 
 
 @pytest.mark.tier("ci", one_in=8)

@@ -203,6 +203,12 @@ def test_a_value_that_settings_gave_is_no_blank(gate, setup):
     assert "LAW022" in codes(gate(HOOK))
 
 
+def test_a_number_that_replaces_another_is_no_blank(gate, setup):
+    commit(files(setup, {f"{RATES}.share": "50%", f"{RATES}.timeout": "2s"}))
+    write(files(setup, {f"{RATES}.rate": "900/s", f"{RATES}.timeout": "2s"}))
+    assert "LIM009" in codes(gate(HOOK))
+
+
 def test_a_first_safeguard_counts_as_a_fix(gate, setup):
     write(files(setup, {f"{CONSUMER}.dedupe.by": "order_id"}))
     assert gate(HOOK) == []
@@ -237,6 +243,11 @@ def test_a_documented_risk_is_counted_and_not_folded(archlint, setup, form):
     assert "1 existing risk documented" in unfolded
     assert "OPS010" in unfolded
     assert result.out.count("OPS010") == 1
+
+
+def test_a_report_of_documented_risks_can_be_overwritten(archlint, setup):
+    write(files(setup, NO_BACKUP))
+    assert [archlint(*GATE, "--output", "../report.txt").code for _ in range(2)] == [0, 0]
 
 
 def test_a_documented_risk_is_annotated(archlint, setup):

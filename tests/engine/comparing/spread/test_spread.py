@@ -193,13 +193,13 @@ def test_a_live_manifest_blocks_a_call_that_a_deployment_file_adds(gate, monkeyp
 
 
 @pytest.mark.tier("ci")
-def test_a_declared_call_is_listed_and_blocks_only_if_the_files_gain_it_too(gate, archlint):
+def test_a_declared_call_blocks_whether_or_not_the_files_gain_it_too(gate, archlint):
     write(LIVE_FILES)
     archlint("baseline", "write")
     commit({"archlint.toml": 'baseline = ".archlint-baseline.json"\n'})
     write({FILE: LIVE + DECLARED_CALL})
-    assert gate() == []
-    (finding,) = findings_in(gate.report, "revealed", "LAW120")
+    (finding,) = gate()
+    assert finding["code"] == "LAW120"
     assert "'book'" in finding["message"]
 
     edit("web.yaml", "info}\n", ROTA_URL)
