@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from archlint.checks.changes import guarded
-from archlint.checks.changes.unknown_safeguards import edited_unknown_safeguards
 from archlint.checks.changes.value_words import edit_in_words, key_in_words
 from archlint.checks.changes.weakenings import Weakening, gives, weakenings
 from archlint.checks.summaries import fitting
@@ -143,6 +142,8 @@ def _summary(key: str, owner: str) -> str:
 
 
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
+    from archlint.checks.changes.unknown_safeguards import edited_unknown_safeguards
+
     for thing in revisions.deleted:
         yield from _deleted_safeguard_findings(thing, revisions)
     all_weakenings = list(weakenings(revisions))

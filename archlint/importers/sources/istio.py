@@ -14,6 +14,8 @@ from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.quantities import duration, seconds_of, share
 from archlint.importers.drafting.sources import Sources
+from archlint.importers.reading.extents import extent_of_values
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.sources.envoy.words import resends, retried_on
 from archlint.importers.sources.kubernetes.entries import state_network
 from archlint.phrases import listed_names
@@ -46,7 +48,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         if rule.kind == "DestinationRule":
             _state_policy(rule, calls)
     calls.tell()
-    _note_unknown_kinds(rules, draft)
+    _skip_unknown_kinds(rules, sources, draft)
 
 
 def _objects_in(document: Part) -> Iterator[Part]:
@@ -331,7 +333,7 @@ def _state_outlier_ejection(call: Statement, outliers: Part) -> None:
         call.state("outlier_ejection.max_ejected", share(max_percent / 100), outliers["maxEjectionPercent"].origin)
 
 
-def _note_unknown_kinds(rules: list[Object], draft: Draft) -> None:
+def _skip_unknown_kinds(rules: list[Object], sources: Sources, draft: Draft) -> None:
     unknown: dict[str, list[Object]] = {}
     for rule in rules:
         if rule.kind not in _READ_KINDS | _IGNORED_KINDS:
@@ -340,6 +342,8 @@ def _note_unknown_kinds(rules: list[Object], draft: Draft) -> None:
         count = f"{len(objects)} objects" if len(objects) > 1 else "1 object"
         message = f"ignored {count} of the unsupported Istio kind {kind}"
         draft.note(message, objects[0].origin, kind="unknown-istio-kind", subjects=[kind], label=kind)
+        lines = extent_of_values(item.spec for item in objects)
+        sources.skip(Gap.in_lines(lines, f"archlint doesn't support the Istio kind {kind}"))
 
 
 IMPORTER = Importer(

@@ -12,6 +12,8 @@ from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.technologies import of_image
+from archlint.importers.reading.extents import extent_of_values
+from archlint.importers.selection.gaps import Gap
 from archlint.production.parts import Origin, Part, SourceFile
 
 _PLACEHOLDER = re.compile(r"(?<!\$)\$\{resources\.([A-Za-z0-9_-]+)")
@@ -42,6 +44,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     for part in workloads:
         if not as_name(part.at("metadata", "name").text() or ""):
             draft.note("ignored a workload that has no `metadata.name`", part.origin)
+            sources.skip(Gap.in_lines(extent_of_values([part]), "the workload has no `metadata.name`"))
     for name, part in named_workloads:
         _state_workload(name, part, draft)
     for name, part in named_workloads:

@@ -25,10 +25,7 @@ from archlint.importers.sources.cloud.drafting import draft_resources
 from archlint.importers.sources.cloud.topics import ALARMS
 from archlint.importers.sources.cloudformation import sam
 from archlint.importers.sources.cloudformation.elsewhere import note_values_from_other_stacks
-from archlint.importers.sources.cloudformation.provenance import provenance_of
 from archlint.importers.sources.cloudformation.template import Template, is_template, without
-from archlint.importers.sources.cloudformation.templates import templates_of
-from archlint.importers.sources.cloudformation.unexpanded import skip_unexpanded_parts
 from archlint.production.certainty import Guess
 from archlint.production.identity import CLOUDFORMATION, Address
 from archlint.production.model import tracers_of
@@ -58,6 +55,10 @@ def choose(repository: Repository, files: Mapping[str, SourceFile], draft: Draft
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:
+    from archlint.importers.sources.cloudformation.provenance import provenance_of
+    from archlint.importers.sources.cloudformation.templates import templates_of
+    from archlint.importers.sources.cloudformation.unexpanded import skip_unexpanded_parts
+
     cloud = Cloud()
     templates = templates_of(sources)
     serverless = sam.Serverless(sources)

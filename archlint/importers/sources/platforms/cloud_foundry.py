@@ -18,6 +18,7 @@ from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.startup import state_runtime
 from archlint.importers.reading.expanded import ExpandedFile, merged, placed
+from archlint.importers.reading.extents import extent_of_values
 from archlint.importers.selection.environments import kind_of, words_of
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
@@ -202,7 +203,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             draft,
         )
         for service in as_list(application["services"]):
-            _draft_bound_service(component, service["name"] if service.is_mapping else service, draft)
+            _draft_bound_service(component, service["name"] if service.is_mapping else service, sources, draft)
 
 
 def _host_of(route: Part) -> str:
@@ -252,8 +253,8 @@ def _state_push(component: Component, strategy: str | None, process: Part, origi
         component.item("health_check", "liveness", check_origin).state("port_only", True, check_origin)
 
 
-def _draft_bound_service(component: Component, service: Part, draft: Draft) -> None:
-    """Draft a dependency on a bound service if its name shows a store, cache or broker. Otherwise add a note."""
+def _draft_bound_service(component: Component, service: Part, sources: Sources, draft: Draft) -> None:
+    """Draft a dependency on a bound service if its name shows a store, cache or broker. Otherwise skip it."""
     # A manifest has only the name of a service instance, which may be mere credentials.
     name = as_name(service.text() or "")
     kind = kinds.kind_of_type(name.removeprefix(component.name)) if name else None
@@ -261,6 +262,7 @@ def _draft_bound_service(component: Component, service: Part, draft: Draft) -> N
         message = f"ignored the bound service '{name}' because its type can't be inferred from its name"
         if name and all(remark.message != message for remark in draft.remarks):
             draft.note(message, service.origin, kind="unknown-service", subjects=[name], label=name)
+        sources.skip(Gap.in_lines(extent_of_values([service]), "the type of a bound service is unknown"))
         return
     target = draft.component(kind.section, name, service.origin)
     target.state("technology", kind.technology, service.origin.noted("inferred from its name"))
