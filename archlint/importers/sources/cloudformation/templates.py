@@ -9,7 +9,7 @@ from archlint.importers.reading.expanded import Deployed
 from archlint.importers.sources.cloudformation.exports import Exports
 from archlint.importers.sources.cloudformation.intrinsics import UNKNOWN
 from archlint.importers.sources.cloudformation.template import Template, is_template
-from archlint.importers.sources.cloudformation.unexpanded import skip_nested_stack
+from archlint.importers.sources.cloudformation.unexpanded import skip_nested_stack, skip_stack_parameters
 from archlint.production.parts import Part, SourceError
 from archlint.production.values import Link
 
@@ -47,6 +47,9 @@ def _link_nested_stacks(parent: Template, templates: list[Template], exports: Ex
         uploaded = _template_at_url(location, parent, templates)
         if uploaded is not None:
             _nest_child(parent, name, resource, uploaded, templates)
+            continue
+        if _is_read_separately(location, parent, templates):
+            skip_stack_parameters(resource, parent, sources)
             continue
         if path is None or "://" in path:
             skip_nested_stack(resource, "isn't in this folder", parent, sources)
@@ -103,6 +106,14 @@ def _template_at_url(location: Part, parent: Template, templates: list[Template]
         if len(fitting) == 1:
             return fitting[0]
     return None
+
+
+def _is_read_separately(location: Part, parent: Template, templates: list[Template]) -> bool:
+    """Return whether a URL has an unknown start, and the rest is the path of another template."""
+    url = parent.resolved(location).value
+    ending = url.text.rpartition("}")[2].lstrip("/") if isinstance(url, Link) else ""
+    others = (template for template in templates if template.part is not parent.part)
+    return any(f"/{template.file.name}".endswith(f"/{ending}") for template in others)
 
 
 def _append_template(part: Part, templates: list[Template], exports: Exports) -> Template:

@@ -48,6 +48,12 @@ def skip_nested_stack(stack: Part, problem: str, template: Template, sources: So
     sources.skip(gap, note_at=stack.origin)
 
 
+def skip_stack_parameters(stack: Part, template: Template, sources: Sources) -> None:
+    """Record a nested stack whose template is read on its own, without the parameters that the stack passes."""
+    reason = f"the URL of '{stack.name}' is only partly known, so its template was read without these parameters"
+    sources.skip(Gap.in_lines(_extent_of(stack, template), reason))
+
+
 def _skip_generator(part: Part, template: Template, sources: Sources) -> None:
     """Record a loop, macro or module that generates resources."""
     reason = f"archlint can't expand the resources of `{part.name}`"

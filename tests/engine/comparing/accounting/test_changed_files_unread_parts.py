@@ -76,3 +76,14 @@ def test_the_base_of_an_overlay_that_flux_does_not_apply(gate, environment, stat
     edit("gateway/app.yaml", ":=3", ":=1")
     gate(*FILES)
     assert [file["status"] for file in gate.report["since"]["files"]] == [status]
+
+
+@pytest.mark.parametrize(("name", "unread"), [("database.yaml", []), ("other.yaml", ["template.yaml"])])
+def test_a_stack_with_an_unknown_url_prefix_is_only_listed_without_its_template(gate, name, unread):  # noqa: F811
+    write(SYSTEMS["cloudformation-nested"]["files"])
+    edit("template.yaml", "database.yaml", "!Sub ${Prefix}/" + name)
+    commit({})
+    edit("template.yaml", "Standby: true", "Standby: false")
+    gate(*FILES)
+    assert not_judged(gate.report) == ["template.yaml"]
+    assert [entry["path"] for entry in gate.report["inventory"]["entries"] if entry["role"] == "unread"] == unread
