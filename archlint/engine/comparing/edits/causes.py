@@ -364,6 +364,8 @@ class Edits:
             before = stated_on(self._file(old[0]).old, old[1])
         is_written = new is not None and new[1] in self._file(new[0]).replaced
         if not is_written and (deletion := line_of_deletion(field, self._file)):
+            if self._is_deleted_block(before.get(HEADING), *deletion):
+                return Edit(*deletion, before[HEADING], THERE)
             new, keys = deletion, list(before.keys() - {HEADING})
         elif new is None:
             return None
@@ -378,6 +380,11 @@ class Edits:
         name = _dotted(route)
         is_secret = names_a_secret(route[-1]) and not (field.old and field.old.is_whole)
         return Edit(*new, name, DIFFERENT if value and is_secret else value)
+
+    def _is_deleted_block(self, heading: str | None, file: str, line: int) -> bool:
+        """Return whether a deployment file loses the whole mapping or block with this name at the line."""
+        removal = ChangedValue(line, HEADING, heading, None)
+        return file in self._changed and removal in self._file(file).values.get(line, ())
 
 
 def _dotted(route: Route) -> str:

@@ -1,0 +1,41 @@
+"""A blocking finding names the edit behind it in full."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.engine.comparing.deciding.test_documented_risks import CHANGES, GATE, LIVE, PUBLIC_WEB, RATES, files
+from tests.engine.comparing.test_gate import commit, edit, repository, write  # noqa: F401
+
+pytestmark = pytest.mark.tier("ci")
+
+PROBE = "          readinessProbe: {tcpSocket: {port: 80}}\n"
+
+
+def unwrapped_report(archlint) -> str:
+    return " ".join(archlint(*GATE).out.split())
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "cause"),
+    [
+        ("replicas: 3", "replicas: 1", "web.replicas was 3"),
+        (PROBE, "", "readinessProbe was removed"),
+        ("  template:", "  strategy:\n    type: Recreate\n  template:", "web.deploy.strategy (type) is new"),
+    ],
+)
+def test_an_edit_of_a_deployment_file(archlint, old, new, cause):
+    commit({"archlint.yaml": LIVE, "web.yaml": PUBLIC_WEB.replace("          env:", f"{PROBE}          env:")})
+    edit("web.yaml", old, new)
+    assert f"Changed: {cause}" in unwrapped_report(archlint)
+
+
+def test_findings_in_the_short_list_have_their_causes_too(archlint):
+    commit(files("hand-written"))
+    names = ("first retries", "acks", "spot", "lease", "deployment strategy")
+    values = {path: value for name in names for path, value in CHANGES[name][0].items()}
+    write(files("hand-written", values | {f"{RATES}.per_request": 20}))
+    report = unwrapped_report(archlint)
+    assert "Other findings" in report
+    for path in ("bank.retries.attempts", "placed.acks", "orders.spot", "exports.lease", "web.deploy.strategy"):
+        assert f"{path} is new" in report
