@@ -460,7 +460,7 @@ def _abandoned_work_findings(
     elif (function_cutoff := _earliest_cutoff(target, EXECUTION, analyses)) is not None and exceeds(
         function_cutoff.after, cutoff.after
     ):
-        if function_cutoff.said:
+        if function_cutoff.said or stated(target.spec, "timeout") == NONE:
             answer = slowest_answer(target)
             is_near = answer is not None and exceeds(answer[0], NEAR * cutoff.after)
             # A field next to the setting would state the fact twice.

@@ -3,7 +3,7 @@
 import pytest
 
 from archlint.engine.session import Request, run
-from archlint.plugin import ERROR, WARNING
+from archlint.plugin import ERROR, INFO, WARNING
 from archlint.testing import TODAY
 
 PUBLISH = """
@@ -43,7 +43,13 @@ services: {web: {calls: [{to: trips, access: write, timeout: 10s}]}, trips: {}, 
 transactions:
   book: {protocol: saga, synchronous: true, orchestrator: trips, steps: [{do: reserve, on: hotel, timeout: LIMIT}]}
 """
+FUNCTION = """
+networks: {edge: {kind: gateway, technology: api-gateway, timeout: 29s}}
+services: {ingest: {technology: lambda, timeout: LIMIT}}
+flows: {send: {entry: ingest, through: [edge]}}
+"""
 CASES = {
+    "function behind a gateway": (FUNCTION, "LIM180", "LIM180", INFO),
     "publish that ties up workers": (PUBLISH, "LAW024", "PRM092", ERROR),
     "publish behind a retry": (IMPATIENT + RETRIED_PUBLISH, "LAW064", "PRM092", ERROR),
     "fallback behind a retry": (IMPATIENT + FALLBACK, "LAW064", "PRM092", ERROR),

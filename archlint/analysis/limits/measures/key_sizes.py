@@ -46,7 +46,8 @@ def _of_largest_value(subject: Subject, field: str, unit: str) -> Found:
             yield _figure(store, data, value, Term("in total", total or 0.0, unit))
     if not is_known:
         has_values = bool(key_of(store).values)
-        yield Unknown(*missing_if(total is None, field), *missing_if(not has_values, "partition_key.cardinality"))
+        missing = (*missing_if(total is None, field), *missing_if(not has_values, "partition_key.cardinality"))
+        yield Unknown(*(missing or ("partition_key.largest",)))
 
 
 def _figure(store: Component, data: KeyData, value: float, total: Term) -> Figure:
