@@ -59,8 +59,11 @@ def _is_assumed_by_importer(field: Field) -> bool:
 
 
 def _changes_identity(change: ChangedField) -> bool:
-    if change.route[-1] not in _IDENTITY_KEYS or change.old is None or not change.has_other_value:
+    if change.route[-1] not in _IDENTITY_KEYS or change.old_spot is None or not change.has_other_value:
         return False
+    if change.old is None:
+        # A first technology under a new name is a replacement, such as a payment provider for an unknown one.
+        return change.route[-1] == "technology" and change.old_spot.path[:2] != change.spot.path[:2]
     if change.route[-1] != "technology" or change.new is None:
         return True
     # An alias or another version is the same technology.

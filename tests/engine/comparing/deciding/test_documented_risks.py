@@ -209,6 +209,16 @@ def test_a_number_that_replaces_another_is_no_blank(gate, setup):
     assert "LIM009" in codes(gate(HOOK))
 
 
+@pytest.mark.parametrize(("name", "is_blocked"), [("rates", False), ("cards", True)])
+def test_a_first_technology_is_a_blank_only_under_the_same_name(gate, setup, name, is_blocked):
+    writing = {f"{RATES}.access": "write"}
+    commit(files(setup, writing))
+    write(files(setup, writing | {"externals.rates.technology": "stripe", f"{RATES}.idempotency": "none"}))
+    edit("archlint.yaml", "rates", name)
+    assert ("PRM070" in codes(gate(HOOK))) == is_blocked
+    assert ("PRM070" in documented(gate.report)) != is_blocked
+
+
 def test_a_first_safeguard_counts_as_a_fix(gate, setup):
     write(files(setup, {f"{CONSUMER}.dedupe.by": "order_id"}))
     assert gate(HOOK) == []
