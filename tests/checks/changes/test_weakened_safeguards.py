@@ -216,6 +216,8 @@ def test_a_near_miss_passes(gate, case):
         ("enablePDB", "on", "off", "budget"),
         ("minAvailable", "50%", "0", "budget"),
         ("captcha.enabled", "on", "off", None),
+        ("redrive_policy.maxReceiveCount", "5", "1", "redelivery"),
+        ("redrive_policy.maxReceiveCount", "5", "3", None),
         ("account_replication_type", "gzrs", "lrs", "zones"),
     ],
 )
