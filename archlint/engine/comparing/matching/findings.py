@@ -173,7 +173,7 @@ class Matching:
         return bool(older) and is_successor and all(Trait.ASSUMED_HARM in old.traits for old in older)
 
     def newly_affected(self, finding: ReportedFinding) -> tuple[Affected, ...]:
-        """Return the existing flows and the harmful writes that a matched finding affects only in the newer side."""
+        """Return the flows and the harmful writes that a matched finding affects only in the newer side."""
         if finding.fingerprint not in self.old or finding.severity < WARNING or self._spreads is None:
             return ()
         return self._spreads.by_fingerprint.get(finding.fingerprint, ())

@@ -207,6 +207,23 @@ def test_a_declared_call_blocks_whether_or_not_the_files_gain_it_too(gate, archl
 
 
 @pytest.mark.tier("ci")
+@pytest.mark.parametrize(("tier", "listed"), [("critical", 1), ("important", 0)])
+def test_a_new_flow_passes_and_is_listed_if_it_is_critical(gate, tier, listed):
+    manifest = """\
+archlint: 1
+system: {name: shop}
+services: {web: {replicas: 3, calls: [{to: notes, access: write, timeout: 1s}]}}
+datastores: {notes: {technology: postgresql, backup: none}}
+flows:
+  edit: {entry: web, slo: 99.9%}
+"""
+    commit({FILE: manifest})
+    write({FILE: f"{manifest}  settle: {{entry: web, slo: 99.9%, tier: {tier}}}\n"})
+    assert gate() == []
+    assert len(findings_in(gate.report, "revealed", "OPS010")) == listed
+
+
+@pytest.mark.tier("ci")
 def test_a_redirected_call_of_a_live_manifest_blocks(gate):
     safe = {"slots.yaml": WORKLOAD.format(name="slots", replicas=3)}
     commit(LIVE_FILES | safe | {FILE: LIVE + DECLARED_CALL.replace("rota", "slots")})
