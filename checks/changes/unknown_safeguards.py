@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 
+from archlint.checks.changes.template_inputs import template_feeds
 from archlint.checks.changes.value_pairs import is_disabled
 from archlint.production.certainty import is_certain
 from archlint.production.changes import Revisions
@@ -14,25 +14,16 @@ from archlint.production.identity import TERRAFORM
 from archlint.production.inputs import Inputs
 from archlint.production.model import Production, tracers_of
 from archlint.production.objects import Object
-from archlint.production.parts import Origin, Part, SourceFile
+from archlint.production.parts import Part
 from archlint.production.provenance import (
     Feed,
     Keys,
     Provenance,
-    code_at,
-    feed_at,
     feed_of,
     is_safeguard,
-    line_at,
     provenance_from,
 )
 from archlint.production.safeguards import type_of
-
-_HELM_VALUE = re.compile(r"\.Values\.([\w.]+)")
-_INCLUDE = re.compile(r'\b(?:include|template) +"([^"]+)"')
-_DEFINITION = re.compile(r'\bdefine +"([^"]+)".*?(?=\bdefine +"|\Z)', re.DOTALL)
-_MAX_DEFINITIONS = 200
-_TEMPLATE_VARIABLE = re.compile(r"\$\w+")
 
 
 def edited_unknown_safeguards(revisions: Revisions) -> Iterator[str]:
@@ -88,40 +79,4 @@ def _placeholders(section: Part, keys: Keys, releases: Sequence[Inputs]) -> Iter
         if part.is_mapping or part.is_list:
             yield from () if is_disabled(part) else _placeholders(part, path, releases)
         elif is_safeguard(path):
-            yield path, [feed_of(part), *_template_feeds(section.written_key(key), releases)]
-
-
-def _template_feeds(start: Origin, releases: Sequence[Inputs]) -> Iterator[Feed]:
-    """Yield a template's line, and the variables, named templates and Helm values that it reads."""
-    helpers = [file for release in releases for file in release.helpers]
-    origins = [start]
-    for origin in origins:
-        yield feed_at(origin, code_at(origin))
-        for path in _HELM_VALUE.findall(line_at(origin)):
-            for release in releases:
-                yield from _value_feeds(release.values.at(*path.split(".")))
-        if len(origins) < _MAX_DEFINITIONS:
-            origins.extend(definition for definition in _definitions(origin, helpers) if definition not in origins)
-
-
-def _definitions(use: Origin, helpers: Sequence[SourceFile]) -> Iterator[Origin]:
-    """Yield the assignments of the variables that a piece of a template uses, and the templates that it includes."""
-    code = line_at(use)
-    for variable in dict.fromkeys(_TEMPLATE_VARIABLE.findall(code)):
-        for assignment in re.finditer(rf"{re.escape(variable)} *:?=", use.file.text):
-            yield Origin(use.file, *assignment.span())
-    included = _INCLUDE.findall(code)
-    for file in (use.file, *helpers) if included else ():
-        for definition in _DEFINITION.finditer(file.text):
-            if definition[1] in included:
-                last_end = file.text.rfind("end", *definition.span())
-                yield Origin(file, definition.start(), max(last_end, definition.start()))
-
-
-def _value_feeds(part: Part) -> Iterator[Feed]:
-    """Yield each leaf of a merged mapping, because each may be in another file."""
-    if part.is_mapping:
-        for child in part.values():
-            yield from _value_feeds(child)
-    else:
-        yield feed_of(part)
+            yield path, [feed_of(part), *template_feeds(section.written_key(key), releases)]

@@ -157,6 +157,7 @@ class Project:
                 self._refuse_cycle(included, including)
             except SourceError as error:
                 self._draft.error(f"failed to include `{path}` ({error})", part.origin)
+                self._sources.skip(Gap.in_lines(extent_of_values([item]), "an `include` couldn't be read"))
                 continue
             if not self._sources.allows(included):
                 continue
@@ -223,6 +224,7 @@ class Project:
                     raise SourceError("", f"the chain is circular or too long: {names}")
             except SourceError as error:
                 self._draft.error(f"failed to resolve `extends` ({error})", extends.origin)
+                self._sources.skip(Gap.in_lines(extent_of_values([extends]), "an `extends` couldn't be resolved"))
                 break
             chain.append(step)
             levels.append(base)
