@@ -10,7 +10,7 @@ from operator import or_
 from archlint.analysis.requests.graph import needed_providers
 from archlint.analysis.requests.paths import passed_by
 from archlint.analysis.requests.started_work import is_background_work, must_be_done
-from archlint.analysis.requests.units import NO_FLOW, Step, Unit, Units, starts_of
+from archlint.analysis.requests.units import NO_FLOW, Step, Unit, Units, flows_named_by, starts_of
 from archlint.system.elements import Broker, Cache, Call, Component, Consume, Element, Flow, Send, stated
 
 _Follows = Callable[[Step], bool]
@@ -115,7 +115,7 @@ class WriteReach(FlowReach):
         if not isinstance(send, Send) or _access_of(step) != "write":
             return 0
         if send in self._made_without_reads or self._units.causes_of(send).origins & NO_FLOW:
-            return self._units.origins.of(*send.in_flows)
+            return self._units.origins.of(*flows_named_by(send))
         return step.origins
 
     @cached_property

@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Hashable, Iterable, Mapping
 from typing import TypeVar
 
-from archlint.analysis.requests.units import are_apart
+from archlint.analysis.requests.units import are_apart, restriction_of
 from archlint.system.elements import Component, Send, stated
 
 _Send = TypeVar("_Send", bound=Send)
@@ -31,7 +31,7 @@ def pace_of(send: Send) -> Hashable:
 def comparable_totals(old: Mapping[_Send, float], new: Mapping[_Send, float]) -> tuple[float, float]:
     """Return the totals of two versions of the sends to one target, given the count of each send."""
     # Dividing all work by `in` is a split. But next to a send for some work, one for other work is an addition.
-    if any(counts and not any(send.made_for for send in counts) for counts in (old, new)):
+    if any(counts and not any(map(restriction_of, counts)) for counts in (old, new)):
         return _most_per_request(old), _most_per_request(new)
     return sum(old.values()), sum(new.values())
 

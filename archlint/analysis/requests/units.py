@@ -445,6 +445,11 @@ def accompanies(other: Send, send: Send) -> bool:
     return bool(possible) and not any(origins & ~sure.get(via, 0) for via, origins in possible.items())
 
 
+def flows_named_by(send: Send) -> list[Flow]:
+    """Return the flows that `in` names, even if it names all work and so restricts nothing."""
+    return send.in_flows
+
+
 def are_apart(first: Send, second: Send) -> bool:
     """Return whether no request or message makes both calls or publishes of one owner."""
     if not restriction_of(first) or not restriction_of(second) or set(first.made_for) & set(second.made_for):

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.requests.send_counts import amounts_of, pace_of
+from archlint.analysis.requests.units import restriction_of
 from archlint.engine.comparing.edits.owners import owner_of
 from archlint.system.elements import Call, Caller, Send
 
@@ -45,7 +46,7 @@ def _sends_like(send: Send) -> list[Send]:
 
 
 def _kind_of(send: Send) -> tuple[object, ...]:
-    return send.kind, send.made_for, pace_of(send), send.access if isinstance(send, Call) else None
+    return send.kind, restriction_of(send), pace_of(send), send.access if isinstance(send, Call) else None
 
 
 def _total(sends: Iterable[Send]) -> float:
