@@ -350,3 +350,11 @@ class Part:
         if isinstance(self.value, str):
             return {"true": True, "yes": True, "false": False, "no": False}.get(self.value.strip().lower())
         return self.value if isinstance(self.value, bool) else None
+
+
+def nested_mappings(part: Part) -> Iterator[Part]:
+    """Yield the mappings at or below a part."""
+    if part.is_mapping:
+        yield part
+    for child in (*part.values(), *part.each()):
+        yield from nested_mappings(child)

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from archlint.production.inputs import Inputs
-from archlint.production.parts import Origin, Part, SourceFile
+from archlint.production.parts import Origin, Part, SourceFile, nested_mappings
 from archlint.production.provenance import Feed, code_at, feed_at, feed_of, line_at
 
 _HELM_VALUE = re.compile(r"\.Values\.([\w.]+)")
@@ -37,14 +37,7 @@ def _values_read(use: Origin, values: Part) -> Iterator[Part]:
     for path in _HELM_VALUE.findall(code):
         yield from (scope.at(*path.split(".")) for scope in (values, *subcharts))
     for path in _RELATIVE_VALUE.findall(code):
-        yield from filter(None, (scope.at(*path.split(".")) for scope in _mappings_in(values)))
-
-
-def _mappings_in(part: Part) -> Iterator[Part]:
-    if part.is_mapping:
-        yield part
-    for inner in (*part.values(), *part.each()):
-        yield from _mappings_in(inner)
+        yield from filter(None, (scope.at(*path.split(".")) for scope in nested_mappings(values)))
 
 
 def _definitions(use: Origin, helpers: Sequence[SourceFile]) -> Iterator[Origin]:

@@ -42,9 +42,10 @@ def repeat_lines(
 ) -> Iterator[str]:
     """Yield a line for each repeat that may need its own fix. Above the limit, the last line counts the rest."""
     repeats = separate_repeats(findings)
-    # A repeat that needs an ignore of its own must be shown.
-    has_own_ignores = sum(len(ignore.selectors) for own in findings for ignore in own.needed_ignores) > len(findings)
-    shown = repeats if len(repeats) <= limit or has_own_ignores else repeats[: limit - 1]
+    shown = repeats
+    # Every printed ignore must belong to a finding that is shown.
+    if len(repeats) > limit and not _needs_extra_ignores(findings):
+        shown = repeats[: limit - 1]
     summaries = Counter(map(_in_short, (findings[0], *shown)))
     for repeat in shown:
         summary = _in_short(repeat)
@@ -55,6 +56,13 @@ def repeat_lines(
         yield from wrapped(text, options.columns, indent, indent + _INDENT)
     if rest := len(repeats) - len(shown):
         yield f"{indent}Also {rest:,} more (`--format json` lists all)"
+
+
+def _needs_extra_ignores(findings: Sequence[ReportedFinding]) -> bool:
+    """Return whether the ignore comments name more rules than one per finding."""
+    ignores = [ignore for finding in findings for ignore in finding.needed_ignores]
+    rule_count = sum(len(ignore.selectors) for ignore in ignores)
+    return rule_count > len(findings)
 
 
 def _groups(findings: Sequence[ReportedFinding]) -> Iterator[list[ReportedFinding]]:

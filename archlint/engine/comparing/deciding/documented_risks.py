@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.edits.blanks import filled_blanks, newly_set_fields
-from archlint.engine.comparing.edits.fields import ChangedField, differences
+from archlint.engine.comparing.edits.fields import ChangedField
 from archlint.engine.comparing.loading.rewriting import Rewrite
 from archlint.engine.comparing.matching.findings import Matching
 from archlint.records import replace
@@ -22,12 +22,12 @@ _ATTEMPTS = ("retries", "attempts")
 
 
 class DocumentedRisks:
-    """The findings that follow from filled-in blanks. The `pairs` start from `sides.before_with_new_facts`."""
+    """The findings that follow from filled-in blanks. The `changes` start from `sides.before_with_new_facts`."""
 
-    def __init__(self, sides: Sides, pairs: Iterable[Pair], request: Request) -> None:
+    def __init__(self, sides: Sides, changes: Mapping[Pair, Sequence[ChangedField]], request: Request) -> None:
         self._sides = sides
         self._request = request
-        self._changes = {pair: differences(pair) for pair in pairs}
+        self._changes = changes
         self._matching_with = cache(self._match_with)
 
     def __contains__(self, finding: ReportedFinding) -> bool:

@@ -56,10 +56,10 @@ class Edits:
     @cached_property
     def fields(self) -> dict[Route, ChangedField]:
         """Return the fields of the system that differ between the revisions, by their new route."""
-        return single_values(self._pair, self._differences)
+        return single_values(self._pair, self.differences)
 
     @cached_property
-    def _differences(self) -> list[ChangedField]:
+    def differences(self) -> list[ChangedField]:
         return differences(self._pair)
 
     @cached_property
@@ -67,7 +67,7 @@ class Edits:
         """Return the text of each stated mapping that a single value replaces, such as `none`, by route."""
         return {
             change.route: old.text
-            for change in self._differences
+            for change in self.differences
             if (old := change.old) and change.new and old.is_mapping and not old.version.is_drafted(old.path)
         }
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
 from archlint.importers.drafting.names import as_name
 from archlint.importers.expanders.serverless.files import NAMES
@@ -35,8 +35,7 @@ def composed_services(repository: Repository, path: str, project: Service) -> It
     for alias, entry in project.document["services"].items():
         stated = entry["path"].text()
         folder = repository.resolve(posixpath.dirname(path), stated) if stated else None
-        config = entry["config"].text()
-        candidates = [] if folder is None else _paths_in(repository, folder, [config] if config else NAMES)
+        candidates = _possible_files(repository, folder, entry["config"].text())
         if any(_is_excluded(repository, candidate) for candidate in candidates):
             continue
         lines = extent_of_values([entry, project.document["stages"]])
@@ -50,7 +49,11 @@ def composed_services(repository: Repository, path: str, project: Service) -> It
             repository.skip(Gap(path, FORM, reason, "check out the service, or correct its `path`", fed_by=lines))
 
 
-def _paths_in(repository: Repository, folder: str, names: Sequence[str]) -> list[str]:
+def _possible_files(repository: Repository, folder: str | None, config: str | None) -> list[str]:
+    """Return the paths that a service's file may have: its `config`, or else the standard names."""
+    if folder is None:
+        return []
+    names = (config,) if config else NAMES
     return [path for name in names if (path := repository.resolve(folder, name))]
 
 

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator, Sequence
 
 from archlint.importers.expanders.serverless.variables import Service, Variables
 from archlint.importers.selection.environments import Wanted, read_path
-from archlint.production.parts import Part
+from archlint.production.parts import Part, nested_mappings
 from archlint.records import dataclass
 
 _MARKER = "__stage__"
@@ -90,7 +90,7 @@ class _Probe(Variables):
 
 def _tested_names(section: Part) -> Iterator[str]:
     """Yield the texts that CloudFormation compares with the stage, and the keys that it looks up by the stage."""
-    parts = list(_descendants(section))
+    parts = list(nested_mappings(section))
     parameters = (item for part in parts for item in part["Parameters"].items())
     aliases = {name for name, parameter in parameters if parameter["Default"].text() == _MARKER}
     mappings = dict(item for part in parts for item in part["Mappings"].items())
@@ -107,12 +107,4 @@ def _tested_names(section: Part) -> Iterator[str]:
         lookup = part.first("Fn::FindInMap", "!FindInMap")
         mapping = mappings.get(lookup[0].text() or "")
         if mapping and any(map(is_stage, lookup.each())):
-            yield from (key for level in _descendants(mapping) for key, _ in level.items())
-
-
-def _descendants(part: Part) -> Iterator[Part]:
-    """Yield the mappings at or below a part."""
-    if part.is_mapping:
-        yield part
-    for child in (*part.values(), *part.each()):
-        yield from _descendants(child)
+            yield from (key for level in nested_mappings(mapping) for key, _ in level.items())

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Hashable, Iterable, Mapping
 from typing import TypeVar
 
+from archlint.analysis.load.pace import stated_per_request
 from archlint.analysis.requests.units import are_apart, restriction_of
 from archlint.system.elements import Component, Send, stated
 
@@ -14,8 +15,8 @@ _Send = TypeVar("_Send", bound=Send)
 
 def count_per_request(send: Send) -> float:
     """Return `share` x `per_request`. Each counts as 1 if it is not set."""
-    share = 1.0 if send.spec.share is None else send.spec.share
-    return share if send.spec.per_request is None else share * send.spec.per_request
+    count = stated_per_request(send.spec)
+    return 1.0 if count is None else count
 
 
 def amounts_of(sends: Iterable[Send]) -> dict[Send, float]:
