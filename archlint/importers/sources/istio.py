@@ -43,10 +43,10 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     calls = _Calls(draft)
     for rule in rules:
         if rule.kind == "VirtualService":
-            _state_routes(rule, calls)
+            _state_routes(rule, calls, sources)
     for rule in rules:
         if rule.kind == "DestinationRule":
-            _state_policy(rule, calls)
+            _state_policy(rule, calls, sources)
     calls.tell()
     _skip_unknown_kinds(rules, sources, draft)
 
@@ -159,7 +159,7 @@ def _draft_callers_of_writes(rules: list[Object], draft: Draft) -> None:
                 draft_stated_calls(target.name, route.host.origin, draft)
 
 
-def _state_routes(rule: Object, calls: _Calls) -> None:
+def _state_routes(rule: Object, calls: _Calls, sources: Sources) -> None:
     """State the timeouts and retries of a VirtualService on the calls to its hosts, and note what is left out."""
     gateways = [gateway.text() for gateway in rule.spec["gateways"].each()]
     inside = not gateways or _MESH in gateways
@@ -170,10 +170,13 @@ def _state_routes(rule: Object, calls: _Calls) -> None:
             reason = "is delegated" if route["delegate"] else "only applies to some callers"
             message = f"ignored a route in VirtualService '{rule.name}' because it {reason}"
             calls.draft.note(message, route.origin, kind=reason, subjects=[rule.name], label=rule.name)
+            sources.skip(Gap.in_lines(extent_of_values([route]), f"a route {reason}"))
     faults = next((route.part["fault"] for route in routes if route.part["fault"]), None)
     if faults is not None:
         message = f"ignored the fault injection in VirtualService '{rule.name}' because it is only for testing"
         calls.draft.note(message, faults.origin, kind="fault-injection", subjects=[rule.name], label=rule.name)
+        injections = extent_of_values(route.part["fault"] for route in routes)
+        sources.skip(Gap.in_lines(injections, "archlint doesn't evaluate fault injection"))
     hosts = dict.fromkeys(route.host.text() or "" for route in routes)
     for host in hosts:
         to_host = [route for route in routes if route.host.text() == host]
@@ -187,6 +190,9 @@ def _state_routes(rule: Object, calls: _Calls) -> None:
             calls.draft.note(
                 message, chosen.part.origin, kind="differing-routes", subjects=[rule.name, host], label=rule.name
             )
+            others = (route.part for route in to_host if route.part.origin != chosen.part.origin)
+            settings = extent_of_values(part[key] for part in others for key in ("timeout", "retries"))
+            sources.skip(Gap.in_lines(settings, "only one of the routes to a host is imported"))
         statements = (
             calls.to(chosen.host, rule.namespace, bool(_timeout_and_retries_text(chosen.part).strip()))
             if inside
@@ -277,18 +283,21 @@ def state_envoy_backoff(call: Statement, origin: Origin) -> None:
 # DestinationRule
 
 
-def _state_policy(rule: Object, calls: _Calls) -> None:
+def _state_policy(rule: Object, calls: _Calls, sources: Sources) -> None:
     """State the connection pool and outlier detection of a DestinationRule on the calls to its host."""
     policy = rule.spec["trafficPolicy"]
     if selector := rule.spec["workloadSelector"]:
         message = f"ignored DestinationRule '{rule.name}' because it only applies to some callers"
         calls.draft.note(message, selector.origin, kind="rule-for-some-callers", subjects=[rule.name], label=rule.name)
+        sources.skip(Gap.in_lines(extent_of_values([rule.spec]), "a DestinationRule only applies to some callers"))
         return
     with_policy = [subset for subset in rule.spec["subsets"].each() if subset["trafficPolicy"]]
     if with_policy or policy["portLevelSettings"]:
         scope = "subsets" if with_policy else "ports"
         message = f"ignored the overrides for individual {scope} in DestinationRule '{rule.name}'"
         calls.draft.note(message, rule.origin, kind="differing-policies", subjects=[rule.name, scope], label=rule.name)
+        overrides = [policy["portLevelSettings"], *(subset["trafficPolicy"] for subset in with_policy)]
+        sources.skip(Gap.in_lines(extent_of_values(overrides), "overrides for subsets and ports aren't imported"))
     pool, outliers = policy["connectionPool"], policy["outlierDetection"]
     for call in calls.to(rule.spec["host"], rule.namespace, bool(pool or outliers)):
         _state_pool(call, pool)

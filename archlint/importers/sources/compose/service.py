@@ -9,6 +9,8 @@ from archlint.importers.drafting.configuration import words_of
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.technologies import WORKERS
+from archlint.importers.reading.extents import extent_of_values
+from archlint.importers.selection.gaps import Gap
 from archlint.importers.sources.compose.environment import Variable, environment_of, variables_of
 from archlint.importers.sources.compose.interpolation import Text
 from archlint.importers.sources.compose.layers import Layers
@@ -157,17 +159,23 @@ class Service:
             variables[variable.key] = variable
         return variables
 
+    def _skip_env_file(self, item: Part) -> None:
+        self.misses_env_file = True
+        self.sources.skip(Gap.in_lines(extent_of_values([item]), "an `env_file` couldn't be read"))
+
     def _read_env_file(self, item: Part) -> dict[str, Variable]:
         """Return the variables of one entry of `env_file`. If it cannot be read, record that and return none."""
         part = item["path"] if item.is_mapping else item
         text = self.spec.scope.text(part)
-        if text is None or text.known is None:
-            self.misses_env_file |= text is not None
+        if text is None:
+            return {}
+        if text.known is None:
+            self._skip_env_file(item)
             return {}
         try:
             file = self.beside(text.known, item.file)
         except SourceError as error:
-            self.misses_env_file = True
+            self._skip_env_file(item)
             if item["required"].flag() is not False:
                 message = f"skipped the env file `{text.known}` ({error}), so some settings may be missing"
                 self._draft.note(message, part.origin, kind="unread-env-file")
