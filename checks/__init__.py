@@ -1,22 +1,25 @@
-"""The built-in checks: one module per law or topic. `make schemas` finds them, and lists them in `index.py`.
+"""The built-in checks, with one module per law or topic. `make schemas` lists them in `index.py`.
 
-- A check has four outcomes for an element: fired, clear, not evaluated, not applicable. It is not evaluated only if the
-  verdict depends on what is missing. A sum that exceeds its limit by the stated parts alone fires.
-- A check asks an analysis, and derives no fact again. `tests/checks/properties/test_raw_fields.py` rejects a check
-  that reads a field which an analysis owns.
-- The structure decides that there is a finding; the figures decide how bad it is. A small share or a lax objective
-  lowers the severity, and never removes the finding. No category and no word under `patterns` is an exemption: a stated
-  control counts by its figures.
-- A worse value never gets a milder verdict, and a check subsumes only findings that are no worse than its own.
-  `tests/checks/properties/test_one_changed_fact.py` tests these and more properties, and lists each exception
-  with its reason.
-- A finding that rests on a default or an estimate has `assumes`, and is at most a warning. For a technology's
-  default, it also has the trait `ASSUMED_DEFAULT`.
-- A finding points to the field that its first remedy changes.
-- A missing test breaks nothing, so it does not get the harm of what it would find. `harms.py` grades overload.
-- If more load cannot take the findings of a check away, give it `Trait.GROWS_WITH_LOAD`. The tables in
-  `fixtures/sweeps/` test that no added field hides a finding, and that each ceiling is compared.
-- The rule of a capability (`capabilities/`) says for each hop that it is broken, kept or open. What a technology gives
-  is data, under `guarantees` in its file.
-- A check is imported only when a manifest has something for it. `index.py` holds what a run must know before that.
+- A check has four possible outcomes for an element: fired, clear, not evaluated and not applicable. "Not evaluated" is
+  only for a result that depends on a missing value. If the known parts of a sum already exceed the limit, the check
+  fires.
+- A check gets its facts from an analysis, and never derives them again.
+  `tests/checks/properties/test_raw_fields.py` rejects a check that reads a field owned by an analysis.
+- The structure determines whether there is a finding, and the numbers determine its severity. A small share or a loose
+  SLO lowers the severity, but never removes the finding. Neither a category nor a `patterns` entry is an exemption,
+  because a declared control is assessed by its values.
+- A worse value never gets a milder result, and a check only subsumes findings that are no worse than its
+  own. `tests/checks/properties/test_one_changed_fact.py` tests these and other properties, and lists each
+  exception with its reason.
+- A finding that depends on a default or an estimate sets `assumes`, and is at most a warning. For a technology's
+  default, it also has the `ASSUMED_DEFAULT` trait.
+- A finding points to the field that its first fix changes.
+- A missing test breaks nothing, so it doesn't inherit the harm of the failure it would reveal. `harms.py`
+  grades overload.
+- If more load can never clear a check's findings, give it `Trait.GROWS_WITH_LOAD`. The tables in
+  `fixtures/sweeps/` test that adding a field never hides a finding, and that every limit is compared.
+- A capability rule (`capabilities/`) marks each hop as broken, kept or unknown. A technology's guarantees
+  are data, under `guarantees` in its file.
+- A check is only imported when a manifest has something for it to check. `index.py` has what a run needs
+  to know before then.
 """

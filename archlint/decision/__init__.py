@@ -1,1 +1,1 @@
-"""Turns requirements into a design, whose figures the analyses of archlint compute."""
+"""Implements `archlint design`: turns requirements into a design, and computes its values with the analyses."""

@@ -1,1 +1,1 @@
-"""Edits the text of manifests: writes drafts, adds to what a person wrote, fixes typos, and serves editors."""
+"""Edits manifest text: writes drafts, extends hand-written files, fixes typos, and runs the language server."""

@@ -1,26 +1,30 @@
 """Runs the checks on manifests and deployment files, and builds the report.
 
 docs/contributing/architecture.md lists the stages and the folders.
-The engine meets checks only through the registry, and knows none by its code: it asks a check or a finding for its
-traits (`archlint/traits.py`). `tests/engine/test_no_codes.py` holds that.
 
-- The runner wraps each `Finding` as `Raised`, with its check. Pydantic would lose positions, so a finding names a
-  route, which `findings/places.py` turns into a line and a column. If the field is not stated, that is the place of its
-  nearest stated ancestor. Columns count code points from 1.
-- Objects and resources of deployment files get the form of elements (`running/file_checks.py`). They are checked once
-  for each revision, and raise no questions.
-- Drafted findings get their fingerprints by address (`live/identity.py`), because a drafted name depends on its
-  neighbours. Ignore comments in deployment files act after a finding has moved to its line (`live/ignoring.py`).
-- What rests on the default of a store's driver is one information for each check and system. A store that no call
-  reaches is judged as an entry of its own (`SloScope.may_be_needed`).
-- MAN001 to MAN006 are never accepted.
+The engine only accesses checks through the registry. It looks at the traits of a check or finding
+(`archlint/traits.py`), never at its code. `tests/engine/test_no_codes.py` enforces that.
 
-Findings are sorted by severity. Then mistakes (two facts that contradict each other) come before choices. Then follow
-`findings/priority.py`, the harm, and the number of components that depend on the place. On one path that gives:
+- The runner wraps each `Finding` and its check in a `Raised`. Pydantic doesn't keep source positions, so
+  a finding has a field path, which `findings/places.py` turns into a line and column. An unset field uses
+  the location of its nearest ancestor that is set. Columns count code points from 1.
+- Objects and resources in deployment files are wrapped as elements (`running/file_checks.py`). They are
+  checked once per revision, and raise no questions.
+- Findings on a draft are fingerprinted by address (`live/identity.py`), because a drafted name depends on
+  its neighbours. Ignore comments in deployment files apply after a finding has moved to its line
+  (`live/ignoring.py`).
+- Findings that depend on a database driver's default become one info finding per check and system.
+- A datastore that no call reaches is checked as its own entry (`SloScope.may_be_needed`).
+- MAN001 to MAN006 can't be suppressed.
 
-- most requests fail today or within a month;
-- each timeout or crash can damage data, then each peak overloads;
-- one failure loses data: a whole store, then its last writes;
-- a deploy, a crash or a zone stops a flow;
-- missing tests, slower repairs and cost.
+`findings/priority.py` sorts findings by severity, and then by kind:
+
+- mistakes (two contradictory facts) and exceeded limits;
+- the loss of a whole datastore;
+- other data loss, or one failure that takes down every flow;
+- irreversible harm, then other known harm, then assumed harm;
+- missing practices.
+
+Ties are broken by priority, harm and the number of dependent components. Findings that are only about the manifest come
+last, unless they are errors.
 """

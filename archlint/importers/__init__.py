@@ -1,26 +1,26 @@
-"""Drafts manifests from the files that teams have: one module for each source, all writing into one Draft.
+"""Drafts manifests from a team's existing files. Each source has a module, and all write to one `Draft`.
 
-A source's module has one `IMPORTER`; `drafting/importer.py` describes that record.
+A source's module defines one `IMPORTER`, a record described in `drafting/importer.py`.
 
 Each folder imports only those below it:
 
-- `sources/`: one importer for each format. It states in the draft what the files say.
-- `expanders/`: turns templates into what they deploy.
-- `drafting/`: the draft, and what all sources share.
-- `selection/`: walks a folder once, and decides what production is.
-- `reading/`: turns YAML, JSON and TOML into `Part`s.
+- `sources/`: one importer per format, which adds the files' facts to the draft.
+- `expanders/`: renders templates into what they deploy.
+- `drafting/`: the draft, and the code that all sources share.
+- `selection/`: walks a folder once, and decides which files belong to production.
+- `reading/`: parses YAML, JSON and TOML into `Part`s.
 
 Rules:
 
-- All files come through one `Tree` (`files/tree.py`): the disk, or a git revision. Each value keeps its place in a real
-  file; one that cannot be resolved is `UNKNOWN`.
-- Whatever part of production is skipped goes to `skip` as a `Gap`, with the lines and files that feed it.
-- Readers report, and the table in `selection/rules.py` decides. A reader hands paths to `Repository.select`, or records
-  of `selection/evidence.py` to `keep`, `judge` or `choose`, and follows the answer. It names no rule. So `roles` of the
-  configuration wins in every source.
-- Each thing in a `Production` has an `Address`. `Revisions` pairs two productions by address, through `moved` blocks,
-  moved folders and renamed workloads. The `Target` of an object has its cluster: that keeps checks and pairs within one
-  cluster, and changes no fingerprint.
+- All files are read through one `Tree` (`files/tree.py`), which is the disk or a git revision. Each value
+  keeps its location in a real file. A value that can't be resolved is `UNKNOWN`.
+- Any skipped part of production is passed to `skip` as a `Gap`, with the lines and files that feed it.
+- Readers report evidence, and the table in `selection/rules.py` decides. A reader passes paths to
+  `Repository.select`, or records from `selection/evidence.py` to `keep`, `judge` or `choose`, and follows
+  the result. It never names a rule, so the configuration's `roles` takes precedence in every source.
+- Everything in a `Production` has an `Address`. `Revisions` pairs the base and head by address, following `moved`
+  blocks, moved folders and renamed workloads. An object's `Target` names its cluster, which keeps checks and pairs
+  within one cluster but doesn't affect fingerprints.
 """
 
 from __future__ import annotations

@@ -1,10 +1,10 @@
-"""Turns the text of a manifest into validated models.
+"""Parses manifest text into validated models.
 
-`text/` reads YAML with positions, `models/` defines the language, and `fast_path/` reads valid manifests without
-pydantic.
+`text/` reads YAML with positions, `models/` defines the language, and `fast_path/` reads valid manifests
+without pydantic.
 
-- Each quantity is held in one unit: seconds, per second, bytes, a fraction, or USD a month.
-- Findings, fingerprints, waivers and `--set` all name a field by its route (`routes.py`).
-- For a live manifest, `matching.py` gives the draft the manifest's names, and `layering.py` merges both trees.
-  `Document.layers` records which side each value came from.
+- Each quantity is stored in a canonical unit: seconds, per second, bytes, a fraction, or USD per month.
+- Findings, fingerprints, waivers and `--set` all identify a field by its field path (`routes.py`).
+- For a live manifest, `matching.py` applies the manifest's names to the draft, and `layering.py` merges
+  the two trees. `Document.layers` records which side each value came from.
 """

@@ -1,33 +1,35 @@
-"""Measures figures with a running Prometheus. Only this source uses the network: no module of `check` imports it.
+"""Measures manifest values from a running Prometheus. It uses the network, so `check` never imports it.
 
-client -> history -> matching -> requests, availability, calls, exporters -> measuring -> updating, drift
+Data flows from `client.py` through `history.py` and `matching.py` to `requests.py`, `availability.py`,
+`calls.py` and `exporters.py`. `measuring.py` collects their results for `updating.py` and for drift
+detection.
 
-How a figure is measured:
+How values are measured:
 
-- A peak is the busiest minute. A mean covers the time that has data. `service_time` is the mean at the peak, from the
-  service's own histogram. `latency` is that of successful requests at the peak, as a proxy or a caller sees them.
-- A spike is the jump of a counter if the counter fell and then continued as before. So is a single scrape that adds a
-  million, and twenty times more than any other minute. The minutes around a jump count like the rest of their hour.
-- An availability is the worst that the service, a proxy, a gateway or its callers saw, also those outside the manifest.
-  It is left out, with a note, where it would charge the failures of one flow to another, or miss an outage: a time
-  without an instance that is up and ready, or without metrics while Prometheus ran. Fewer than ten failures that fit
-  both a met and a missed objective are not written.
-- A `share` is calls over requests, less the stated `retries`. `pool.hold` leaves out the wait at PgBouncer, if that has
-  an exporter.
-- `replicas` are the bounds of the autoscaler, or the median of the last day. `system.growth` compares the last week
-  with the first.
-- PostgreSQL has no count of reads, and its writes are the lower of rows and commits. Of a server with several
-  databases, a store gets the size and load of the one with its name; else of all, with a note. Connections are those of
-  the server.
-- `peak_lag` is the longest time until the waiting messages had left, in the worst partition. It is sampled each minute,
-  or each five in a window of more than a day; the three highest backlogs scrape by scrape.
-- RabbitMQ 3 forgets what was published on a closed channel, so the load of such a queue is counted at its consumers.
-- Requests that are counted twice count once: under two names, by two jobs, by two servers, or at both ends of a mesh.
-  Probes and scrapes are no load, where a label has the route. The load of nginx and the reads of MySQL include the
-  scrapes of their exporters.
+- A peak is the busiest minute. A mean covers the time that has data. `service_time` is the mean at peak, from the
+  service's own histogram. `latency` covers successful requests at peak, as seen by a proxy or a caller.
+- A spike is treated as a counter glitch if the counter fell and then continued as before. So is a single scrape that
+  adds a million, and twenty times more than any other minute. The minutes around a glitch count like the rest of their
+  hour.
+- Availability is the worst seen by the service, a proxy, a gateway or its callers, including those outside the
+  manifest. It is omitted, with a note, if it would attribute one flow's failures to another or miss an outage. An
+  outage is a period with no instance up and ready, or with no metrics while Prometheus was running. Nothing is written
+  if there are fewer than ten failures and they are consistent with both meeting and missing the SLO.
+- A `share` is calls divided by requests, excluding the declared `retries`. `pool.hold` excludes the wait at PgBouncer,
+  if PgBouncer has an exporter.
+- `replicas` is the autoscaler's range, or the last day's median. `system.growth` compares the last week with the first.
+- PostgreSQL has no read count, and its write count is the lower of rows and commits. On a server with several
+  databases, a datastore gets the size and load of the database with its name, or otherwise the total, with a note.
+  Connections are counted per server.
+- `peak_lag` is the longest time that a backlog took to drain, in the worst partition. It is sampled every minute, or
+  every five in a window longer than a day. The three largest backlogs are sampled at every scrape.
+- RabbitMQ 3 discards the publish counts of closed channels, so such a queue's load is measured at its consumers.
+- Requests are deduplicated if they are counted under two names, by two jobs, by two servers, or at both ends of a mesh.
+  Probes and scrapes are excluded from load if a label identifies the route. nginx's load and MySQL's reads include
+  their exporters' scrapes.
 
-Queries cover one day each, four at once. One that is too large or times out is halved. After a 429, archlint pauses and
-asks one at a time. Other errors of a gateway, and a broken connection, are tried three more times. After a 400 or 422,
-it asks without the parameters of Thanos and VictoriaMetrics. A server that aligns a range to its step is asked at the
-aligned times, with an `offset`.
+Each query covers one day, and four run concurrently. A query that is too large or times out is split in half. After a
+429, archlint pauses and then sends one at a time. Other gateway errors and broken connections are retried three times.
+After a 400 or 422, it retries without the Thanos and VictoriaMetrics parameters. If a server aligns ranges to the step,
+archlint queries the aligned times with an `offset`.
 """

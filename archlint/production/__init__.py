@@ -1,1 +1,1 @@
-"""What a repository deploys: rendered objects and resources, each value with its place in a file."""
+"""What a repository deploys: rendered objects and resources, with the source location of each value."""

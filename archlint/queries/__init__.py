@@ -1,1 +1,1 @@
-"""Answers questions about systems as data. These answers are not findings."""
+"""Builds the results of analysis commands such as `impact`, `slo` and `headroom`. They are data, not findings."""

@@ -1,4 +1,4 @@
-"""Output formats, each made from a Report alone and imported only when it is asked for."""
+"""Output formats. Each is rendered from a `Report` alone, and imported on demand."""
 
 from __future__ import annotations
 

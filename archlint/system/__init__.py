@@ -1,6 +1,6 @@
-"""Links manifests into one system: components, and their dependencies as edges.
+"""Links manifests into a graph of components, with their dependencies as edges.
 
-`Call`, `Publish` and `Dependency` say what an edge means; no other code decides that again. `implied_calls.py` gives
-fallbacks, direct publishes and the networks before a flow as calls. `spellings.py` gives one form to what a manifest
-can write in several ways.
+Only `Call`, `Publish` and `Dependency` define what an edge means. `implied_calls.py` represents
+fallbacks, direct publishes and the networks in front of a flow as calls. `spellings.py` normalises facts
+that a manifest can express in several ways.
 """

@@ -1,1 +1,1 @@
-"""Checks of what a change does to production, with one rule in each module."""
+"""Checks on what a change does to production, with one rule per module."""

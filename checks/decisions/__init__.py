@@ -1,1 +1,1 @@
-"""DEC: checks of the constraints on the system as a whole, such as its budget."""
+"""DEC: checks on system-wide constraints, such as the budget."""

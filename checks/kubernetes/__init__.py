@@ -1,1 +1,1 @@
-"""Checks of rendered Kubernetes objects, with one rule in each module."""
+"""Checks on rendered Kubernetes objects, with one rule per module."""

@@ -1,1 +1,1 @@
-"""LIM001 to LIM099: limits of any technology."""
+"""LIM: checks on limits. LIM001 to LIM099 apply to any technology."""

@@ -1,1 +1,1 @@
-"""PAT: checks of design patterns that a system follows without a part that they need."""
+"""PAT: checks for design patterns that are missing a required part."""

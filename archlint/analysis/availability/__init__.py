@@ -1,4 +1,4 @@
-"""Computes which losses stop a flow, how often and for how long, and what that costs of its error budget.
+"""Computes which failures take down a flow, how often, for how long, and how much error budget they use.
 
-It goes by what needs what. `cascades/` adds the load that moves after a loss.
+This package only follows dependencies. `cascades/` adds the load that shifts after a failure.
 """

@@ -1,21 +1,22 @@
-"""Computes the monthly cost of a system from its manifest and the price lists of providers.
+"""Computes a system's monthly cost from its manifest and the providers' price lists.
 
-- Machines are hours x instances. Data is GB x copies, or the disks where their size is stated; disks that the machine
-  includes are free. A backup is one full copy. Requests count by their mean over 30 days, and transfer by mean rate x
+- Machines are billed as hours x instances. Storage is GB x replicas, or the disk size if that is set. Disks included
+  with a machine are free. A backup is one full copy. Requests use their 30-day mean, and data transfer is mean rate x
   size.
-- Publishes and forwards that state no frequency count as `check` assumes them. Of a usage that is partly known, the
-  known part is in the sum. A function's 512MB are half a GB.
-- A size that is not listed costs in proportion to another of its family. Google's machines have their discount for
-  sustained use. Prices with `tiers` count for each component alone.
-- Instances that come and go count with those of the mean load; without one, the cost is a range. A node group of EKS
-  counts from its desired size to its largest.
-- A component that runs on another is paid with it, except for its volumes. What only reserves processors and memory is
-  paid with the cluster of its system, if that states its machines.
-- A flow gets the part of each component that its requests cause there. What no flow reaches belongs to none.
-- Versions of EKS, RDS and Aurora whose standard support had ended by December 2026 pay for extended support. The higher
-  fee from the third year, and that of ElastiCache, are only named.
-- An image is known by its name, its public parameter or the data source that looks it up. Windows has a price on AWS
-  and Azure. On Google Cloud and on T machines it is only named, as are RHEL, SUSE and SQL Server.
-- Provider and region follow from `billing`, the technology, the machine, or the names of regions and zones. A resource
-  has the region of its provider, also with an alias. What belongs to no component has the system's region.
+- Publishes and forwards with no declared frequency use the same assumptions as `check`. If usage is only partly known,
+  the total includes the known part. A function's 512MB counts as half a GB.
+- An unlisted size is priced in proportion to another in its family. Google Cloud machines get the sustained use
+  discount. Prices with `tiers` apply to each component separately.
+- Autoscaled instances are counted at the mean load. Without a mean, the cost is a range. An EKS node group ranges from
+  its desired size to its maximum.
+- A component that runs on another is included in that one's cost, except for its volumes. A component that only
+  reserves CPU and memory is included in the cost of its system's cluster, if the cluster declares its machines.
+- A flow is charged the share of each component's cost that its requests cause. Costs that no flow reaches aren't
+  attributed to any.
+- EKS, RDS and Aurora versions whose standard support had ended by December 2026 are charged for extended support. The
+  higher fee from the third year and ElastiCache's fee are mentioned but not priced.
+- A machine image is recognised by its name, its public parameter or the data source that looks it up. Windows is priced
+  on AWS and Azure. On Google Cloud and T instances it is only mentioned, as are RHEL, SUSE and SQL Server.
+- The provider and region are inferred from `billing`, the technology, the machine, or region and zone names. A resource
+  uses its provider's region, including for aliased providers. Anything outside a component uses the system's region.
 """

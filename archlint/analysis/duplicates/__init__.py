@@ -1,7 +1,8 @@
-"""Writes that can happen twice. `detection.py` joins the answers to three questions.
+"""Finds writes that can happen twice. `detection.py` combines the answers to three questions.
 
-What repeats the write? `causes.py` has the answers; `resending.py`, `resent_requests.py`, `timers.py` and
-`redelivery.py` find them.
-What protects it? `protections/duplicates.py` has the list, and `verdicts.py` holds each against the cause.
-How bad is a duplicate? `harm.py`.
+- What repeats the write? `causes.py` defines the causes. `resending.py`, `resent_requests.py`,
+  `timers.py` and `redelivery.py` detect them.
+- What protects it? `protections/duplicates.py` lists the protections, and `verdicts.py` tests each
+  against the cause.
+- How harmful is a duplicate? See `harm.py`.
 """

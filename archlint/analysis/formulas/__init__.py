@@ -1,1 +1,1 @@
-"""Textbook functions of numbers and graphs."""
+"""Textbook numeric and graph algorithms."""

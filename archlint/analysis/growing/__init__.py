@@ -1,1 +1,1 @@
-"""Computes the figures of a run at any multiple of its load, only for the components that are asked for."""
+"""Computes a run's values at any multiple of its load, for the requested components only."""

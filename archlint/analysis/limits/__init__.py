@@ -1,10 +1,11 @@
-"""Compares the figures of a manifest with documented limits.
+"""Compares manifest values with documented limits.
 
-Where one figure is missing, a threshold says at which value a ceiling is full. L is the load, c the ceiling of one of n
-partitions, C the whole ceiling, and m the messages or requests that are handled at once.
+If one input is missing, a threshold gives the value at which the limit would be reached. L is the load, c the limit of
+one of n partitions, C the total limit, and m the number of messages or requests handled concurrently.
 
-- The share of the hottest key: (c/L - 1/n) / (1 - 1/n); c/L where a hot key gets a partition of its own.
+- The hottest key's share: (c/L - 1/n) / (1 - 1/n), or c/L if a hot key gets its own partition.
 - The share of requests that publish: (C - known load) / requests.
-- The time of a message or request: m/L. A consumer that takes batches gets the rate that it must reach.
-- The size of an item or message: c/L units or bytes. The largest key: the limit of a partition, in bytes.
+- The time per message or request: m/L. For a batch consumer, the threshold is the rate it must reach.
+- The item or message size: c/L units or bytes.
+- The size of the largest key: the partition limit, in bytes.
 """

@@ -1,9 +1,10 @@
-"""Finds the facts that a manifest states and nothing uses.
+"""Finds facts that a manifest declares but nothing uses.
 
-- `rows.py` reads knowledge/no_effect.tsv: references to the wrong kind, fields that only some kinds use, and fields
-  that another overrides. `statements.py` and `arrivals.py` have the conditions that a row may name.
-- `limit_keys.py`, `misplaced_settings.py` and `overridden_settings.py` take their data from the catalogue.
-- `written.py` tells what was written by hand. A draft is never judged.
+- `rows.py` reads knowledge/no_effect.tsv, which lists references to the wrong kind, fields that only some
+  kinds use, and overridden fields. `statements.py` and `arrivals.py` define the conditions a row can
+  name.
+- `limit_keys.py`, `misplaced_settings.py` and `overridden_settings.py` get their data from the catalogue.
+- `written.py` identifies hand-written values. Drafts are never checked.
 
-Using a fact is better than a row here, wherever its meaning is clear.
+If a fact's meaning is clear, use it in an analysis instead of adding a row here.
 """

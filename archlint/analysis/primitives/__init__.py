@@ -1,1 +1,1 @@
-"""Shared facts for checks: writes to several places, caches that lose entries, leases that run out."""
+"""Facts that several checks share: dual writes, caches that lose entries, and leases that expire."""

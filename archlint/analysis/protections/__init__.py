@@ -1,6 +1,9 @@
-"""The stated facts that take a finding of the three risks away, and the ways in which each can fall short.
+"""Lists the declared facts that clear a finding, and the ways each can fall short.
 
-There is one list for each risk. It judges nothing: the pages of the checks show it, and `fixtures/protections/` has a
-manifest for each protection and for each of its gaps. One function for each risk holds a protection against the cause.
-It gives a `Shortfall` where the protection does not suffice, and the finding then stays and says why.
+There is one list each for duplicate writes, single points of failure and overloaded partitions. The lists
+decide nothing. They appear on the check pages, and `fixtures/protections/` has a manifest for each
+protection and each of its gaps.
+
+One function per risk tests a protection against the cause. If the protection isn't enough, the function returns a
+`Shortfall`, and the finding remains and explains why.
 """

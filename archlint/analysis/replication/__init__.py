@@ -1,1 +1,1 @@
-"""Counts the nodes, shards and copies of a store, and finds which leads and how many a write waits for."""
+"""Counts a datastore's nodes, shards and replicas, and finds its leader and write quorum."""

@@ -1,1 +1,1 @@
-"""Follows requests: what flows need, what stops with a component, and which objectives bind it."""
+"""Traces requests: what flows depend on, what goes down with a component, and which SLOs apply to it."""

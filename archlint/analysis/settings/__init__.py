@@ -1,1 +1,1 @@
-"""Reads the `settings` of a technology, under any of the names that the technology has for them."""
+"""Reads a technology's `settings`, under any of their alternative names."""

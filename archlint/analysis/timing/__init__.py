@@ -1,7 +1,7 @@
 """Computes how long a request takes: timeouts, retries, deadlines, latencies, and the critical path.
 
-- The horizon of a call is attempts x timeout + the longest waits; a propagated deadline ends it. 3 tries of 1s with two
-  waits of 200ms give 3.4s.
-- The horizon of an idempotency key is that of the outermost caller that reuses the key. To that come deliveries x
-  lease, the `retry_delay` between them, and the retention of a dead letter topic that is redriven.
+- A call's retry horizon is attempts x timeout + the longest backoffs, capped by a propagated deadline. 3 attempts of 1s
+  with two 200ms backoffs take 3.4s.
+- An idempotency key's horizon is that of the outermost caller that reuses the key. It also includes deliveries x lease,
+  the `retry_delay` between deliveries, and the retention of a dead-letter topic that is redriven.
 """

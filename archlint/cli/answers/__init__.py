@@ -1,1 +1,1 @@
-"""Commands that answer questions about systems."""
+"""The analysis commands, such as `impact`, `slo`, `headroom` and `cost`."""

@@ -1,1 +1,1 @@
-"""Commands and options that help with the text of a manifest."""
+"""Commands and options that help edit a manifest."""

@@ -1,9 +1,9 @@
-"""Which files a command may replace: a report that `--output` names, and what archlint wrote and nobody has edited.
+"""Decides which files a command may overwrite: a report named by `--output`, or an unedited generated file.
 
-A written file has a line with a checksum of all other lines, at the end (in JSON at the start). Other line ends, empty
-lines and a byte order mark are no edit. Runbook pages, indexes and alerts without that line are known by their first
-and last lines. Any other file without it is replaced only if it equals what would be written now.
+A generated file ends with a checksum of all its other lines. In JSON, the checksum comes first. Line endings, blank
+lines and a byte order mark don't count as edits. Runbook pages, indexes and alerts without a checksum are recognised by
+their first and last lines. Any other file without one is only overwritten if it matches the new output.
 
-Files take the place of older ones only when all are written. The file of a component or claim that is gone is removed;
-if it was edited, is a copy, or has no checksum, it stays and is named.
+Old files are only replaced once all new files have been written. The file for a removed component or claim is deleted.
+If it was edited, is a copy or has no checksum, it is kept and reported.
 """

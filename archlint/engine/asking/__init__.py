@@ -1,1 +1,4 @@
-"""Asks for the unstated fields that matter most. A question names one component, and is never reported as a risk."""
+"""Chooses questions about the unset fields that matter most.
+
+A question names one component, and is never reported as a risk.
+"""

@@ -1,22 +1,23 @@
-"""Checks large workspaces system by system: caches the results, and spreads the remaining work over all cores.
+"""Checks large workspaces system by system, caches the results, and spreads the remaining work across cores.
 
-- An outline is made of each file alone. From all outlines follows the neighbourhood of each system: the files that can
-  change its results. These are the system, what leads to it and what it leads to; with retries, a shared store, a
-  single point of failure or a quota, the other callers too. A check that reads more needs a rule in
-  `neighbourhoods.py`.
-- The key of a system holds the texts of its neighbourhood. A system without a cached result is judged with only its
-  neighbourhood linked, and the report is joined from one part for each file. Systems are tied where a finding of one
-  stands in another; these are judged and cached together.
-- From 800 kB of manifests to check, several cores are used, except on Windows.
-- A report on deployment files is cached under all that its drafts asked of their `Tree` (`reports.py`), so importers
-  must read through nothing else. A search by name is noted with its pattern (`files/listings.py`), so a new file of
-  another name changes nothing.
-- A Helm release is cached under its templates and values. A root module is expanded with a `Repository` of its own, and
-  is cached under what it asked of that (`selection/isolation.py`). After an edit, only what reads that file is rendered
-  again, but the whole system of both revisions is drafted.
-- `files/blanking.py` takes the words of the files out of releases and modules. One that computes a new word, as
-  `b64enc` does, is not cached.
-- All is checked again each day, except by a gate that finds nothing deployed changed and prints neither json nor sarif.
-  The same holds when a waiver ends; after a change of archlint, Python, a library, the settings, technologies, prices
-  or a topology; and with rule files after any change.
+- Each file is outlined separately. The outlines determine each system's neighbourhood: the files that can
+  affect its results. That means the system and everything upstream or downstream of it. With retries, a
+  shared datastore, a single point of failure or a quota, it includes the other callers too. A check that
+  reads more needs a rule in `neighbourhoods.py`.
+- A system's cache key covers the text of its neighbourhood. On a cache miss, the system is checked with only its
+  neighbourhood linked. The report is assembled from one part per file. If one system's finding is located in another,
+  the two are checked and cached together.
+- Multiple cores are used when there are at least 800 kB of manifests to check, except on Windows.
+- A report on deployment files is keyed by everything its drafts requested from their `Tree`
+  (`reports.py`), so importers must not read files any other way. A file name search is recorded with its
+  pattern (`files/listings.py`), so a new file that doesn't match leaves the cache valid.
+- A Helm release is keyed by its templates and values. A root module is expanded with its own
+  `Repository`, and keyed by what it requested from it (`selection/isolation.py`). After an edit, only the
+  releases and modules that read the file are rendered again, but the whole system is drafted for both
+  revisions.
+- `files/blanking.py` strips the files' words from cached releases and modules, because any word may be a
+  password. A release or module that computes a new word, as `b64enc` does, isn't cached.
+- Cached results expire daily, except in a gate run that finds no deployed change and prints neither JSON nor SARIF.
+  They also expire when a waiver does, or when archlint, Python, a library, the settings, technologies, prices or a
+  topology change. With rule files, any change invalidates them.
 """

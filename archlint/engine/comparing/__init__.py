@@ -1,4 +1,5 @@
-"""The gate, `--new-since`: checks two revisions in the same way, and reports what the change adds.
+"""The gate (`--new-since`): checks the base commit and the head the same way, and reports what the change adds.
 
-`compare_production` in one_production.py lists its steps. deciding/reasons.py says why a finding is not new.
+`compare_production` in `one_production.py` lists the steps. `deciding/reasons.py` has the reasons why a
+finding doesn't count as new.
 """

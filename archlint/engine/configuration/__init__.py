@@ -1,0 +1,1 @@
+"""Finds and validates configuration files, and resolves the settings for each manifest."""

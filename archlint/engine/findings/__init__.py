@@ -1,1 +1,1 @@
-"""What a run has found, as data, with the place, identity and priority of each finding."""
+"""A run's results as data, with each finding's location, fingerprint and priority."""

@@ -1,1 +1,1 @@
-"""Tries the values that a Fix names, and adds to the Fix what else must change with them."""
+"""Tests the values that a fix suggests, and extends the fix with any other changes they require."""

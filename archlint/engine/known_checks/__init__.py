@@ -1,1 +1,1 @@
-"""The checks that a run knows: their plug-ins, their pages, and which of them are selected."""
+"""The check registry: loads plugins, reads check documentation, and selects the checks to run."""

@@ -1,1 +1,1 @@
-"""Live manifests and `--from`: drafts the deployment files, checks them, and puts each finding at its line."""
+"""Live manifests and `--from`: imports deployment files, checks them, and moves each finding to its source line."""

@@ -1,1 +1,1 @@
-"""Turns the outcomes of checks into the Report."""
+"""Builds the `Report` from the checks' outcomes."""

@@ -1,0 +1,1 @@
+"""Reads custom rules from YAML files, and turns them into checks."""

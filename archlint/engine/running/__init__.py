@@ -1,5 +1,5 @@
-"""Runs checks over systems and says what became of each.
+"""Runs checks on systems, and records each outcome.
 
-Built-in checks run first, then the plug-ins, sorted by distribution. Each distribution has its own `analyses`. Built-in
-checks get `--check-timeout` for each system, and again for each 1,000 components.
+Built-in checks run first, then plugins, sorted by distribution. Each distribution gets its own `analyses`. Built-in
+checks get one `--check-timeout` per system, and another for every 1,000 components.
 """

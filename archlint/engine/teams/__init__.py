@@ -1,6 +1,10 @@
-"""Other teams' systems: they take part in the figures of a run, and are not judged (docs/reference/teams-rules.md).
+"""Reads other teams' systems, which contribute to a run's values but aren't checked in their own right.
 
-- Their files are data. No configuration, rule or plug-in of theirs is loaded, and no line of theirs is quoted.
-- Each enters a run as a plain manifest. A live one is exported first, so no stage meets its deployment files.
-- Their checks run with the settings of the own system. A finding in them is shown only at the own line behind it.
+See docs/reference/teams-rules.md.
+
+- Their files are only data. archlint never loads their configuration, rules or plugins, or quotes their lines.
+- Each system enters a run as a plain manifest. A live manifest is exported first, so no stage sees its deployment
+  files.
+- Checks visit them with the settings of the user's system. A finding in them is only shown at the user's line that
+  causes it.
 """

@@ -1,1 +1,1 @@
-"""Holds what importers share: the draft, and the helpers that put facts from other tools into it."""
+"""Code that importers share: the draft, and the helpers that add facts from other tools to it."""

@@ -1,1 +1,1 @@
-"""Parses the YAML, JSON and TOML files of other tools into data that knows the position of each value."""
+"""Parses other tools' YAML, JSON and TOML files, keeping the position of each value."""

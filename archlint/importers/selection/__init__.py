@@ -1,1 +1,1 @@
-"""Sorts the files of a repository: those that deploy production, those for other uses, and unreadable ones."""
+"""Classifies a repository's files as deploying production, serving another purpose, or unreadable."""

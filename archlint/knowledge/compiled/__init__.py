@@ -1,0 +1,1 @@
+"""JSON copies of YAML knowledge files, for faster loading. `make schemas` generates them."""

@@ -1,1 +1,1 @@
-"""Servers, workers, pools, clients and proxies: where their settings stand, and their defaults. One file a language."""
+"""Where servers, workers, pools, clients and proxies are configured, and their defaults. One file per language."""

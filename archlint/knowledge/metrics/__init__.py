@@ -1,1 +1,1 @@
-"""What metrics and labels are called in Prometheus."""
+"""Prometheus metric and label names."""

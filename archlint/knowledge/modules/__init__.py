@@ -1,14 +1,14 @@
-"""Modules of the Terraform registry, each reduced to the resources that matter to a draft. They are never downloaded.
+"""Models of Terraform registry modules, reduced to the resources a draft needs. Modules are never downloaded.
 
-A `known` block has the addresses of a module as its labels, in lower case; `//*` stands for all its folders. Its body
-is a module in HCL, with three differences:
+A `known` block's labels are the module's addresses in lower case, where `//*` matches all its folders. Its body is an
+HCL module, with three differences:
 
-- An input that is neither given nor declared is null. Only inputs with another default are declared.
-- `all_attributes = MAP` gives a block the entries of the map as attributes: most inputs have the provider's names.
-- An output that is not declared is an address of the first resource.
+- An input that is neither passed nor declared is null, so only inputs with a different default are declared.
+- `all_attributes = MAP` adds the map's entries to a block as attributes, because most inputs use the provider's names.
+- An undeclared output is an address of the first resource.
 
-A `likely` block is for any other module whose source ends in the words of one of its labels.
+A `likely` block matches any other module whose source ends in the words of one of its labels.
 
-An empty body says that the module runs and stores nothing. The first lines of a file say with which commits of the
-real modules `tools/stand_ins.py` has compared it.
+An empty body means the module runs and stores nothing. Each file's header lists the commits of the real
+modules that `tools/stand_ins.py` compared it with.
 """

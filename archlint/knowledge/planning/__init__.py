@@ -1,1 +1,1 @@
-"""What technologies cost and what one unit of them serves: data for `archlint cost` and `archlint design`."""
+"""Technologies' prices and per-unit capacities, for `archlint cost` and `archlint design`."""

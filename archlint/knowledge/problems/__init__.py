@@ -1,1 +1,1 @@
-"""Production problems as data: problems of scale, common failure modes, and levels of severity."""
+"""Production problems as data: scaling problems, common failure modes and severity levels."""

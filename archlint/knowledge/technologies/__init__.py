@@ -1,0 +1,1 @@
+"""The built-in technologies, with their limits and behaviours. Each has one YAML file."""

@@ -1,1 +1,1 @@
-"""Reads valid manifests without pydantic, by plans that are generated from the models."""
+"""Reads valid manifests without pydantic, using plans generated from the models."""

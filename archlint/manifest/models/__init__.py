@@ -1,4 +1,4 @@
-"""The sections of a manifest and the modules of their models. A model is imported when its section is used."""
+"""Maps manifest sections to the modules that define their models. A model is imported when its section is used."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Finds safeguards that are written down but do not work. `drafting/verdicts.py` states them in a draft, for OPS115."""
+"""Finds safeguards that are configured but don't work.
+
+`drafting/verdicts.py` adds them to the draft for OPS115.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""Writes obligations as files that tools run: experiments for Chaos Toolkit, and load tests for k6.
+"""Generates Chaos Toolkit experiments and k6 load tests from obligations, the claims that need testing.
 
-An experiment that proves several claims has the strictest of their limits. It ignores the first 5s after it kills an
-instance, for the requests in flight. Its rollback removes only its own toxic, and uncordons only the nodes that it
-has cordoned. A summary of k6 records the rate that was held; of a user's own script (`--summary-export`), the mean.
+An experiment that tests several claims uses the strictest of their limits. It ignores the first 5s after killing an
+instance, to allow for in-flight requests. Its rollback only removes its own toxic, and only uncordons the nodes it
+cordoned. A k6 summary records the sustained rate, or the mean for a user's own script (`--summary-export`).
 """

@@ -1,6 +1,10 @@
-"""Lists what must be proven of a system, what has been proven, and which proofs no longer count.
+"""Lists a system's obligations: what must be proven, what has been, and which proofs are no longer valid.
 
-Rules for guarantees: an unknown setting makes its hop not known only if its name suggests that it decides (`sync`,
-`isolation`, `order`). A client that does not state a setting has that of the server, or the default. Where the tries
-are not stated in full, a key must be kept for a day for a request, and for the retention for a message.
+Rules for guarantees:
+
+- An unrecognised setting only makes its hop unknown if its name suggests that it matters (`sync`, `isolation`,
+  `order`).
+- A client that doesn't declare a setting uses the server's value, or the default.
+- If retries aren't fully declared, an idempotency key must be kept for a day for a request, and for the retention
+  period for a message.
 """

@@ -1,5 +1,5 @@
-"""Builds runbook pages: one for each component, from its manifest and from the facts of its technology.
+"""Builds a runbook page for each component, from its manifest and its technology's facts.
 
-Commands come from `actions` and `commands` in the file of each technology. `tests/queries/runbook/runbook_commands.tsv`
-lists all, with the server or the manual that each was checked against.
+Commands come from `actions` and `commands` in each technology file. `tests/queries/runbook/runbook_commands.tsv` lists
+them all, with the server or manual that each was verified against.
 """

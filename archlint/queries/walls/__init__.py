@@ -1,10 +1,11 @@
-"""Finds walls: the multiples of the load at which resources are full and their checks begin to report.
+"""Finds bottlenecks: the load multiples at which resources saturate and their checks start to report findings.
 
-- The month of a wall is counted from `as_of`. Of several systems whose flows load a resource, the one that grows
-  fastest counts.
-- A resource that is over its limit today gets the value that would do, unless `check` would then report a new error.
-- An overload is not listed if autoscaling ends it before the load has grown by 1% more.
-- A wall that rests on an assumed load is `estimated`, and at most a warning.
+- The month in which a bottleneck is reached is counted from `as_of`. If several systems' flows load a resource, the
+  fastest-growing system is used.
+- For a resource that already exceeds its limit, a sufficient value is suggested, unless `check` would then report a new
+  error.
+- An overload isn't listed if autoscaling resolves it before the load grows by another 1%.
+- A bottleneck that depends on an assumed load is `estimated`, and is at most a warning.
 """
 
 from archlint.queries.walls.of_checks import RESOURCES

@@ -1,1 +1,1 @@
-"""Writes answers about systems as text and as JSON. schemas/answers.schema.json describes the JSON."""
+"""Renders the results of analysis commands as text and JSON. schemas/answers.schema.json describes the JSON."""

@@ -1,1 +1,1 @@
-"""The formats of a report, one module each."""
+"""Renders findings in each output format, such as text, JSON, SARIF and Markdown."""

@@ -1,1 +1,1 @@
-"""The review of systems as one page that opens without a network."""
+"""Renders a review of systems as a single HTML page that works offline."""

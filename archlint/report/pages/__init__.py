@@ -1,1 +1,1 @@
-"""Pages of checks, laws and technologies, and lists of them."""
+"""Renders reference pages and listings for checks, laws and technologies."""

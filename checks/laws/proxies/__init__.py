@@ -1,1 +1,1 @@
-"""What balancers and poolers do to the requests and connections that pass them."""
+"""LAW checks on how load balancers and connection poolers affect requests and connections."""

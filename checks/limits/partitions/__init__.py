@@ -1,6 +1,9 @@
-"""Full partitions in three steps.
+"""Reports overloaded and oversized partitions in three steps.
 
-`keys`, `serial_keys`, `rates` and `sizes` detect the causes of `overloads`, `severities` grades them, and `messages`
-and `remedies` word them. What a unit gets or holds is from `analysis/load/busiest_units.py` and `key_data.py`.
-The checks are in `skew`, and with their technologies. `growth` finds the partitions that will be full.
+`keys.py`, `serial_keys.py`, `rates.py` and `sizes.py` detect the causes in `overloads.py`.
+`severities.py` grades them, and `messages.py` and `remedies.py` write the messages and fixes.
+
+A unit's load and size come from `analysis/load/busiest_units.py` and `key_data.py`. The checks themselves
+are in `skew.py` and in their technologies' modules. `growth.py` finds the partitions that will reach a
+limit later.
 """

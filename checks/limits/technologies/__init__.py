@@ -1,1 +1,1 @@
-"""LIM100 to LIM199: limits of single technologies."""
+"""LIM100 to LIM199: technology-specific limits."""

@@ -1,1 +1,1 @@
-"""Checks for settings of a component's instances that conflict: memory, shutdown, volumes, starts, machines."""
+"""Checks for conflicting instance settings: memory, shutdown, volumes, startup and machines."""

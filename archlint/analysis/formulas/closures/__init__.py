@@ -1,4 +1,4 @@
-"""Computes what many start nodes reach, and which losses stop each of them. Sets are bit masks.
+"""Computes what each of many start nodes reaches, and which failures take it down. Sets are bit masks.
 
-Each node is solved once, when a start first leads to it: a thousand starts may share a thousand nodes.
+A thousand start nodes may share a thousand nodes, so each node is solved once, when it is first reached.
 """

@@ -1,1 +1,1 @@
-"""Computes each measure of the catalogue from a manifest."""
+"""Computes the catalogue's measures: the manifest quantities that documented limits apply to."""

@@ -1,1 +1,1 @@
-"""Applies the ignores and waivers that a change adds for itself."""
+"""Applies the ignore comments and waivers that a change adds to suppress its own findings."""

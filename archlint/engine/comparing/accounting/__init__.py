@@ -1,1 +1,1 @@
-"""Accounts for each changed file, so that only what was compared can pass."""
+"""Tracks whether each changed file was checked, so the gate only passes what it compared."""

@@ -1,1 +1,1 @@
-"""Loads both revisions, each with the configuration and the facts that it is checked with."""
+"""Loads the base and head revisions, each with the configuration and facts used to check it."""

@@ -1,1 +1,1 @@
-"""Matches the systems, components and findings of the older revision with those of the newer one."""
+"""Matches the systems, components and findings in the base commit with those in the head."""

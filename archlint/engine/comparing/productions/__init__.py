@@ -1,1 +1,1 @@
-"""Repeats the comparison for each production that a change touches, and merges the reports."""
+"""Runs the gate for each production environment that a change touches, and merges the reports."""

@@ -1,4 +1,5 @@
-"""An existing finding covers only what it already harmed. This package finds the flows and writes it has spread to.
+"""Finds the flows and writes that a change adds to an existing finding's blast radius.
 
-It reads the linked systems of both revisions, so findings, caches and baselines don't record whom a finding affects.
+An existing finding only covers what it already affected. This package reads the linked systems of both revisions, so
+findings, caches and baselines don't need to record what a finding affects.
 """

@@ -1,1 +1,1 @@
-"""Reports what a change does to other systems at its own edits."""
+"""Reports a change's effects on other systems at the edits that cause them."""

@@ -1,1 +1,1 @@
-"""The links of one revision, read from its draft and its programs. Rules for changes compare them."""
+"""Reads a revision's links from its draft and programs, so checks on changes can compare them."""

@@ -1,1 +1,1 @@
-"""Builds kustomizations in process. No remote base is fetched and no plug-in runs. Each value keeps its origin."""
+"""Builds kustomizations in process, keeping each value's origin. It never fetches remote bases or runs plugins."""

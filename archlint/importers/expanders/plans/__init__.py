@@ -1,1 +1,1 @@
-"""Reads the resources in Terraform plans and states in JSON."""
+"""Reads resources from Terraform's JSON plans and state files."""

@@ -1,6 +1,6 @@
-"""Turns a service of the Serverless Framework into a template of CloudFormation.
+"""Converts a Serverless Framework service to a CloudFormation template.
 
-It reads functions, events, roles, `resources`, and the state machines of serverless-step-functions. It fills in
-`${self:}`, `${param:}`, `${sls:stage}`, `${opt:stage}`, `${file()}` of YAML or JSON, and `${cf:}` where the other stack
-is a service of the repository. `${env:STAGE}` is the stage. Any other variable has its fallback, or is unknown.
+It reads functions, events, roles, `resources`, and serverless-step-functions state machines. It resolves `${self:}`,
+`${param:}`, `${sls:stage}`, `${opt:stage}`, `${file()}` for YAML or JSON, and `${cf:}` if the other stack is a service
+in the repository. `${env:STAGE}` is the stage. Any other variable uses its fallback, or is unknown.
 """

@@ -1,46 +1,47 @@
-"""Reads the configuration of applications: folder -> start command -> environment -> libraries -> figures.
+"""Reads application configuration: folder -> start command -> environment -> libraries -> values.
 
-The libraries are data, in `knowledge/libraries/`; `formats/` reads the places where they are configured. Nothing of a
-repository is run, and its files are read only through `inventory/folder.py`.
+Libraries are described as data in `knowledge/libraries/`, and `formats/` reads their configuration.
+Repository code is never run, and files are only read through `selection/folder.py`.
 
-The folder of a workload is the first of these. The name of the checkout's folder does not count; tests, examples,
-migrations and vendored code are skipped.
+A workload's folder is the first match below. The checkout folder's name is ignored, and tests, examples, migrations and
+vendored code are skipped.
 
-- `applications` of the configuration.
-- `build` of Compose, `CodeUri` of SAM, or the folder that the platform builds. For a folder that holds only manifests
-  of Cloud Foundry, the root.
-- The folder that a file of Skaffold, Compose or Jib builds into an image of that name.
-- The only folder with a dependency file that is named like the image.
-- The root, if it has a Dockerfile or a build of Java, for an image that is named like the project, that a pipeline
-  fills in, or that is the only one left.
+- `applications` in the configuration.
+- Compose's `build`, SAM's `CodeUri`, or the folder that the platform builds. If a folder contains only Cloud Foundry
+  manifests, the root is used.
+- The folder that a Skaffold, Compose or Jib file builds into an image with that name.
+- The only folder that is named after the image and has a dependency file.
+- The root, if it has a Dockerfile or a Java build, and the image is named after the project, is filled in by a
+  pipeline, or is the only one left.
 
-The start command loses wrappers such as `bundle exec` and `npm start`. A shell script is followed through variables,
-`if`, `case` and functions, and Supervisor to its one program. A workload of a remote chart starts as its image does,
-unless its values have a command. A scheduled job has the pools of its application if it starts a program of that
-language.
+Wrappers such as `bundle exec` and `npm start` are stripped from the start command. Shell scripts are followed through
+variables, `if`, `case` and functions, and Supervisor is followed to its single program. A remote chart's workload uses
+its image's command, unless its values set one. A scheduled job gets its application's pools if it starts a program in
+the same language.
 
-If a ConfigMap or env file is missing, each variable that is not stated is unknown. If a whole Secret is taken in, the
-default of a placeholder holds, and is marked as a default.
+If a ConfigMap or env file is missing, every unset variable is unknown. If a whole Secret is loaded, a placeholder's
+default applies, and is marked as a default.
 
-What the draft gets:
+The draft gets:
 
-- A store `database` without a limit, where the address of the database is a secret and no file deploys one.
-- One call for several routes to one target, with the figures that they agree on. Nested retries are its `layers`.
-- An external for a target that no file deploys, but only where a POST to it is repeated. It is named by its host, else
-  by its variable, client or file.
-- One topic for all queues of a worker (`mode: job-queues`), which delivers at least once where jobs are retried. The
-  default of BullMQ holds only where the worker's folder is the only one that adds jobs.
-- `listener.concurrency` x replicas consumers of Spring for Kafka.
-- `timeout: none` of an HTTP client only where a call of Requests was read: wrappers and deadlines often hide a timeout.
+- A datastore named `database` with no limit, if the database address is a secret and no file deploys a database.
+- One call for all routes to the same target, with the values they agree on. Nested retries become its `layers`.
+- An external for a target that no file deploys, but only if a POST to it is retried. It is named after its host, or
+  otherwise its variable, client or file.
+- One topic for all of a worker's queues (`mode: job-queues`), with at-least-once delivery if jobs are retried. BullMQ's
+  default only applies if no folder but the worker's adds jobs.
+- `listener.concurrency` x replicas consumers for Spring for Kafka.
+- `timeout: none` for an HTTP client, but only if a Requests call was read, because wrappers and deadlines often hide a
+  timeout.
 
-A default is a fact only if all of these hold. Otherwise the question about the field names the default.
+A default only counts as a fact if all of the following are true. Otherwise the question about the field mentions it.
 
 - The library is in use: the command starts it, the framework sets it up, or the source constructs it.
-- The call goes to a store of its driver, or a route, a client or a file names the target.
+- The call goes to a datastore that matches its driver, or a route, client or file names the target.
 - The version is known, or all allowed versions have the same default.
-- The source does not name the setting in code that cannot be evaluated. Such code may also override a file of
-  properties, so a value there is unknown too.
-- The default does not depend on the machine, as one worker for each processor does.
+- The setting doesn't appear in code that can't be evaluated. Such code may override a properties file, so a value in
+  that file is unknown too.
+- The default doesn't depend on the machine, as one worker per CPU does.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""AsyncAPI documents: an application, the brokers that it uses, and the topics that it publishes to and consumes from.
+"""Imports AsyncAPI documents: an application, its brokers, and the topics it publishes to and consumes from.
 
-Several documents of one system share brokers by their hosts, and topics by their addresses.
+Across a system's documents, brokers are matched by host and topics by address.
 """
 
 from __future__ import annotations

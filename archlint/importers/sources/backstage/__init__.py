@@ -1,4 +1,4 @@
-"""Backstage catalogues: systems, components, resources, who owns them, and which APIs and parts they depend on."""
+"""Imports Backstage catalogues: systems, components and resources, with their owners, APIs and dependencies."""
 
 from __future__ import annotations
 

@@ -1,18 +1,18 @@
-"""Drafts the components of a manifest from the cloud resources in templates, plans and states.
+"""Drafts manifest components from the cloud resources in templates, plans and state files.
 
-A source turns its files into `Resource`s whose references are `Link`s; `drafting.draft_resources` does the rest. Types
-are named as Terraform names them; CloudFormation's are translated in `resource_kinds.py`.
+A source converts its files to `Resource`s whose references are `Link`s, and `drafting.draft_resources`
+does the rest. Types use Terraform's names. `resource_kinds.py` translates CloudFormation's.
 
-- Where several functions share a role that may write to a table, those that name the table are its callers; if none
-  does, all are. A role that three or more share says nothing about who uses a queue, or who writes. A permission only
-  to delete makes no duplicate.
+- If several functions share a role that can write to a table, its callers are those that name the table, or all of them
+  if none does. A role shared by three or more doesn't show who uses a queue or who writes. A delete-only permission
+  can't cause a duplicate.
 - A scheduled Lambda function repeats its writes, unless `MaximumRetryAttempts` is 0.
-- The consumer of a Service Bus subscription is the app whose settings name it, that scales by it, or that has the role
-  of its receiver.
-- Where route tables or the VPC module lead all subnets of a workload to one NAT gateway, the draft has the gateway
-  under `depends_on` with `required: false`. Each call to an external then passes it, and LAW121 reports its zone.
-  Without such a workload, the gateway has the setting `served_zones`.
-- Zones on Azure come from the switches of App Service plans, Container App environments, SQL and Cosmos DB, the standby
-  of a flexible server, the `zones` of Redis, and the replication of a storage account. With a switch off, the zone is
-  named after its resource (`of-azurerm_service_plan.web`), because Azure does not say which one it is.
+- A Service Bus subscription's consumer is the app that names it in its settings, scales on it, or has its receiver
+  role.
+- If route tables or the VPC module route all of a workload's subnets to one NAT gateway, the draft lists the gateway
+  under `depends_on` with `required: false`. Every call to an external then passes through it, and LAW121 reports its
+  zone. If there is no such workload, the gateway gets the `served_zones` setting.
+- Azure zones come from the zone redundancy flags of App Service plans, Container App environments, SQL and Cosmos DB, a
+  flexible server's standby, Redis's `zones`, and a storage account's replication. If a flag is off, the zone is named
+  after its resource (`of-azurerm_service_plan.web`), because Azure doesn't say which zone it uses.
 """

@@ -1,8 +1,8 @@
-"""CloudFormation templates, in YAML and JSON, also those of the Serverless Application Model.
+"""Imports CloudFormation templates in YAML or JSON, including Serverless Application Model (SAM) templates.
 
-A file of parameters has the form of the AWS CLI or CodePipeline, or is a plain mapping. A parameter whose allowed
-values, conditions or mappings name environments is set to production. A nested template counts once for each use. A
-note names what functions and tasks take from other stacks.
+A parameter file uses the AWS CLI or CodePipeline format, or is a plain mapping. A parameter whose allowed values,
+conditions or mappings name environments is set to production. A nested template counts once per use. A note lists what
+functions and tasks import from other stacks.
 """
 
 from __future__ import annotations

@@ -1,10 +1,10 @@
-"""Imports Compose files: their services, and which of them reach which.
+"""Imports Compose files: their services, and the connections between them.
 
-A file for production lies over the base if it needs the base, or if a script, a workflow or `COMPOSE_FILE` names both.
-`.env.production` lies over `.env`. A `.env` with `DEBUG=true` or `APP_ENV=dev` gives hosts, and no figures.
+A production file overrides the base file if it needs the base, or if a script, a workflow or `COMPOSE_FILE` names both.
+`.env.production` overrides `.env`. A `.env` with `DEBUG=true` or `APP_ENV=dev` supplies hosts but no numbers.
 
-One shared host is not assumed under Swarm (`placement`, or `docker stack deploy` in a script), where each service has a
-profile, for a layer without `image` or `build`, or where another source deploys the services.
+Services are assumed to share one host, except under Swarm (`placement`, or `docker stack deploy` in a script), if every
+service has a profile, for a layer without `image` or `build`, or if another source deploys them.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
-"""Imports JSON traces of Jaeger, OpenTelemetry, Tempo and Zipkin, and dependency lists derived from traces.
+"""Imports JSON traces from Jaeger, OpenTelemetry, Tempo and Zipkin, and dependency lists derived from traces.
 
-The draft states the observed calls to services, stores and brokers. It has no rates: a trace shows how long one request
-took, not how many there are.
+The draft lists the observed calls to services, datastores and brokers. It has no rates, because a trace shows how long
+one request took, not how many there are.
 """
 
 from __future__ import annotations

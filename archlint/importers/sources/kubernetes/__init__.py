@@ -1,16 +1,16 @@
 """Imports Kubernetes objects from files and folders, as written or as Helm and Kustomize render them.
 
-Objects are read as they stand; nothing is rendered. Names that pods reach each other by are resolved as the cluster
-would, so that addresses in environments, arguments and ConfigMaps become calls. Secrets are never read.
+Rendering is left to `expanders/`. Host names are resolved as the cluster would resolve them, so addresses
+in environment variables, arguments and ConfigMaps become calls. Secret values are never used.
 
-- A Deployment without `replicas` but with, say, `maxUnavailable: 10%` has an unknown number of pods: a tenth of one pod
-  makes no sense, so something else scales it. Pods that only sleep are left out.
-- In files with placeholders, what stands under a condition is unknown, unless that is a whole object. A name that is a
-  placeholder comes from the path of the file; a Job with such a name is left out.
+- A Deployment with no `replicas` but with, say, `maxUnavailable: 10%` has an unknown pod count. A tenth of one pod
+  makes no sense, so something else must scale it. Pods that only sleep are skipped.
+- In files with placeholders, conditional content is unknown unless it is a whole object. If a name is a placeholder, it
+  is derived from the file path. A Job with such a name is skipped.
 - An OpenShift template `app.yaml` takes its values from `app.prod.param` or `prod.env` in its folder or one below, then
-  from `app.param`, then from its defaults. Without a file for the environment, the defaults of counts, sizes and
-  versions are unknown. A required parameter without a value is written as `app` in names. What a pipeline passes with
-  `-p` is unknown; if it passes no file, the other defaults hold.
+  from `app.param`, then from its defaults. Without a file for the environment, default counts, sizes and versions are
+  unknown. A required parameter with no value appears as `app` in names. Values that a pipeline passes with `-p` are
+  unknown. If it passes no file, the other defaults apply.
 """
 
 from __future__ import annotations

@@ -1,1 +1,1 @@
-"""Imports OpenSLO, Sloth and Pyrra files as flows with objectives."""
+"""Imports OpenSLO, Sloth and Pyrra files as flows with SLOs."""

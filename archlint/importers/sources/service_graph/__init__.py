@@ -1,7 +1,7 @@
-"""Imports graphs of observed traffic: Kiali's, and the service-graph metrics of OpenTelemetry and Istio.
+"""Imports observed traffic from Kiali graphs, and from OpenTelemetry and Istio service graph metrics.
 
-An observed rate is the mean over the observed time, so it is neither a month's peak nor its mean. It becomes a remark
-on the call, and is stated as load only if the observed time is at least a month.
+An observed rate is the mean over the observation window, so it is neither the monthly peak nor the monthly mean. It
+becomes a comment on the call, and only sets the load if the window is at least a month.
 """
 
 from __future__ import annotations

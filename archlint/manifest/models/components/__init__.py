@@ -1,1 +1,1 @@
-"""The models of the components of a system."""
+"""The models for a system's components."""

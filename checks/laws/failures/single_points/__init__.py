@@ -1,4 +1,5 @@
-"""Single points of failure in three steps.
+"""Reports single points of failure in three steps.
 
-`causes` detects, `severities` grades, `messages`, `remedies` and `place_remedies` write.
+`causes.py` detects them, and `severities.py` grades them. `messages.py`, `remedies.py` and
+`place_remedies.py` write the messages and fixes.
 """

@@ -1,1 +1,1 @@
-"""Reads the formats in which libraries are configured. Nothing is run: what cannot be evaluated is unknown."""
+"""Reads library configuration formats. No code is run, so anything that can't be evaluated is unknown."""

@@ -1,6 +1,6 @@
-"""Drafts what decides the price of cloud resources: variants as settings, other rented items under `billing`.
+"""Drafts what determines a cloud resource's price: variants as settings, and other billed items under `billing`.
 
-Items have the names of the price list. An item without a price there is still listed, so that `cost` names it.
+Items use the price list's names. An item with no list price is still included, so `cost` can mention it.
 """
 
 from __future__ import annotations

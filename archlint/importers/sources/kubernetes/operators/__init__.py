@@ -1,16 +1,17 @@
-"""Drafts custom resources that ask an operator to run a store, a broker or a client of one.
+"""Drafts custom resources that ask an operator to run a datastore, a broker or a client of either.
 
-What base backups need (OPS115), and when the drain of a single instance is blocked (LIM190):
+Each entry says what base backups need (OPS115), and when a single instance blocks a node drain (LIM190). A PDB is a
+PodDisruptionBudget.
 
-- CloudNativePG: a `ScheduledBackup` that names the cluster, with a `method` that it has. Blocked unless `enablePDB:
-  false`.
-- Zalando: nothing, since its image takes one each night. Blocked unless `enable_pod_disruption_budget: false`.
-- Crunchy: `schedules`; without them the operator takes only the first backup. Blocked by a stated `minAvailable`.
-- Percona: `backup.schedule` or `backup.tasks`, with one of its `storages`. Blocked by a stated budget.
-- MariaDB: a scheduled `Backup` or `PhysicalBackup` that names it. Blocked by a stated budget.
-- Oracle MySQL: an enabled entry of `backupSchedules`. Never blocked.
-- The backups of the others are not judged. Spotahome Redis is always blocked. Elastic, OpenSearch, CockroachDB and
-  Opstree Redis are blocked by a stated budget. RabbitMQ, MongoDB Community and Prometheus make no budget.
+- CloudNativePG: a `ScheduledBackup` that names the cluster and one of its configured methods in `method`. Blocked
+  unless `enablePDB: false`.
+- Zalando: nothing, because its image takes a nightly backup. Blocked unless `enable_pod_disruption_budget: false`.
+- Crunchy: `schedules`, or the operator only takes the initial backup. Blocked by a declared `minAvailable`.
+- Percona: `backup.schedule` or `backup.tasks`, with one of its `storages`. Blocked by a declared PDB.
+- MariaDB: a scheduled `Backup` or `PhysicalBackup` that names it. Blocked by a declared PDB.
+- Oracle MySQL: an enabled `backupSchedules` entry. Never blocked.
+- Other operators' backups aren't checked. Spotahome Redis is always blocked. Elastic, OpenSearch, CockroachDB and
+  Opstree Redis are blocked by a declared PDB. RabbitMQ, MongoDB Community and Prometheus create no PDB.
 """
 
 from __future__ import annotations
