@@ -16,10 +16,10 @@ _NAME_PATTERN = r"x-[a-z0-9]+(-[a-z0-9]+)*\Z"
 
 @dataclass(frozen=True, slots=True)
 class Extension:
-    """A plug-in's custom block `name`, anywhere in a manifest, and the JSON Schema that the block must meet.
+    """A plugin's custom manifest block and its JSON Schema. The block, `name`, can appear in any mapping.
 
-    archlint finds it if it is a global variable of one of the plug-in's modules. A block that does not meet the schema
-    is MAN002. `$ref` can refer only to places within the schema. Raises ValueError for a malformed name.
+    To register it, assign it to a global variable in one of the plugin's modules. A block that violates the schema is
+    reported as MAN002. `$ref` can only point within the schema. Raises ValueError for a malformed name.
     """
 
     name: str
@@ -30,9 +30,9 @@ class Extension:
             raise ValueError(f"invalid block name {self.name!r}; expected `x-` and lower-case words joined by hyphens")
 
     def of(self, element: Element) -> Any:
-        """Return this block of the element as the manifest writes it, or None if it is not stated.
+        """Return the element's block as written in the manifest, or None if it isn't set.
 
-        `defaults` of the manifest do not apply to blocks.
+        The manifest's `defaults` section doesn't apply to custom blocks.
         """
         if isinstance(element, Outside):
             return None

@@ -1,10 +1,10 @@
-"""A Fix as data: its alternatives, each with its sentence and the edits of a manifest that the sentence asks for.
+"""Fixes as data. Each alternative of a fix has a sentence and the manifest edits it describes.
 
-A check adds texts and edits with `+`. An edit writes its own value into the sentence, so the two cannot differ:
+A check joins strings and edits with `+`. An edit inserts its own value into the sentence, so the two always agree:
 
     either("Run " + edit("nodes", 3) + " nodes", "Use a managed service")
 
-An f-string keeps the text of a Fix and loses its edits.
+Formatting a `Fix` in an f-string keeps its text but drops its edits.
 """
 
 from __future__ import annotations
@@ -72,7 +72,10 @@ class Alternative:
 
 @dataclass(frozen=True, slots=True)
 class Fix:
-    """The alternatives of a remedy, the usual one first. `+` continues the last one, or starts the first one."""
+    """The alternative ways to resolve a finding, with the typical one first.
+
+    `fix + text` appends to the last alternative, and `text + fix` prepends to the first.
+    """
 
     alternatives: tuple[Alternative, ...]
 
@@ -101,7 +104,7 @@ class Fix:
 
 
 Remedy = str | Fix
-"""A plain text is one alternative without edits."""
+"""A plain string is a single alternative with no edits."""
 
 
 def as_fix(remedy: Remedy) -> Fix:
@@ -109,7 +112,7 @@ def as_fix(remedy: Remedy) -> Fix:
 
 
 def edit(field: str, value: str | int, at: Element | None = None) -> Fix:
-    """Return the value as a part of a sentence, with the edit that gives it to the field."""
+    """Return the value as a sentence fragment, with an edit that sets the field to it."""
     return Fix((Alternative(str(value), (FieldEdit(field, _as_yaml(value), at),)),))
 
 
@@ -130,10 +133,9 @@ def _as_yaml(value: str | int) -> str:
 def quoted_edit(
     statement: str, at: Element | None = None, *, under: str = "", from_top: bool = False, replaces: bool = False
 ) -> Fix:
-    """Return a `field: value` in backticks as a part of a sentence, with the edit that states it.
+    """Return `field: value` in backticks as a sentence fragment, with an edit that sets the field.
 
-    `under` is the field that holds it, if the statement leaves that out. `from_top` and `replaces` are those of
-    a `FieldEdit`.
+    `under` is the parent field, if the statement omits it. See `FieldEdit` for `from_top` and `replaces`.
     """
     name, _, value = statement.partition(": ")
     field = f"{under}.{name}" if under else name
@@ -146,7 +148,7 @@ def quoted_item(field: str, item: str, at: Element | None = None) -> Fix:
 
 
 def implied_edit(field: str, value: str, at: Element | None = None, *, from_top: bool = False) -> Fix:
-    """Return an edit without text, for a sentence that says it in words. The value "" removes the field."""
+    """Return an edit with no text, for a sentence that already describes it. The value "" removes the field."""
     return Fix((Alternative("", (FieldEdit(field, value, at, from_top=from_top),)),))
 
 
@@ -162,7 +164,7 @@ def manual_step(text: str, *, changes: str = "", at: Element | None = None) -> F
 
 
 def either(*instructions: Remedy) -> Fix:
-    """Return the Fix with these alternatives, which have no last period. Empty ones are left out."""
+    """Return a fix with these alternatives, skipping empty ones. Write each without its final full stop."""
     first, *others = [as_fix(instruction) + "." for instruction in instructions if instruction] or [as_fix("")]
     later = (alternative for other in others for alternative in in_lower_case(other).alternatives)
     return Fix((*first.alternatives, *later))

@@ -1,16 +1,16 @@
-"""The public API of checks: what a check imports. docs/reference/plugin-api.md lists all that is public.
+"""The public API for writing checks. docs/reference/plugin-api.md lists everything that is public.
 
-A check is one decorated function. The annotation of its first parameter names what it visits, its
-docstring is its documentation, and it yields findings:
+A check is a decorated function that yields findings. The type annotation on its first parameter selects what it visits,
+and its docstring is its documentation:
 
     @check("ACM001", "service-without-runbook", severity=WARNING)
     def service_without_runbook(service: Service, analyses: Analyses) -> Iterator[Finding]:
-        '''A service states no runbook. ...'''
+        '''A service has no runbook. ...'''
         if "runbook" not in service.spec.tags:
             yield Finding(at=service, field="tags", message=f"'{service.name}' has no runbook")
 
-The decorator only attaches a frozen `Check` to the function; the engine collects the checks of the modules
-that the entry points of the group `archlint.checks` name.
+The decorator only attaches a frozen `Check` to the function. The engine collects checks from the modules listed in the
+`archlint.checks` entry point group.
 """
 
 from __future__ import annotations
@@ -164,7 +164,7 @@ __all__ = [
 
 
 class Severity(enum.IntEnum):
-    """How certain and how bad a finding is: error (fails at the declared load, objective or limit), warning or info."""
+    """How certain and serious a finding is. An error means a failure at the declared load, SLO or limit."""
 
     INFO = 1
     WARNING = 2
@@ -191,10 +191,10 @@ _DIMENSIONS: dict[str, Dimension] = {
 
 
 def show(value: float, unit: str = "") -> str:
-    """Format a figure for a message: `show(0.45, "s")` is 450ms, `show(1200, "slots")` is 1,200 slots.
+    """Format a value for a message: `show(0.45, "s")` is "450ms", and `show(1200, "workers")` is "1,200 workers".
 
-    `unit` is canonical ("s", "/s", "B", "B/s", "fraction", "x", "USD/month"), a noun in the plural for counts (one slot
-    is `1 slot`), or empty.
+    `unit` is a canonical unit ("s", "/s", "B", "B/s", "fraction", "x", "USD/month"), a plural noun for a count, or
+    empty. A count of 1 uses the singular, as in "1 worker".
     """
     if value != value or value in (math.inf, -math.inf):
         return "unbounded" if value > 0 else "unknown"
@@ -214,9 +214,9 @@ def _singular(noun: str) -> str:
 
 
 def quantity(text: object) -> float:
-    """Parse a quantity of a manifest into the canonical unit of its dimension: `quantity("450ms")` is 0.45.
+    """Parse a manifest quantity into its canonical unit: `quantity("450ms")` is 0.45.
 
-    Use it for custom fields. A range gives its high end. Raises ValueError if the text is not a quantity.
+    Use it for custom fields. A range returns its upper end. Raises ValueError if the text isn't a quantity.
     """
     # An amount may be of anything (`50k users`), and so of a misspelt unit.
     is_count = not isinstance(text, str) or _COUNT.fullmatch(text)
@@ -242,7 +242,7 @@ _COUNT = re.compile(r"[0-9.]+[kMGT]?")
 
 @dataclass(frozen=True, slots=True)
 class Evidence:
-    """One named figure of a finding's arithmetic, in a canonical unit of `show`."""
+    """A named value in a finding's calculation, in one of the units that `show` accepts."""
 
     name: str
     value: float | str
@@ -250,15 +250,15 @@ class Evidence:
 
     @property
     def text(self) -> str:
-        """Return the value as messages write it, with its unit."""
+        """Return the value and its unit, formatted for a message."""
         return self.value if isinstance(self.value, str) else show(self.value, self.unit)
 
 
 @dataclass(frozen=True, slots=True)
 class Citation:
-    """The document that a limit is from. `limit` is the id of that limit in the catalogue, if it has one.
+    """The source document for a limit. `limit` is the limit's ID in the catalogue, if it has one.
 
-    `verified` is False if the value was not confirmed in that document. The finding is then at most a warning.
+    `verified` is False if the value wasn't confirmed in that document. The finding is then at most a warning.
     """
 
     title: str
@@ -274,7 +274,7 @@ class Citation:
 
 @dataclass(frozen=True, slots=True)
 class Related:
-    """Another place that belongs to a finding: an element, a field of it, and a message that explains the link."""
+    """A location related to a finding: an element, one of its fields, and a message explaining the connection."""
 
     at: Element
     message: str
@@ -283,10 +283,10 @@ class Related:
 
 @dataclass(frozen=True, slots=True)
 class Clear:
-    """One value that alone removes the finding, or lowers it below `severity`.
+    """A value that is enough on its own to clear the finding, or to lower it below `severity`.
 
-    `field` is the field of `at` to change; where `at` is None, it is a field of the finding's element. `value` is in
-    the canonical unit, and `text` is as a person writes it in the manifest.
+    `field` is the field to change on `at`, or on the finding's element if `at` is None. `value` is in the canonical
+    unit, and `text` is how you would write it in the manifest.
     """
 
     field: str
@@ -298,39 +298,60 @@ class Clear:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Finding:
-    """A risk that a check yields. It must have a place, `at`.
+    """A risk that a check reports on the element `at`.
 
-    `field` is the field, relative to `at`, that the first remedy changes, whether it is stated or not.
-    `remedy` is a text, or a `Fix` whose edits are tried, and offered in the editor (archlint/fix.py).
-    `severity` is that of the check if it is None. `exposure` is demand divided by the limit; larger is worse.
-    `unstated` names the absent control that the finding is about (never for an explicit `none`). Profiles weigh such
-    findings. With `question`, the stated facts show no risk yet, and the standard profile asks for the control.
-    `summary` is the message as a short phrase, for a list of findings: lower case, no period.
-    `when` replaces that of the check if this finding is less urgent: 0 for a day that is months away. `harm` replaces
-    that of the check if its findings differ in what they damage.
-    `concerns` are the elements whose findings a subsuming check replaces (`at` if it is empty). `explains` are the keys
-    of the findings that it replaces (all if it is empty; a finding without a key is always replaced).
-    `key` distinguishes several findings of one check at one field; it enters the fingerprint.
-    `cause` groups identical absences, which text reports fold.
-    `mistake` means that two stated facts contradict each other. It comes before choices of the same severity.
-    `needs_objective` is False if an unstated control does harm whatever the objective is. It then stays a warning.
-    `assumes` names the default or estimate that the finding depends on ("the default of PostgreSQL for
-    max_connections"). The finding is then at most a warning. It is only information if it has the trait
-    `ASSUMED_DEFAULT`, and another of its figures is an estimate. `also_assumes` are assumptions that do not change its
-    severity ("keys are evenly distributed"). Reports print both after "Assumes:", and `source` after "Source:", so
-    `message` leaves them out.
-    `caused_by` is the field of another element that causes the finding. Reports show one finding for all that such a
-    field causes, and one for all findings at one field. `covers` means that this remedy removes the others there, so
-    this finding is the one that is shown.
-    `shares` names what one change would fix, such as "outbox of db". Findings of one team that share a name are shown
-    as one.
-    `stands_in` means that the field is only the nearest line, so the finding shares no cause with the others there.
-    `loses_store` means that all data of a store is at risk. It comes before lost last writes.
-    `lost` has the labels of the components or failure domains whose outage the finding is about.
-    `rule` is one of the `rules` of its check. `traits` are added to those of its check.
-    `limit` is what the exposure divides by. State it if some findings have the trait `DEMAND_IS_MAXIMUM`.
-    `former_key` is the `key` that an earlier release gave this finding. Baselines of that time still accept it.
-    `quoted` is as for a `FileFinding`.
+    Location and text:
+
+    - `field` is the field that the first fix changes, relative to `at`. It doesn't have to be set.
+    - `summary` is a short form of `message` for lists, in lower case with no full stop.
+    - `remedy` is a string, or a `Fix` whose edits are tested and offered in the editor
+      (`archlint/fix.py`).
+    - `lost` has the labels of the components or failure domains whose outage the finding describes.
+    - `quoted` works as in `FileFinding`.
+
+    Severity and order:
+
+    - `severity` defaults to the check's.
+    - `exposure` is demand divided by the limit, so higher is worse. `limit` is that divisor. Set it if any of the
+      check's findings have the `DEMAND_IS_MAXIMUM` trait.
+    - `when` overrides the check's value for a less urgent finding. Use 0 for a date that is months away.
+    - `harm` overrides the check's value, for checks whose findings cause different kinds of damage.
+    - `mistake` means that two declared facts contradict each other. Mistakes sort before design choices of the same
+      severity.
+    - `loses_store` means that all of a datastore's data is at risk, which sorts before losing the latest writes.
+    - `traits` are added to the check's traits.
+
+    Missing information and assumptions:
+
+    - `unstated` names the unset safeguard that the finding is about. Never use it for an explicit `none`. The profile
+      decides how such findings are reported.
+    - `question` means that the declared facts show no risk yet, so the standard profile asks about the safeguard.
+    - `needs_objective` is False if the missing safeguard is harmful regardless of the SLO. The finding then stays a
+      warning.
+    - `assumes` names the default or estimate that the finding depends on ("the default Redis eviction policy"), which
+      makes it at most a warning. It drops to info if it has the `ASSUMED_DEFAULT` trait and another of its values is an
+      estimate.
+    - `also_assumes` lists assumptions that don't affect the severity ("keys are evenly distributed").
+    - Reports print assumptions after "Assumes:" and `source` after "Source:", so leave them out of `message`.
+
+    Identity:
+
+    - `key` distinguishes a check's findings on the same field, and is part of the fingerprint.
+    - `former_key` is the `key` from an earlier release, so existing baselines still suppress the finding.
+    - `rule` is one of the check's `rules`.
+
+    Merging:
+
+    - `concerns` lists the elements whose findings a subsuming check replaces, and defaults to `at`.
+    - `explains` lists the keys of the findings to replace, and defaults to all. A finding with no key is always
+      replaced.
+    - `cause` groups findings about the same missing thing, which text reports collapse.
+    - `caused_by` is another element's field that causes the finding. Reports merge all findings caused by one field,
+      and all findings on one field.
+    - `covers` means that this fix also clears the other findings there, so this finding is the one shown.
+    - `shares` names something that one change would fix, such as "outbox of db". A team's findings that share a name
+      are merged.
+    - `stands_in` means that the field is only the nearest line, so the finding shares no cause with others there.
     """
 
     at: Element
@@ -386,10 +407,10 @@ def _are_traits(traits: object) -> bool:
 
 
 class Evaluation(Element):
-    """How much of a system the other checks could judge. The checks that run last visit it.
+    """How much of a system the other checks could evaluate. Checks that visit it run last.
 
-    `share` is the judged share of the pairs of a check and a subject that apply. `missing` are the fields that are not
-    stated, each with the number of pairs that it would help to decide, largest number first.
+    `share` is the fraction of applicable (check, subject) pairs that were evaluated. `missing` lists the unset fields,
+    each with the number of pairs it would help evaluate, highest first.
     """
 
     __slots__ = ("missing", "share")
@@ -403,14 +424,14 @@ class Evaluation(Element):
 
 @dataclass(frozen=True, slots=True)
 class Options:
-    """Options of a check: subclass as a frozen dataclass; every field has a type and a default."""
+    """The base class for a check's options. Subclass it as a frozen dataclass whose fields have types and defaults."""
 
 
 @dataclass(frozen=True, slots=True)
 class Rise:
-    """In this `release`, some findings of a check rose from the severity `before` to at most `most`.
+    """A severity increase: in `release`, some of a check's findings rose from `before` to at most `most`.
 
-    A baseline of an earlier release still accepts them. Releases are counted as in `"severities"` of a baseline.
+    A baseline from an earlier release still suppresses them. Releases are numbered as in a baseline's `"severities"`.
     """
 
     release: int
@@ -424,7 +445,7 @@ F = TypeVar("F", bound=Callable[..., Iterable[Any]])
 
 @dataclass(frozen=True, slots=True)
 class Check:
-    """A check in the registry: the arguments of its decorator, and its function."""
+    """A registered check: its function and the arguments of its `@check` decorator."""
 
     code: str
     name: str
@@ -453,11 +474,11 @@ class Check:
     purpose: str = ""
     rises: tuple[Rise, ...] = ()
     definition: str = field(default="", compare=False)
-    """For a rule: what decides its findings, as text. The gate names a rule in which that changes."""
+    """For a custom rule, the text that determines its findings. The gate reports a rule whose definition changes."""
 
     @property
     def documentation(self) -> str:
-        """Return the docstring of the check's function, which is its page."""
+        """Return the check function's docstring, which is its documentation page."""
         return self.function.__doc__ or ""
 
     @property
@@ -496,40 +517,49 @@ def check(
     purpose: str = "",
     rises: tuple[Rise, ...] = (),
 ) -> Callable[[F], F]:
-    """Return a decorator that declares a function to be a check.
+    """Return a decorator that declares a function as a check.
 
-    `severity` is the highest that the check gives; a finding may state a lower one. `needs` are the fields
-    of the subject without which the check can never say anything: the runner decides them before calling.
-    `states` are fields of the subject (first steps, without dots) of which one has to be stated, and `applies` tells
-    in a cheap look, whether the subject is any of the check's business (else the outcome is *not applicable*).
-    `mentions` are keys of manifests (`usl`, `capacity.measured`), slugs of technologies and names of their behaviours:
-    a check has nothing to say where a run has none of them, and is not even imported if it is built in.
+    When the check runs:
 
-    `subsumes` names the codes whose findings on the same element this one replaces. `hides` does the same for other
-    risks: an ignore or waiver brings them back.
+    - `needs` lists the subject's fields that the check can't work without. The runner tests them before calling it.
+    - `states` lists top-level fields of the subject (no dots), at least one of which must be set. `applies` is a cheap
+      test of whether the subject is relevant. If either fails, the outcome is "not applicable".
+    - `mentions` lists manifest keys (`usl`, `capacity.measured`), technology slugs and behaviour names. If a run has
+      none of them, the check has nothing to report, and a built-in check isn't even imported.
+    - With a `purpose`, the check also runs when archlint tests a fix. If it finds a new risk, the fix gains a sentence
+      that starts with the purpose, such as "To stay within the budget". `{summary}` expands to the new finding's
+      summary.
 
-    `causes` are weaknesses that other checks describe too, at other fields: reports show one finding for each. A cause
-    is `OWNER.name`, such as `component.capacity`. The owner is the `component` of the finding, its `call`, the `target`
-    of that call, the `publisher` of its publish, the `broker` of its topic, or its `system`. The last two join only the
-    findings of one team.
+    Severity and order:
 
-    `rules` are for a check that finds several risks, on each of which a team decides apart: by name, what each finds.
-    `CODE/name` then selects or ignores one of them.
+    - `severity` is the highest severity that the check reports. A finding may set a lower one.
+    - `rises` records the severity increases in past releases.
+    - `harm` and `when` order findings of the same severity, worst and soonest first.
+    - `harm` is 5 if data or most requests are permanently lost or processing is duplicated, 4 if there is no automatic
+      recovery, 3 if a flow goes down, 2 for a slowdown, delay or longer recovery, 1 if something is untidy, and 0 if
+      only the manifest is wrong.
+    - `when` is 4 at the declared load or by a date, 3 on a deploy, crash or timeout, 2 on a single failure, and 1 when
+      a zone, a network or everything fails.
 
-    `traits` say what the check is, so that the gate, the questions and the trials of Fixes treat it like others of its
-    kind. `limit_kind` is for a check of limits, whose findings name the limit in their `key`. `asks` is a field that
-    the report asks for on behalf of this check. `rises` are the severities that releases have raised.
+    Overlap with other checks:
 
-    With a `purpose`, the check runs in the trial of each Fix. If it finds a new risk there, that Fix gets a sentence
-    which starts with the purpose: "To stay within the budget". `{summary}` in it is that of the finding.
+    - `subsumes` lists the codes whose findings on the same element this check replaces.
+    - `hides` does the same for findings about different risks, which reappear if an ignore comment or waiver suppresses
+      this one.
+    - `causes` lists weaknesses that other checks also report on other fields. Reports show one finding per cause. A
+      cause has the form `scope.name`, such as `component.capacity`. The scope is the finding's `component`, its `call`,
+      that call's `target`, its `publisher`, its topic's `broker`, or its `system`. The last two only merge findings
+      within a team.
 
-    `harm` and `when` order findings of one severity, the worst and soonest first.
-    `harm`: 5 data or most requests are lost, or work is done twice, for good, 4 it does not recover automatically,
-    3 a flow stops, 2 slower, later, or a longer repair, 1 untidy, 0 about the manifest.
-    `when`: 4 at the stated load or by a date, 3 at a deploy, crash or timeout, 2 when one thing fails, 1 when a
-    zone, a network or everything fails.
+    Classification:
 
-    Raises ValueError for a malformed code, name or function: a defect of the plug-in, found at import.
+    - `rules` maps names to descriptions, for a check that finds several risks. A team can then select or ignore each
+      one as `CODE/name`.
+    - `traits` tell the gate, the questions and the testing of fixes how to treat the check.
+    - `limit_kind` is for a check on limits, whose findings name the limit in their `key`.
+    - `asks` is a field that the report asks for on this check's behalf.
+
+    Raises ValueError for a malformed code, name or function, so a plugin bug surfaces at import time.
     """
     if not _CODE.match(code):
         raise ValueError(f"invalid code {code!r}; expected three capital letters and three digits, such as ACM001")
@@ -618,10 +648,10 @@ def _kinds_in(annotation: object) -> str:
 
 
 def need(subject: Element, *inputs: str | Known[Any] | Unknown) -> Any:
-    """Return the values of `inputs`, or raise one `Unknown` that names all that are missing.
+    """Return the values of `inputs`, or raise one `Unknown` that lists all the missing fields.
 
-    An input is a field of the subject ("capacity.concurrency") or a derived value. One input gives its
-    value, several give a tuple. An explicit `none` counts as stated and comes back as the text "none".
+    An input is a field of the subject ("capacity.concurrency") or a derived value. One input returns its value, and
+    several return a tuple. An explicit `none` counts as set, and is returned as the string "none".
     """
     values: list[Any] = []
     missing: list[str] = []

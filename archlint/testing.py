@@ -1,34 +1,34 @@
-"""The test kit of checks: a fixture folder becomes test cases, for built-in checks and plug-ins alike.
+"""Test helpers for built-in checks and plugins. They turn a folder of fixtures into test cases.
 
-A folder holds one sub-folder a check, named by its code:
+The folder has one subfolder per check, named after its code:
 
     fixtures/checks/ACM001/risky.yaml             a manifest that the check fires on
-    fixtures/checks/ACM001/risky.expected.yaml    what it must say of it, exactly
-    fixtures/checks/ACM001/safe.yaml              a near miss: sound, nothing missing, and silent
-    fixtures/checks/ACM001/unknown.yaml           optional: the check is silent, and says that it could not tell
+    fixtures/checks/ACM001/risky.expected.yaml    the exact findings to expect
+    fixtures/checks/ACM001/safe.yaml              a near miss: valid, fully evaluated, and no findings
+    fixtures/checks/ACM001/unknown.yaml           optional: no findings, and reported as not evaluated
 
-Any number of each, as `safe-<why>.yaml`. The expectation lists every finding of that check:
+Add more of each with names like `safe-<why>.yaml`. The `.expected.yaml` file lists all of that check's findings:
 
-    today: 2026-11-15          # optional, as `profile`; the date below by default
-    select: [ACM]              # optional: the selectors of the checks that run; all of them by default
+    today: 2026-11-15          # optional, like `profile`; defaults to `TODAY`
+    select: [ACM]              # optional: the checks to run; defaults to all
     findings:
       - {route: services.web.replicas, line: 7, column: 5, severity: error, exposure: 1.3,
          evidence: {offered load: 1200, capacity: 900}, message: "part of the message"}
 
-`route`, `line` and `severity` are required; `exposure` and `evidence` are compared within 0.1%, and must be
-given where the finding has them. In a test module:
+`route` (the field path), `line` and `severity` are required. So are `exposure` and `evidence` if the finding has them,
+and they must match within 0.1%. In a test module:
 
     from archlint.testing import cases, verify
 
     @pytest.mark.parametrize("case", cases(Path("fixtures/checks")), ids=str)
     def test_fixtures(case): verify(case)
 
-A manifest in a line, for a risk and for a healthy system next to it; the first two lines may be left out:
+You can also test a risk and its near miss with inline manifests, which may omit the `archlint:` and `system:` lines:
 
     reports("ACM001", "services: {web: {replicas: 11}}")
     passes("ACM001", "services: {web: {replicas: 10}}")
 
-Rules of a file are checks as well: `cases(folder, rules("rules.yaml"))`. Without Python, on the command line:
+To test a rule file, use `cases(folder, rules("rules.yaml"))`, or run:
 
     python -m archlint.testing --rules rules.yaml fixtures/checks
 """
@@ -101,9 +101,9 @@ class Mismatch(AssertionError):  # noqa: N818 - the word for it
 
 
 def cases(folder: Path, registry: Registry | None = None) -> list[Case]:
-    """Return the test cases of all fixtures below a folder, sorted.
+    """Return the sorted test cases for all fixtures under a folder.
 
-    Raises Mismatch for a fixture with a wrong name, and for an expectation that is malformed or has no fixture.
+    Raises Mismatch for a misnamed fixture, and for an `.expected.yaml` file that is malformed or has no fixture.
     """
     return [
         case
@@ -252,7 +252,7 @@ def _whole_content(content: bytes, at_most: int) -> bytes:
 
 
 def reports(code: str, text: str, registry: Registry | None = None) -> tuple[ReportedFinding, ...]:
-    """Return the findings of the check `code` on a manifest. Raises Mismatch if there are none, or it is not valid."""
+    """Return the findings of check `code`. Raises Mismatch if there are none, or if the manifest is invalid."""
     report = lint(whole(text), registry=registry)
     _require_valid_manifest(code, report)
     findings = tuple(finding for finding in report.findings if finding.code == code)
@@ -265,7 +265,7 @@ def reports(code: str, text: str, registry: Registry | None = None) -> tuple[Rep
 
 
 def passes(code: str, text: str, registry: Registry | None = None) -> None:
-    """Raise Mismatch unless the check `code` can judge the manifest and reports nothing."""
+    """Raise Mismatch unless check `code` can evaluate the manifest and reports nothing."""
     report = lint(whole(text), registry=registry)
     _require_valid_manifest(code, report)
     messages = [f"{finding.path}: {finding.message}" for finding in report.findings if finding.code == code]

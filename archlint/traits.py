@@ -13,29 +13,29 @@ OpenField = Literal["access", "consumes", "every", "slo.completion"]
 
 
 class Trait(StrEnum):
-    """What a check or a finding is. The table in docs/reference/plugin-api.md says what follows from each trait.
+    """Tells archlint how to treat a check or a finding. docs/reference/plugin-api.md lists each trait's effect.
 
-    A finding has the traits of its check, and may add its own. The first group decides before any finding exists, so
-    it counts only in `@check`.
+    A finding inherits its check's traits, and can add its own. The first four apply before any finding exists, so they
+    only work in `@check`.
     """
 
     # Of a whole check.
     GROWS_WITH_LOAD = auto()
-    """More load never takes a finding away.
+    """More load never clears a finding.
 
-    If a load is only partly known, the check runs twice more: on the known part, and with assumed figures for the
-    rest. What only the assumed figures show is at most a warning.
+    If a load is only partly known, the check runs twice more: on the known part, and with assumed values for the rest.
+    A finding that depends on the assumed values is at most a warning.
     """
     PARTITION_LOAD = auto()
-    """It compares the load of a partition with a ceiling.
+    """The check compares a partition's load with a limit.
 
-    The check runs first on the load that arrives, which a rate limit or a stated `load` may cut. It then runs on all
-    that callers send. What only that shows is at most a warning.
+    It first runs on the load that arrives, which a rate limit or a declared `load` may cap, and then on the full load
+    that callers send. A finding that only appears in the second run is at most a warning.
     """
     UNUSED_COMPONENT = auto()
-    """It finds the components that nothing calls."""
+    """The check finds components that nothing calls."""
     NOT_IGNORABLE = auto()
-    """Only a waiver or a baseline accepts its findings."""
+    """Only a waiver or a baseline can suppress the check's findings."""
 
     # Capacity.
     OVERLOAD = auto()
@@ -43,9 +43,9 @@ class Trait(StrEnum):
     MARGIN = auto()
     """The component has too little spare capacity for a failure, a deploy or a surge."""
     SHARED_BUDGET = auto()
-    """Something that components share is used up. The Fix gives back what other Fixes take."""
+    """A shared resource is exhausted. The fix frees up what other fixes consume."""
     DEMAND_IS_MAXIMUM = auto()
-    """The demand behind the exposure is only the most that may come, such as the maximum of an autoscaler."""
+    """The demand behind the exposure is only an upper bound, such as an autoscaler's maximum."""
     READ_LIMIT = auto()
     """The limit counts only the reads of its component."""
     WRITE_LIMIT = auto()
@@ -53,59 +53,59 @@ class Trait(StrEnum):
 
     # Failures.
     SINGLE_INSTANCE = auto()
-    """The loss of one instance does harm.
+    """One instance is a single point of failure.
 
-    It is not new in the gate if the loss of its host was reported before, and the other way round. It gets no edit in
-    a Compose file, where more instances would share one host.
+    The gate treats losing the instance and losing its host as the same risk. No edit is offered in a Compose file,
+    because extra instances would share one host.
     """
     MILD_FOR_ONE_INSTANCE = auto()
     """The risk is milder while the component has a single instance."""
     FAILURE_DOMAIN = auto()
-    """The loss of a domain does harm. The `key` is its kind and its name: `zone eu-1a`, `host vm`.
+    """Losing a failure domain is harmful. `key` is the domain's kind and name, such as `zone eu-1a` or `host vm`.
 
-    It stays the same risk when the domain is renamed, or when the finding moves to another of its components.
+    It stays the same risk if the domain is renamed, or the finding moves to another of its components.
     """
     WHOLE_HOST = auto()
-    """One finding is for all components of a host that have the risk. Its exposure is their number."""
+    """One finding covers all the components on a host that share the risk. Its exposure counts them."""
     PRACTICE = auto()
-    """A usual practice is missing. Never a single point of failure, a duplicate write or a limit.
+    """A common practice isn't followed. Never use it for a single point of failure, a duplicate write or a limit.
 
-    It comes last among the warnings. With `harm=5`, the gate treats it like any other risk.
+    The finding is shown last among the warnings. With `harm=5`, the gate treats it like any other risk.
     """
 
     # The order of findings.
     LOSES_DATA = auto()
     """Stored data or accepted messages can be lost."""
     STOPS_ALL = auto()
-    """One failure stops all flows that matter."""
+    """One failure takes down every flow that matters."""
     IRREVERSIBLE = auto()
-    """The harm cannot be taken back, such as a second charge. It ranks above other known harm."""
+    """The damage, such as a duplicate charge, can't be undone. It ranks above other known harm."""
     ASSUMED_HARM = auto()
-    """Nothing that is stated, or known of the technology, shows that it does harm."""
+    """No declared fact, and nothing known about the technology, shows that the risk is harmful."""
 
     # Assumptions.
     ASSUMED_DEFAULT = auto()
-    """It depends on a technology's default, which `assumes` names.
+    """The finding depends on the technology default named in `assumes`.
 
-    It is only information if it also depends on an estimate, because then neither side of the comparison is known.
+    It drops to info if it also depends on an estimate, because then neither side of the comparison is known.
     """
 
     # Changes.
     WEAKENING = auto()
-    """The change takes away a safeguard or a reserve.
+    """The change removes a safeguard or spare capacity.
 
     The finding is dropped if another reports the same edit, unless it has `harm=5`. If the check has `severity=INFO`,
-    the gate lists the file as not judged.
+    the gate lists the file as not checked.
     """
     LOWERED_LIMIT = auto()
-    """The weakening lowers a limit, as the Fix of another finding may ask."""
+    """A `WEAKENING` lowers a limit, which another finding's fix may have suggested."""
     LOST_VOLUME = auto()
-    """A workload loses the volume of its data."""
+    """A workload loses its data volume."""
     REJECTED_UPDATE = auto()
     """The platform rejects the changed object, so the gate prints no cautions for its edits."""
 
     # The manifest itself.
     UNUSED_ACCEPTANCE = auto()
-    """An ignore or a waiver accepts nothing."""
+    """An ignore comment or waiver suppresses nothing."""
     STAYS_IN_MANIFEST = auto()
-    """It is about a line of a live manifest, although a deployment file states the field too."""
+    """The finding is about a line in a live manifest, even though a deployment file also sets the field."""

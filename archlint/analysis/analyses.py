@@ -1,4 +1,4 @@
-"""Gives access to all analyses of the systems of a run. Each is computed once, on first use."""
+"""Gives checks access to the analyses of a run's systems. Each is computed once, on first use."""
 
 from __future__ import annotations
 
@@ -47,10 +47,11 @@ STEADY = frozenset({"geography", "latencies", "objectives", "promises", "retries
 
 
 class Analyses:
-    """The analyses that every check gets.
+    """The analyses passed to every manifest check.
 
-    `knowledge` is the frozen catalogue. `today` is the date that ages count from. `drafted` means that all systems are
-    drafts; a check asks `System.drafted` instead, because one run may hold both kinds.
+    `systems` has the run's systems by name. `knowledge` is the read-only technology catalogue. `today` is the date used
+    to compute ages. `drafted` means that all systems are drafts. A run can mix drafts and hand-written systems, so
+    checks should use `System.drafted` instead.
     """
 
     def __init__(
@@ -67,13 +68,13 @@ class Analyses:
 
     @property
     def own_systems(self) -> list[System]:
-        """Return the systems that the run judges: all but those of other teams."""
+        """Return the systems that the run checks, which excludes other teams' systems."""
         return [system for system in self.systems.values() if not system.is_other]
 
     def under(self, load: Load) -> Analyses:
-        """Return the analyses of the same systems at another load.
+        """Return the analyses of the same systems at a different load.
 
-        Analyses that are computed already and do not depend on load are shared.
+        Load-independent analyses that have already been computed are reused.
         """
         analyses = Analyses(self.systems, self.knowledge, self.today, self.drafted)
         vars(analyses).update({name: analysis for name, analysis in vars(self).items() if name in STEADY})
@@ -81,10 +82,10 @@ class Analyses:
         return analyses
 
     def among_related(self, system: System) -> Analyses:
-        """Return the analyses of only this system and the systems that references join to it.
+        """Return the analyses of just this system and those linked to it by references.
 
-        An answer that divides its work among these systems does not depend on unrelated ones. What any system states
-        about common places and providers still counts.
+        Use it to divide a work budget without letting unrelated systems affect the result. What any system declares
+        about shared locations and providers still applies.
         """
         return self._analyses_by_related_system[system]
 
@@ -103,7 +104,7 @@ class Analyses:
 
     @cached_property
     def load(self) -> Load:
-        """Return the analysis of the stated and derived load of every component."""
+        """Return the analysis of each component's declared and derived load."""
         from archlint.analysis.load.offered_load import load_of
 
         return load_of(self.systems)
@@ -117,32 +118,32 @@ class Analyses:
 
     @cached_property
     def promises(self) -> SloScope:
-        """Return the analysis of which components serve a flow with an objective, or are critical themselves."""
+        """Return the analysis of which components serve a flow with an SLO, or are critical themselves."""
         from archlint.analysis.requests.slo_scope import SloScope
 
         return SloScope(self.systems)
 
     @property
     def requests(self) -> RequestGraph:
-        """Return the graph of what flows need, and of what stops if components are lost."""
+        """Return the graph of what flows depend on, and what goes down when components fail."""
         return self.promises.graph
 
     def replication(self, store: Component) -> Replication:
-        """Return the nodes, shards, copies and voters of a datastore or cache."""
+        """Return the nodes, shards, replicas and voters of a datastore or cache."""
         from archlint.analysis.replication.counts import replication_of
 
         return replication_of(store)
 
     @cached_property
     def single_failures(self) -> SingleFailures:
-        """Return the analysis of which single instances and failure domains stop a flow with an objective."""
+        """Return the analysis of which single instances and failure domains can take down a flow with an SLO."""
         from archlint.analysis.availability.cuts import SingleFailures
 
         return SingleFailures(self.systems, self.promises, self.knowledge)
 
     @cached_property
     def lapses(self) -> Lapses:
-        """Return the analysis of single losses that outlast a cached answer, a cache or a buffer."""
+        """Return the analysis of single failures that outlast a cached response, a cache or a buffer."""
         from archlint.analysis.availability.lapses import Lapses
 
         return Lapses(self.single_failures, self._time_to_fill)
@@ -196,7 +197,7 @@ class Analyses:
 
     @cached_property
     def objectives(self) -> Objectives:
-        """Return the analysis of the objectives that flows set for the components on their paths."""
+        """Return the analysis of the SLOs that flows impose on the components along their paths."""
         from archlint.analysis.requests.objectives import Objectives
 
         return Objectives(self.promises)
@@ -221,7 +222,7 @@ class Analyses:
 
     @cached_property
     def surge_paths(self) -> SurgePaths:
-        """Return the analysis of the ways that a surge takes."""
+        """Return the analysis of the paths that a surge takes."""
         from archlint.analysis.load.surge_paths import SurgePaths
 
         return SurgePaths(self.systems)
@@ -235,7 +236,7 @@ class Analyses:
 
     @cached_property
     def outages(self) -> OutageModel:
-        """Return the model with which `cascade` follows a loss through the system."""
+        """Return the model that `cascade` uses to follow a failure through the system."""
         from archlint.analysis.cascades.cascade import OutageModel
 
         return OutageModel(
@@ -244,14 +245,14 @@ class Analyses:
 
     @cached_property
     def further_overloads(self) -> Mapping[Component, TakenOver]:
-        """Return the components that a loss overloads behind a fallback, or through the fallbacks of several calls."""
+        """Return the components that a failure overloads downstream of a fallback, or through several fallbacks."""
         from archlint.analysis.cascades.further_load import further_overloads
 
         return further_overloads(self.load, lambda: self.outages)
 
     @cached_property
     def measures(self) -> Measures:
-        """Return the figures of the manifest that are compared with the limits of technologies."""
+        """Return the manifest values that are compared with technology limits."""
         from archlint.analysis.limits.comparison import Measures
 
         return Measures(self)
@@ -288,13 +289,13 @@ class Analyses:
 
     @cached_property
     def call_chains(self) -> CallChains:
-        """Return the analysis of the time that a request spends between regions, over all services that it passes."""
+        """Return the analysis of a request's total cross-region time, over all the services it passes through."""
         from archlint.analysis.geography.call_chains import CallChains
 
         return CallChains(self.geography)
 
     def time_between_regions(self, promiser: Element, quantile: str) -> float:
-        """Return the least seconds that a request spends between regions (`CallChains.least_time`).
+        """Return a request's minimum cross-region time in seconds (`CallChains.least_time`).
 
         Returns 0 without a topology, or if nothing spans regions.
         """

@@ -1,4 +1,4 @@
-"""Represents what is known about a figure: its value and its basis, or the missing fields that would decide it."""
+"""Computed values: `Known`, with the value and its basis, or `Unknown`, with the missing fields."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ Basis: TypeAlias = Literal["stated", "derived", "default"]
 
 
 class Unknown(Exception):  # noqa: N818 - not an error: a check that lacks its inputs is "not evaluated"
-    """The missing fields that leave a figure undecided, as sorted, unique routes.
+    """A value that can't be computed. `fields` has the missing field paths, sorted and without duplicates.
 
-    Code that derives figures passes it on as a value. Only code that needs the figure now raises it.
+    Code that derives values returns it like any other result. Only raise it where the value is actually needed.
     """
 
     def __init__(self, *fields: str) -> None:
@@ -40,7 +40,7 @@ class Unknown(Exception):  # noqa: N818 - not an error: a check that lacks its i
         return hash(self.fields)
 
     def within(self, route: str) -> Unknown:
-        """Return an Unknown with `route` put before each field."""
+        """Return an `Unknown` with each field prefixed by the field path `route`."""
         return Unknown(*(_join_route(route, field) for field in self.fields))
 
 
@@ -52,7 +52,7 @@ def _join_route(route: str, field: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Known(Generic[T]):
-    """A figure and its basis. `sources` are the routes and defaults that it was computed from."""
+    """A value and its basis. `sources` lists the field paths and defaults it was computed from."""
 
     value: T
     basis: Basis = "stated"
@@ -68,12 +68,12 @@ def stated(value: T | None, route: str) -> Derived[T]:
 
 
 def assumed(value: T, source: str) -> Known[T]:
-    """Return a Known figure that is not stated, but comes from the default called `source`."""
+    """Return a `Known` for a value that isn't set, but comes from the default named `source`."""
     return Known(value, "default", (source,))
 
 
 def require(derived: Derived[T]) -> T:
-    """Return the value of a Known figure, or raise Unknown."""
+    """Return the value of a `Known`, or raise `Unknown`."""
     if isinstance(derived, Unknown):
         # A new exception is raised, so that the stored one gathers no tracebacks.
         raise Unknown(*derived.fields)
@@ -91,9 +91,9 @@ def combine(
 @overload
 def combine(function: Callable[..., T], /, *derived: Derived[Any]) -> Derived[T]: ...
 def combine(function: Callable[..., T], /, *derived: Derived[Any]) -> Derived[T]:
-    """Return `function` applied to the values, or one Unknown with the fields of all unknown arguments.
+    """Return `function` applied to the values, or one `Unknown` with the fields of all unknown arguments.
 
-    A result that rests on a default, even indirectly, has the basis "default".
+    A result that depends on a default, even indirectly, has the basis "default".
     """
     values, basis, sources, unknown = _split_known_and_unknown(derived)
     return unknown or Known(function(*values), basis, sources)
@@ -106,21 +106,22 @@ def gather(items: Iterable[Derived[T]]) -> Derived[list[T]]:
 
 
 def total(items: Iterable[Derived[float]]) -> Derived[float]:
-    """Return the sum of the figures, or Unknown if any is unknown. The sum of no figures is a derived 0."""
+    """Return the sum of the values, or `Unknown` if any is unknown. An empty sum is a derived 0."""
     return combine(fsum, gather(items))
 
 
 def lower_bound_sum(items: Iterable[Derived[float]]) -> tuple[Known[float], Unknown | None]:
-    """Return the sum of the known figures, and an Unknown with the missing fields; None if the sum is complete.
+    """Return the sum of the known values, and an `Unknown` with the missing fields (None if there are none).
 
-    The sum is a lower bound only if no term can be negative. It decides a limit that the stated parts alone exceed.
+    The sum is only a lower bound if no term can be negative. Use it to show that the known parts already exceed a
+    limit.
     """
     values, basis, sources, unknown = _split_known_and_unknown(items)
     return Known(fsum(values), basis, sources), unknown
 
 
 def first_known(preferred: Derived[T], *others: Derived[T]) -> Derived[T]:
-    """Return the first Known figure; if there is none, the Unknown of the preferred one."""
+    """Return the first `Known` value, or the `Unknown` in `preferred` if there is none."""
     return next((item for item in (preferred, *others) if isinstance(item, Known)), preferred)
 
 

@@ -79,10 +79,10 @@ open_ends = property(_open_ends)
 
 
 def bounds(self: Path, q: float) -> Interval:
-    """Return a lower and an upper bound of the path's latency at the quantile q.
+    """Return lower and upper bounds on the path's latency at quantile q, in seconds.
 
-    The lower bound is the slowest step alone. For the upper bound, each of the k answers is at its quantile 1 - (1
-    - q)/k (Boole).
+    The lower bound is the slowest single step. The upper bound uses Boole's inequality, taking each of the k responses
+    at its quantile `1 - (1 - q)/k`.
     """
     tail = (1 - q) / max(1, self.leaves)
     most = self._total_time(

@@ -24,9 +24,9 @@ T = TypeVar("T", bound=Object | Resource | Inputs, covariant=True)
 
 @dataclass(frozen=True, slots=True)
 class Change(Generic[T]):
-    """One object or resource before and after. `before` is None if it is new, and `after` is None if it is removed.
+    """An object or resource before and after a change. `before` is None if it is new, and `after` if it is removed.
 
-    `is_renamed` means that people see one thing, but the deploy tool sees two: it deletes one and creates the other.
+    `is_renamed` means that it is logically the same thing, but the deploy tool deletes one and creates another.
     """
 
     before: T | None
@@ -35,19 +35,22 @@ class Change(Generic[T]):
 
     @property
     def address(self) -> Address:
-        """Return the address in the newer revision, or in the older one if the thing was removed."""
+        """Return the address in the head revision, or in the base revision if it was removed."""
         thing = self.after or self.before
         assert thing is not None
         return thing.address
 
     @property
     def is_of_object(self) -> bool:
-        """Return whether the change is of a Kubernetes object."""
+        """Return whether the change is to a Kubernetes object."""
         return self.address.format == KUBERNETES
 
 
 class Revisions:
-    """An older and a newer revision of production. Things are paired by address, and the rest by similarity."""
+    """The base and head revisions of a production environment.
+
+    Objects and resources are paired by address, and then by similarity.
+    """
 
     def __init__(self, before: Production, after: Production) -> None:
         self.before, self.after = before, after
@@ -177,11 +180,11 @@ class Revisions:
 
     @property
     def deleted(self) -> list[Object | Resource]:
-        """Return the objects and resources that only the older revision has."""
+        """Return the objects and resources that only the base revision has."""
         return [change.before for change in self.changes if change.before and not change.after]
 
     def moved(self, address: Address) -> Address:
-        """Return the address at which the deploy tool finds an old thing, after folder moves and `moved` blocks."""
+        """Return where the deploy tool finds a base revision address, after folder moves and `moved` blocks."""
         address = replace(address, scope=self._scopes.get((address.format, address.scope), address.scope))
         return [*trail(address, self.after.moves)][-1]
 
@@ -190,9 +193,9 @@ class Revisions:
         return any(move.new is None and move.old.holds(self.moved(address)) for move in self.after.moves)
 
     def is_switched_off(self, old: Address) -> bool:
-        """Return whether a resource is gone by `count`, `for_each` or a condition, while the files still declare it.
+        """Return whether a resource is still declared, but disabled by `count`, `for_each` or a condition.
 
-        A `count` that only falls from 3 to 2 switches nothing off.
+        Lowering a `count` from 3 to 2 doesn't disable anything.
         """
         address = self.moved(old)
         for block in (block for block in self.after.conditional if block.holds(address)):
@@ -204,7 +207,7 @@ class Revisions:
         return False
 
     def is_imported(self, address: Address) -> bool:
-        """Return whether an `import` or `moved` block brings in a resource that the older files did not have."""
+        """Return whether an `import` or `moved` block adopts a resource that the base revision didn't have."""
         is_named = any(imported.holds(address) for imported in (*self.after.imports, *self._adopted_addresses))
         return is_named and address not in self._new_addresses.values()
 
@@ -220,11 +223,11 @@ class Revisions:
 
     @property
     def reads_less(self) -> bool:
-        """Return whether the newer revision has an unread path that the older has not. That may hold any object."""
+        """Return whether the head revision has a newly unread path, which could contain any object."""
         return not self.after.unread <= self.before.unread
 
     def is_out_of_sight(self, old: Object | Resource) -> bool:
-        """Return whether a thing that has vanished may still be deployed by files that are not read now."""
+        """Return whether a missing object or resource may still be deployed by files that are no longer read."""
         if isinstance(old, Object) and (self.reads_less or old.target.cluster in self._newly_excluded_clusters):
             return True
         if isinstance(old, Resource) and old.guess is Guess.STAND_IN and self._keeps_stand_in(old.address):
@@ -244,7 +247,7 @@ class Revisions:
         return any((address.scope, address.modules) == (module.scope, module.modules) for address in stand_ins)
 
     def new_address(self, address: Address) -> Address:
-        """Return the current address of an old thing, also after a rename. A removed thing keeps its address."""
+        """Return the head address for a base address, following renames. Anything removed keeps its address."""
         object_address = (
             replace(address, key=None) if address.format == KUBERNETES else address
         )  # a part, such as a pooler

@@ -13,11 +13,11 @@ from archlint.traits import Trait
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class FileFinding:
-    """A risk in deployment files. `at` is the place that the first remedy changes.
+    """A risk in deployment files. `at` is the location that the first fix changes.
 
-    `message`, `summary`, `remedy` and `assumes` are as for a manifest. Files hold passwords under any name, so a
-    message quotes only names and numbers. `key` distinguishes the findings of one check about one thing. It enters the
-    fingerprint, so it must hold no line, index or name of a container.
+    `message`, `summary`, `remedy` and `assumes` work as in `Finding`. Files can contain passwords under any name, so
+    only quote names and numbers. `key` distinguishes a check's findings on the same subject. It is part of the
+    fingerprint, so it must not contain a line number, index or container name.
     """
 
     at: Origin
@@ -31,19 +31,19 @@ class FileFinding:
     """None means the severity of the check."""
     assumes: str = ""
     related: tuple[tuple[Origin, str], ...] = ()
-    """Other places, each with what it has to do with the finding."""
+    """Related locations, each with a message explaining the connection."""
     about: Address | None = None
-    """The thing that the finding is about. None means the thing that the check visits."""
+    """The object or resource that the finding is about. None means the check's subject."""
     is_removed: bool = False
-    """Whether that thing has left the files: `at` is then in the older revision."""
+    """Whether that object or resource was removed. If so, `at` is in the base revision."""
     valid_from: datetime.date = datetime.date.min
     """A run with an earlier `--today` does not report it."""
     traits: tuple[Trait, ...] = ()
-    """They are added to those of its check."""
+    """Traits in addition to the check's."""
     quoted: tuple[str, ...] = ()
-    """The names and values of the files that `message` prints, apart from the address of the thing.
+    """The names and values that `message` quotes from the files, apart from the subject's address.
 
-    The gate looks for the changed lines that have them, and may show them there.
+    The gate looks for changed lines that contain them, and may show them there.
     """
 
 

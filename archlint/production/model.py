@@ -59,17 +59,20 @@ class Deletion:
 
 @dataclass(slots=True)
 class Production:
-    """The objects, resources and programs that one revision deploys. Importers fill it; checks only read it."""
+    """The objects, resources and programs that one revision deploys to a production environment.
+
+    Importers populate it, and checks only read it.
+    """
 
     objects: Objects = field(default_factory=lambda: Objects(()))
     twins: list[Object] = field(default_factory=list)
-    """Objects with the address of one in `objects`, which is drafted for all. They may go to another cluster."""
+    """Objects with the same address as one in `objects`, which is the one drafted. They may target another cluster."""
     other_clusters: set[str] = field(default_factory=set)
-    """The clusters for which something is set aside."""
+    """The clusters for which something is excluded from this environment."""
     workloads: list[Workload] = field(default_factory=list)
     resources: list[Resource] = field(default_factory=list)
     programs: list[Program] = field(default_factory=list)
-    """What the workloads of all formats run; of several for one component, the first counts."""
+    """The programs that workloads run, in all formats. If a component has several, the first is used."""
     built_here: set[str] = field(default_factory=set)
     """The components whose program has its source in the repository."""
     monitoring: list[Monitoring[Resource]] = field(default_factory=list)
@@ -78,11 +81,11 @@ class Production:
     """The addresses of the broken alarms, by their names in the draft. Those names depend on the other alarms."""
     moves: list[Move] = field(default_factory=list)
     imports: list[Address] = field(default_factory=list)
-    """The resources that `import` blocks name. They ran before the files had them."""
+    """The resources named in `import` blocks, which existed before the files declared them."""
     hidden: list[Address] = field(default_factory=list)
     """Roots, modules and blocks that may hold more resources than are known."""
     conditional: list[Address] = field(default_factory=list)
-    """The blocks and module calls that have `count`, `for_each` or a `Condition`, also if they make no instance."""
+    """The blocks and module calls with `count`, `for_each` or a `Condition`, even if they create no instances."""
     unread: frozenset[str] = frozenset()
     """The paths of deployment files that were not read. They may hold any object."""
     aside: frozenset[str] = frozenset()
@@ -92,7 +95,7 @@ class Production:
     has_plan: bool = False
     """Whether a plan lists changes. If so, an empty `planned` means that nothing is deleted."""
     is_plan_partial: bool = False
-    """Whether planning has failed or has put resources off, so that it may not list all deletions."""
+    """Whether planning failed or deferred some resources, so the plan may not list all deletions."""
     unrendered: list[Part] = field(default_factory=list)
     """The values of releases whose templates are not all known."""
     inputs: list[Inputs] = field(default_factory=list)
@@ -109,7 +112,7 @@ class Production:
     _tracers: dict[Address, Callable[[], Provenance]] = field(default_factory=dict)
 
     def add(self, other: Production) -> None:
-        """Add the objects, workloads, resources, moves, references and inputs of another production to this one."""
+        """Merge in another `Production`'s objects, workloads, resources, moves, references and inputs."""
         if other.objects:
             self.objects = Objects((*self.objects, *other.objects)) if self.objects else other.objects
         self.twins += other.twins
@@ -142,7 +145,7 @@ class Production:
         return marked | {resource.address: resource.guess for resource in self.resources if resource.guess}
 
     def ways_through_calls(self) -> dict[Address, tuple[Origin, ...]]:
-        """Return for each thing of a called module the places of the calls, the outermost first, and of its block."""
+        """Return, for each address in a called module, the locations of its calls (outermost first) and its block."""
         ways = {resource.address: (*resource.calls, resource.origin) for resource in self.resources if resource.calls}
         for item in self.objects:
             if way := tuple(step.origin for step in item.part[WAY_THROUGH_CALLS].each()):

@@ -77,7 +77,7 @@ class Object:
 
     @property
     def origin(self) -> Origin:
-        """Return the place of the object's name in the files."""
+        """Return the source location of the object's name."""
         return self.part["metadata"]["name"].value_origin
 
     @property
@@ -90,16 +90,19 @@ class Object:
         return texts_of(self.part["metadata"]["labels"])
 
     def is_deployed_with(self, other: Object) -> bool:
-        """Return whether two objects of one namespace certainly meet there: both state it, or share a folder."""
+        """Return whether two objects in one namespace are certainly deployed together.
+
+        They are if both set the namespace explicitly, or if they share a folder.
+        """
         is_stated = all(item.part["metadata"]["namespace"].text() for item in (self, other))
         return is_stated or os.path.dirname(self.file.name) == os.path.dirname(other.file.name)
 
     def label(self, name: str) -> str | None:
-        """Return the value of a label of the object, or None."""
+        """Return a label's value, or None."""
         return self.part["metadata"]["labels"][name].text()
 
     def annotation(self, name: str) -> Part:
-        """Return the value of an annotation of the object; an absent value if it has none of that name."""
+        """Return an annotation's value, or an absent `Part` if there is no such annotation."""
         return self.part["metadata"]["annotations"][name]
 
     def __str__(self) -> str:

@@ -222,7 +222,7 @@ def pointed_at(value: Any, span: Span) -> Span:
 
 
 class Part:
-    """A value of a file, with the span to mark: its key in a mapping, or itself in a list.
+    """A value in a file, with the span to highlight: its key in a mapping, or the value itself in a list.
 
     `name` is its key or index in its parent.
     """
@@ -256,13 +256,13 @@ class Part:
         return (self.value.templates or {}).get(key) or self[key].origin
 
     def made_at(self, key: str) -> Origin:
-        """Return where the value under `key` is stated, or the template's line if the template computed it."""
+        """Return where the value under `key` is set, or the template line if a template computed it."""
         stated = self[key].value_origin
         is_as_stated = stated.file.text[stated.start : stated.end].strip("\"'") == self[key].text()
         return self[key].origin if is_as_stated else self.written_key(key)
 
     def with_value(self, value: Any) -> Part:
-        """Return a part with another value at the same place."""
+        """Return a part with a different value at the same location."""
         return Part(self.file, value, self._span, self._value_span, self.name)
 
     def at(self, *keys: str | int) -> Part:
@@ -278,19 +278,19 @@ class Part:
         return min(stated, key=lambda part: part.is_unknown, default=self[keys[0]])
 
     def items(self) -> Iterator[tuple[str, Part]]:
-        """Yield the key and part of each entry of a mapping; nothing for another value."""
+        """Yield each key and part of a mapping, or nothing if this isn't a mapping."""
         if isinstance(self.value, Fields):
             for key in self.value:
                 yield key, self[key]
 
     def values(self) -> Iterator[Part]:
-        """Yield the values of a mapping; nothing for another value."""
+        """Yield a mapping's values, or nothing if this isn't a mapping."""
         if isinstance(self.value, Fields):
             for key in self.value:
                 yield self[key]
 
     def each(self) -> Iterator[Part]:
-        """Yield the items of a list; nothing for another value."""
+        """Yield a list's items, or nothing if this isn't a list."""
         if isinstance(self.value, Items):
             for index in range(len(self.value)):
                 yield self[index]
@@ -302,12 +302,12 @@ class Part:
 
     @property
     def origin(self) -> Origin:
-        """Return the place to mark for this part: its key in a mapping, or itself in a list."""
+        """Return the location to highlight: the key in a mapping, or the value itself in a list."""
         return Origin(self.file, *self._span)
 
     @property
     def value_origin(self) -> Origin:
-        """Return the place of the value itself, and not of its key."""
+        """Return the location of the value rather than its key."""
         return Origin(self.file, *self._value_span)
 
     @property

@@ -11,10 +11,10 @@ from archlint.records import dataclass
 
 @dataclass(slots=True)
 class Resource:
-    """A cloud resource. `type` is Terraform's name for it, where it has one; `address.type` is the source's own.
+    """A cloud resource. `type` is its Terraform type if it has one, and `address.type` is its type in the source.
 
-    `label` is the source's name for it, and `scope` is its template or module. `is_complete` is true for sources that
-    leave out only what is not set, and false for plans, which leave out what is not known yet.
+    `label` is its name in the source, and `scope` is its template or module. `is_complete` is true if the source only
+    omits unset properties. It is false for plans, which also omit values that aren't known yet.
     """
 
     id: str
@@ -29,21 +29,21 @@ class Resource:
     physical: str | None = None
     """Its name in the cloud, where that is known."""
     region: str | None = None
-    """The region of its provider, if the source states it."""
+    """Its provider's region, if the source sets one."""
     stack: str | None = None
-    """The name of its stack of CloudFormation, less the stage, where the files give it."""
+    """Its CloudFormation stack name without the stage, if the files give one."""
     ignored: tuple[str, ...] | None = None
-    """Attributes that a deploy leaves as they are now; None where the source does not say."""
+    """Attributes that a deploy leaves unchanged, or None if the source doesn't say."""
     prevents_destroy: bool | None = None
-    """`prevent_destroy` of Terraform; None where the source does not show it."""
+    """Terraform's `prevent_destroy`, or None if the source doesn't show it."""
     creates_first: bool = False
     """Whether a replacement is made before the old one is deleted."""
     calls: tuple[Origin, ...] = ()
-    """The calls of modules or the nested stacks that lead to it, the outermost first."""
+    """The module calls or nested stacks that lead to it, outermost first."""
     policies: Value | None = None
-    """`DeletionPolicy` and its like, which CloudFormation states next to the properties."""
+    """`DeletionPolicy` and similar attributes, which CloudFormation declares next to the properties."""
     counted_at: Origin | None = None
-    """Of a database cluster and its instances: the literal behind their `count` or `for_each`."""
+    """For a database cluster and its instances, the location of the literal behind `count` or `for_each`."""
 
     @property
     def is_certain(self) -> bool:
@@ -51,11 +51,11 @@ class Resource:
         return self.guess in (None, Guess.STAND_IN)
 
     def get(self, *names: str) -> Value:
-        """Return the first of these properties that is set, in the spelling of Terraform or CloudFormation."""
+        """Return the first of these properties that is set, in either Terraform or CloudFormation spelling."""
         return self.body.get(*names)
 
     def at(self, *names: str) -> Value:
-        """Return the nested block at this path of names. A list on the way means its first item."""
+        """Return the nested block at this path, taking the first item of any list along the way."""
         return self.body.at(*names)
 
     def is_unset(self, *names: str) -> bool:

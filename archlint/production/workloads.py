@@ -112,7 +112,7 @@ class Workload:
 
     @property
     def is_partial(self) -> bool:
-        """Return whether the workload only adds to a base or chart that is elsewhere, which may have more objects."""
+        """Return whether the workload only patches a base or chart stored elsewhere, which may have more objects."""
         spec = self.item.spec
         return spec.is_unknown or (spec.is_mapping and spec.value.is_open)
 
@@ -123,7 +123,7 @@ class Workload:
 
     @property
     def may_listen(self) -> bool:
-        """Return whether a container has a port for more than metrics, is probed on a port, or is not known."""
+        """Return whether any container has a non-metrics port, is probed on a port, or is unknown."""
         probes = (container[key] for container in self.containers for key in ("readinessProbe", "livenessProbe"))
         return (
             not self.shows_all_containers

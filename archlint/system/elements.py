@@ -57,10 +57,10 @@ ATTRIBUTES = {
 
 
 def stated(spec: Any, field: str) -> Any:
-    """Return the value of a dotted field of a model, or None if any step of the field is not stated.
+    """Return the value at a dotted field path in a model, or None if any step isn't set.
 
-    A step into a scalar (`replicas: 6` asked for `replicas.max`) gives None. If the field, or a step before it, is an
-    explicit "none", the result is "none": something that is stated to be absent has no unknown parts.
+    Stepping into a scalar, such as `replicas.max` with `replicas: 6`, returns None. If the field or one of its parents
+    is an explicit "none", the result is "none", because something declared absent has no unknown parts.
     """
     step: _Step | None = _STEPS.get(field) or _parse_field(field)
     while step is not None:
@@ -94,7 +94,7 @@ _STAND_INS = property(attrgetter("fallbacks"), doc="The released name of `fallba
 
 
 class Element:
-    """Anything that has a place in a manifest."""
+    """Anything with a location in a manifest."""
 
     __slots__ = ("name", "path", "spec", "system")
     kind: ClassVar[str] = "element"
@@ -116,12 +116,12 @@ class Element:
 
 
 class Component(Element):
-    """A named part of the system. It can fail, be called, and be lost with a failure domain.
+    """A named part of the system. It can be called, fail, and go down with a failure domain.
 
-    `spec` includes the fields that `settings` state under the technology's own keys; `as_written` does not. `replicas`
-    are the components whose `replica_of` names this one, and `read_replicas` those of them that answer its reads.
-    `hosted` are the logical stores of a server; they are known once its settings are read. `host` is the component
-    whose nodes hold this one: the broker for a topic, otherwise the component itself.
+    - `spec` includes the fields filled in from the technology's own keys in `settings`. `as_written` doesn't.
+    - `replicas` are the components whose `replica_of` names this one. `read_replicas` are those that serve its reads.
+    - `hosted` are a server's logical datastores, which are known once its settings have been read.
+    - `host` is the component whose nodes hold this one: the broker for a topic, otherwise the component itself.
     """
 
     __slots__ = (
@@ -158,7 +158,7 @@ class Component(Element):
 
     @property
     def incoming_calls(self) -> list[Call]:
-        """Return the calls that this component may answer: as target, fallback, or a target's replica or server."""
+        """Return the calls that this component may serve: as target, fallback, or a target's replica or server."""
         return [edge.call for store in (self, *self.hosted) for edge in store.incoming if edge.call is not None]
 
     @property
@@ -167,7 +167,7 @@ class Component(Element):
 
     @property
     def operations(self) -> Mapping[str, OperationSpec]:
-        """Return the kinds of request that the component states, by name. Only a service has any."""
+        """Return the component's declared request types by name. Only services have any."""
         return getattr(self.spec, "operations", None) or {}
 
     @property
@@ -177,14 +177,14 @@ class Component(Element):
 
     @property
     def short_label(self) -> str:
-        """Return the name for a Fix. It differs from `label` only for a drafted queue."""
+        """Return the name to use in a fix. It differs from `label` only for a drafted queue."""
         return self.label
 
 
 class Caller(Component):
-    """A component that makes calls and publishes and consumes messages.
+    """A component that makes calls, and publishes and consumes messages.
 
-    `implied_waits` are the calls that its requests wait for, although the manifest does not write them as calls.
+    `implied_waits` are calls that its requests wait for, but that the manifest doesn't declare as calls.
     """
 
     __slots__ = ("calls", "consumes", "implied_waits", "publishes")
@@ -201,7 +201,7 @@ class Caller(Component):
 class Service(Caller):
     """A component that serves requests.
 
-    `routing` is set for a proxy only. It holds the values of its `settings` that only a network has fields for.
+    `routing` is only set for a proxy. It holds the values from `settings` that correspond to network-only fields.
     """
 
     __slots__ = ("routing",)
@@ -276,7 +276,7 @@ class Topic(Component):
 
 
 class External(Component):
-    """A component that the system needs and that others run."""
+    """A dependency that someone else operates."""
 
     __slots__ = ()
     kind = "external"
@@ -284,9 +284,9 @@ class External(Component):
 
 
 class Network(Component):
-    """A backbone, NAT, balancer, pooler or resolver between components.
+    """A backbone, NAT, load balancer, connection pooler or resolver between components.
 
-    `backends` are those of its `depends_on` to which it sends the requests that are addressed to it.
+    `backends` are the components in its `depends_on` that it forwards its requests to.
     """
 
     __slots__ = ("backends",)
@@ -299,7 +299,7 @@ class Network(Component):
 
     @property
     def only_backend(self) -> Component | None:
-        """Return the backend that gets all its requests; None with several, and for a CDN, which answers some."""
+        """Return the backend that gets every request, or None if there isn't one. A CDN serves some itself."""
         return self.backends[0] if len(self.backends) == 1 and self.spec.kind != "cdn" else None
 
 
@@ -311,7 +311,7 @@ class Outside(Component):
 
 
 class Item(Element):
-    """Something that belongs to a component: a call, a publish, a consume, a dependency."""
+    """An entry in a component's `calls`, `publishes`, `consumes` or `depends_on`."""
 
     __slots__ = ("owner",)
     spec: CallSpec | PublishSpec | ConsumeSpec | DependencySpec
@@ -354,7 +354,7 @@ class Send(Item):
 
     @property
     def in_consumes(self) -> list[Consume]:
-        """Return the consumes of the owner whose topic `made_for` names."""
+        """Return the owner's `consumes` entries whose topic is in `made_for`."""
         if not self.made_for or not isinstance(self.owner, Caller):
             return []
         return [consume for consume in self.owner.consumes if consume.name in self.made_for]
@@ -362,8 +362,8 @@ class Send(Item):
     def share(self, flow: Flow | None = None) -> float:
         """Return the share (0 to 1) of the owner's requests that make this call or publish.
 
-        With a `flow` that enters at the owner, it is the share of that flow's requests. An operation that states no
-        share counts as all requests.
+        Given a `flow` that enters at the owner, it is the share of that flow's requests. An operation that doesn't set
+        a share counts as all requests.
         """
         share = 1.0 if self.spec.share is None else self.spec.share
         if not self.made_for or (flow is not None and {flow.name, flow.spec.operation}.intersection(self.made_for)):
@@ -377,12 +377,14 @@ class Send(Item):
 
 
 class Call(Send):
-    """A call from `caller` to `targets`. Several targets are alternatives, one of which is enough.
+    """A call from `caller` to `targets`. Multiple targets are alternatives, and any one is enough.
 
-    `fallbacks` are the components of its fallbacks, in order, with None for a fallback that needs no component.
-    `fallback` is the first. `follows_request` means that a request makes the call and waits for the answer, so the call
-    has the request's deadline. `timeout_field` is the field that limits one try. `publishes` are the messages that it
-    sends, if it writes to topics.
+    - `fallbacks` lists its fallback components in order, with None for a fallback that needs no component. `fallback`
+      is the first.
+    - `follows_request` means that a request makes the call and waits for the response, so the request's deadline
+      applies.
+    - `timeout_field` is the field that limits one attempt.
+    - `publishes` are the messages it sends, if it writes to topics.
     """
 
     __slots__ = (
@@ -431,9 +433,9 @@ class Call(Send):
 
     @property
     def access(self) -> Literal["read", "write"] | None:
-        """Return whether the call reads or writes, or None if that is unknown.
+        """Return "read" or "write", or None if the access is unknown.
 
-        Without a stated `access`, a call to replicas reads, and a call with `idempotency: none` writes.
+        If `access` isn't set, a call to replicas is a read, and a call with `idempotency: none` is a write.
         """
         spec = self.spec
         if spec.access is not None:
@@ -468,16 +470,19 @@ class Call(Send):
         return target
 
     def reads_from(self, store: Component) -> str | None:
-        """Return which nodes the call asks to answer, as it or else the store states; None if it may write."""
+        """Return the call's `reads_from`, or otherwise the datastore's.
+
+        Returns None for a write, and for a call with unknown access that doesn't set `reads_from`.
+        """
         if self.writes or (self.access is None and self.spec.reads_from is None):
             return None
         source: str | None = self.spec.reads_from or getattr(store.spec, "reads_from", None)
         return source
 
     def served_by(self, target: Component) -> tuple[Component, ...]:
-        """Return the components that answer this call to `target` while nothing has failed.
+        """Return the components that serve this call to `target` in normal operation.
 
-        These are the target, its read replicas that are separate stores, or both.
+        These are the target, its read replicas that are separate datastores, or both.
         """
         source = self.reads_from(target) if target.read_replicas and self.reads else None
         if source == "replicas":
@@ -487,13 +492,13 @@ class Call(Send):
         return (target,)
 
     def skips_primary(self, store: Component) -> bool:
-        """Return whether only replicas answer this call to the store. A store with one node and no copy has none."""
+        """Return whether only replicas serve this call. That is never so for a single node with no read replica."""
         has_replicas = bool(store.read_replicas) or stated(store.spec, "nodes") != 1
         return has_replicas and self.reads_from(store) == "replicas"
 
     @property
     def timeout(self) -> float | None:
-        """Return the seconds after which the caller gives up one try: infinite for `none` or 0, None if not stated."""
+        """Return the timeout for one attempt in seconds: infinite for `none` or 0, and None if it isn't set."""
         seconds = self.spec.timeout if self.timeout_field == "timeout" else given(self.spec.retries).per_try_timeout
         return None if seconds is None else math.inf if seconds == NONE else seconds or math.inf
 
@@ -503,12 +508,12 @@ class Call(Send):
 
     @property
     def total_timeout(self) -> float:
-        """Return the seconds for all tries together: `timeout` if `per_try_timeout` limits each try, else infinite."""
+        """Return the seconds allowed for all attempts: `timeout` if `per_try_timeout` is set, otherwise infinite."""
         return math.inf if self.timeout_field == "timeout" else present(self.spec.timeout) or math.inf
 
     @property
     def is_periodic(self) -> bool:
-        """Return whether the call states its own pace, by `rate` or `every`."""
+        """Return whether the call sets its own frequency with `rate` or `every`."""
         return self.spec.rate is not None or self.spec.every is not None
 
     @property
@@ -524,14 +529,14 @@ class Call(Send):
 
     @property
     def is_awaited(self) -> bool:
-        """Return whether a request or a client waits for the answer."""
+        """Return whether a request or a client waits for the response."""
         if isinstance(self.caller, Client):
             return not self.spec.asynchronous and self.spec.phase == "runtime"
         return self.follows_request
 
     @property
     def has_full_share(self) -> bool:
-        """Return whether no figure says that only some requests make this call."""
+        """Return whether every request makes this call, according to `share` and `per_request`."""
         return self.spec.share == 1 and self.spec.per_request >= 1
 
     @property
@@ -541,7 +546,7 @@ class Call(Send):
 
     @property
     def is_required(self) -> bool:
-        """Return whether the caller waits for an answer and needs one, from the target or from a fallback."""
+        """Return whether the caller waits for a response and needs one, from the target or a fallback."""
         return self.spec.required and not self.spec.asynchronous
 
     @property
@@ -557,8 +562,8 @@ _is_replica = attrgetter("is_replica")
 class Publish(Send):
     """The messages that a component writes to a topic.
 
-    `call` is set if the manifest writes them as a call. Such a publish has the place of that call. It is among the
-    `publishers` of its topic, and not among the `publishes` of its sender, which has the call.
+    `call` is set if the manifest declares them as a call, and the publish then has that call's location. It appears in
+    its topic's `publishers`, but not in its sender's `publishes`, because the sender already lists the call.
     """
 
     __slots__ = ("call", "publisher", "topic")
@@ -575,24 +580,24 @@ class Publish(Send):
 
     @property
     def has_full_share(self) -> bool:
-        """Return whether no figure says that only some requests publish."""
+        """Return whether every request publishes, as far as the declared values show."""
         spec = self.spec
         is_frequent = spec.share in (None, 1) and (spec.per_request is None or spec.per_request >= 1)
         return is_frequent and spec.rate is None and spec.mean is None
 
     @property
     def size_field(self) -> str:
-        """Return the field that states the size of one message."""
+        """Return the name of the field that sets the message size."""
         return "size" if self.call is None else "payload"
 
     @property
     def is_relayed(self) -> bool:
-        """Return whether messages wait in a store, from which a relay sends them (outbox or CDC)."""
+        """Return whether messages are written to a datastore and sent by a relay (outbox or change data capture)."""
         return self.spec.via in ("outbox", "cdc")
 
     @property
     def is_buffered(self) -> bool:
-        """Return whether messages wait, in a store or in the publisher, while the broker is down."""
+        """Return whether messages are buffered in a datastore or the publisher while the broker is down."""
         spec = self.spec
         return self.is_relayed or spec.on_failure == "buffer" or (spec.on_failure is None and is_stated(spec.buffer))
 
@@ -617,7 +622,7 @@ class Publish(Send):
 
     @property
     def is_awaited(self) -> bool:
-        """Return whether a request waits for the answer of the broker."""
+        """Return whether a request waits for the broker's acknowledgement."""
         return self.is_hard and self.spec.acks != NONE
 
 
@@ -687,16 +692,16 @@ def _fallback_steps(fallback: FallbackSpec | None) -> tuple[StandInSpec, ...]:
 
 
 class Dependency:
-    """An edge of the system: `source` needs one of `targets`, because of `item`.
+    """An edge in the system graph: `source` needs one of `targets`, because of `item`.
 
-    `kind` says why: "call", "publish", "consume", "depends_on", "backed_by", "runs_on", "through", "topic" (a topic
-    needs its broker), "lock", "transaction", "projection" and others.
-    `hard` means that the source cannot do its work without a target at run time.
-    `phase` is one of startup, runtime, recovery, deploy, control.
-    `fallback` is the component that takes over if the target is lost. `fallbacks` are all such components, in the order
-    in which they are tried, with None for a fallback that needs no component, such as a cached answer.
-    `call` is the call of this edge. It is None for other kinds, also for the edge to a network that a call passes.
-    `is_timer` means that only a timer makes the call or takes the lock, so no request fails with it.
+    - `kind` is the reason, such as "call", "publish", "consume", "depends_on", "backed_by", "runs_on", "through",
+      "topic" (a topic needs its broker), "lock", "transaction" or "projection".
+    - `hard` means that the source can't work without a target at run time.
+    - `phase` is "startup", "runtime", "recovery", "deploy" or "control".
+    - `fallback` is the component that takes over if the target fails. `fallbacks` lists all of them in the order they
+      are tried, with None for a fallback that needs no component, such as a cached response.
+    - `call` is the edge's call. It is None for other kinds, including the edge to a network that a call passes through.
+    - `is_timer` means that only a timer makes the call or takes the lock, so its failure affects no requests.
     """
 
     __slots__ = ("call", "fallback", "fallbacks", "hard", "is_timer", "item", "kind", "phase", "source", "targets")
@@ -730,12 +735,12 @@ class Dependency:
 
     @property
     def fails_requests(self) -> bool:
-        """Return whether requests to the source fail if none of the targets answers."""
+        """Return whether requests to the source fail if no target responds."""
         return self.hard and not self.is_timer
 
     @property
     def served_by(self) -> tuple[Component, ...]:
-        """Return the components that answer while nothing has failed: the targets, or replicas of them."""
+        """Return the components that serve this edge in normal operation: the targets or their replicas."""
         for target in self.targets:
             if target.read_replicas and (call := self.call) is not None:
                 return tuple(server for target in self.targets for server in call.served_by(target))
@@ -754,7 +759,7 @@ def _elects_timer_runner(lock: Lock, holder: Component) -> bool:
 
 
 class Flow(Element):
-    """A user journey with its objectives. `through` are the networks that requests pass before its `entry`."""
+    """A user journey with its SLOs. `through` lists the networks in front of its `entry`."""
 
     __slots__ = ("entry", "through")
     kind = "flow"
@@ -798,11 +803,12 @@ class Team(Element):
 
 
 class System(Element):
-    """One manifest, linked. Mappings keep the order of the manifest.
+    """A manifest with its references resolved. Mappings are in manifest order.
 
-    `technologies` is the catalogue in which names of technologies are looked up; None means the built-in one.
-    `ordinals` is the cache of `format_route` for this document. `ignores` and `waivers` are empty until it is known
-    what they suppressed. `dead_letter_names` are the references in the `dead_letter` fields of its topics and consumes.
+    - `technologies` is the catalogue used to look up technology names. None means the built-in one.
+    - `ordinals` is the `format_route` cache for this document.
+    - `ignores` and `waivers` are empty until the engine knows what they suppressed.
+    - `dead_letter_names` are the references in the `dead_letter` fields of its topics and `consumes` entries.
     """
 
     __slots__ = (
@@ -878,7 +884,7 @@ class System(Element):
 
     @property
     def is_other(self) -> bool:
-        """Return whether the system is another team's: it takes part in the figures, and is not judged."""
+        """Return whether this is another team's system, which contributes to computed values but isn't checked."""
         return self.document.is_other
 
     def is_only_drafted(self, path: Path) -> bool:

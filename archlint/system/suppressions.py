@@ -27,10 +27,10 @@ class Mistake(NamedTuple):
 
 
 class Ignore(Element):
-    """A comment `# archlint: ignore[...]`. `name` is its text, and `names` are the checks that it ignores.
+    """An `# archlint: ignore[...]` comment. `name` is its text, and `names` are the checks it suppresses.
 
-    `place` is the place of the comment. It acts on `line` (None if nothing follows it), and `path` leads to the value
-    on that line. `unused` are its names that suppressed no finding, although their checks ran.
+    `place` is the comment's location. It applies to `line` (None if nothing follows it), and `path` is the field path
+    of the value on that line. `unused` lists the names that suppressed nothing even though their checks ran.
     """
 
     __slots__ = ("line", "mistakes", "names", "place", "reason", "unused")
@@ -57,11 +57,13 @@ class Ignore(Element):
 
 
 class Waiver(Element):
-    """An entry of `waivers:`. `name` is the check or limit that it waives.
+    """A `waivers` entry. `name` is the check or limit that it waives.
 
-    `missing` are the required fields that it does not state; without them it suppresses nothing. `expired` means that
-    its last day is past. `matches` counts the findings that it matches, suppressed or not. `unused` means that it
-    matched none, although its check ran. `unknown_productions` are those that it names and the system does not have.
+    - `missing` lists the required fields that aren't set. An incomplete waiver suppresses nothing.
+    - `expired` means that its `until` date has passed.
+    - `matches` counts the findings it matches, whether or not it suppresses them.
+    - `unused` means that it matched nothing even though its check ran.
+    - `unknown_productions` lists the production environments that it names but the system doesn't have.
     """
 
     __slots__ = ("expired", "matches", "missing", "mistake", "unknown_productions", "unused")

@@ -47,7 +47,7 @@ class Load:
         self.systems = systems
 
     def requests(self, component: Component) -> Known[float] | Unknown:
-        """Return the component's requests per second at peak: as stated, or else the sum over its callers."""
+        """Return the component's peak requests per second: the declared value, or the sum over its callers."""
         stated_peak = self._stated_peak(component)
         if stated_peak is not None:
             return Known(stated_peak)
@@ -106,11 +106,11 @@ class Load:
         return self.at_least(service), self.requests(service)
 
     def reads(self, store: Component) -> Known[float] | Unknown:
-        """Return the reads per second of a store or cache: stated, or derived from calls that state their access."""
+        """Return a datastore's or cache's peak reads per second: declared, or derived from calls with known access."""
         return self._access(store, "reads")
 
     def writes(self, store: Component) -> Known[float] | Unknown:
-        """Return the writes per second of a store or cache: stated, or derived from calls that state their access."""
+        """Return a datastore's or cache's peak writes per second: declared, or derived from calls with known access."""
         return self._access(store, "writes")
 
     def _access(self, store: Component, part: str) -> Known[float] | Unknown:
@@ -180,7 +180,7 @@ class Load:
         return periodic_rate(publish) is None and self.traffic.per_request(publish) is None
 
     def of_call(self, call: Call) -> Known[float] | Unknown:
-        """Return the first attempts per second of one call at peak, over all replicas of its caller."""
+        """Return the call's peak rate per second across all its caller's replicas, excluding retries."""
         return self._of_item(call)
 
     def of_call_at_least(self, call: Call) -> Known[float] | Unknown:
@@ -198,7 +198,7 @@ class Load:
         return Known(least, "derived") if least else exact
 
     def of_publish(self, publish: Publish) -> Known[float] | Unknown:
-        """Return the messages per second of one publish at peak."""
+        """Return the peak messages per second of a `publishes` entry."""
         if publish.call is not None:
             return part_for_one_target(self.of_call(publish.call), publish.call)
         return self._of_item(publish)
@@ -241,7 +241,7 @@ class Load:
         return self._handled(topic).part("total").derived or Unknown("publishes.rate")
 
     def mean_of(self, component: Component) -> Known[float] | Unknown:
-        """Return the mean requests or messages per second over 30 days: as stated, or the sum over all senders."""
+        """Return the 30-day mean of requests or messages per second: declared, or the sum over all senders."""
         stated_mean = self._stated(component, "load.mean")
         if stated_mean is not None:
             return Known(float(stated_mean))

@@ -31,9 +31,9 @@ UNSHARDED_MODES = frozenset({"replication", "sentinel", "replica-set", "primary-
 
 @dataclass(frozen=True, slots=True)
 class Replication:
-    """The size of a store: the `nodes` of all shards together, and the `copies` of one record.
+    """A datastore's size. `nodes` is the total across all `shards`, and `copies` is the replica count per record.
 
-    `copies_field` is the field from which the number of copies comes.
+    `copies_field` is the field that determines `copies`.
     """
 
     store: Component
@@ -64,12 +64,12 @@ class Replication:
 
     @property
     def voters(self) -> Voters | None:
-        """Return the voters as stated or as the technology implies, or None if nothing shows that any member votes."""
+        """Return the voters, as declared or implied by the technology, or None if no member is known to vote."""
         return voters_of(self.store) or _implied_voters(self)
 
     @property
     def write_quorum(self) -> Known[int] | Unknown:
-        """Return how many copies a write waits for, including the leader's."""
+        """Return how many replicas a write waits for, including the leader."""
         return write_quorum(self.store, self.copies.value) if isinstance(self.copies, Known) else self.copies
 
 

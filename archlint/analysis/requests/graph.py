@@ -126,11 +126,11 @@ class RequestGraph:
         besides: Container[Component] = (),
         follows: Callable[[Dependency], bool] | None = None,
     ) -> dict[Component, Entry]:
-        """Return the components that the entries' requests need, nearest first, each with the first entry that does.
+        """Return the components that the entries depend on, nearest first, each mapped to the first such entry.
 
-        A component as an entry means the requests of all flows to it. `with_timers` adds what periodic calls need.
-        `with_alternatives` adds alternatives of which one is enough. The walk enters no component in `besides`, and
-        takes only the edges that `follows` accepts.
+        Passing a component as an entry covers all flows' requests to it. `with_timers` adds the dependencies of
+        periodic calls. `with_alternatives` adds alternatives where any one is enough. The traversal skips components in
+        `besides`, and only takes edges that `follows` accepts.
         """
         starts, needed = list(entries), self._needed
         needed_for: dict[Component, Entry] = {}
@@ -156,9 +156,10 @@ class RequestGraph:
     def dependants(
         self, components: Iterable[Component], *, with_alternatives: bool = False
     ) -> dict[Component, Component]:
-        """Return the components and all that fail with any one of them, each with the nearest of them that it needs.
+        """Return the given components and everything that fails with any one of them.
 
-        `with_alternatives` adds the components that could use another in its place.
+        Each is mapped to the nearest given component that it depends on. `with_alternatives` adds components that could
+        use an alternative instead.
         """
         causes = {component: component for component in components}
         for needed in (to_visit := list(causes)):
@@ -171,7 +172,10 @@ class RequestGraph:
     def stopped_by(
         self, components: Iterable[Component], follows: Callable[[Dependency], bool] = lambda _: True
     ) -> set[Component]:
-        """Return the components, and all that have no alternative left for some request when these fail together."""
+        """Return the given components and everything that goes down when they fail together.
+
+        A component goes down if any of its requests has no alternative left.
+        """
         stopped = set(components)
         for lost in (to_visit := list(stopped)):
             for edge in _edges_needing(lost):

@@ -40,9 +40,9 @@ class Retries:
         self.systems = systems
 
     def horizon(self, call: Call) -> Derived[float]:
-        """Return the longest time from the call's first try to the end of its last; infinite if nothing ends it.
+        """Return the maximum seconds from the call's first attempt to the end of its last, which may be infinite.
 
-        If a propagated deadline is unknown, the result is the horizon without it: an upper bound.
+        An unknown propagated deadline is ignored, so the result is then an upper bound.
         """
         tries, one_try = attempts(call), try_limit(call)
         cap = self.cap(call)
@@ -117,10 +117,10 @@ class Retries:
         return isinstance(deadline, Known) and deadline.value == math.inf
 
     def key_horizon(self, call: Call) -> Derived[float]:
-        """Return the longest time over which the call can repeat one idempotency key.
+        """Return the maximum seconds over which the call can repeat one idempotency key.
 
-        This is the horizon of the outermost caller that passes on the same key (recognised by its name), plus the
-        redelivery of the messages that make such a caller call. It is unknown if the call states no key.
+        This is the horizon of the outermost caller that passes on the same key (matched by name), plus redeliveries of
+        the messages that trigger such a caller. It is unknown if the call doesn't set a key.
         """
         return self._key_horizons.get(call) or Unknown("idempotency.key")
 
