@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import re
 
-from archlint.engine.findings.answer_line import AnswerLine
-
 _LEADING_VALUE = re.compile(r"`(?P<value>[^`]+)`")
 
 
-def read_answer(route: str, remedy: str) -> AnswerLine:
-    """Return the answer line for a remedy. Text in backticks at its start is the value to type."""
+def value_and_explanation(remedy: str) -> tuple[str, str]:
+    """Return the value to type, which is in backticks at the start, and its explanation. Either may be empty."""
     match = _LEADING_VALUE.match(remedy)
     if match is None:
-        return AnswerLine(route, explanation=remedy)
-    return AnswerLine(route, match["value"], "" if match[0] == remedy else remedy)
+        return "", remedy
+    return match["value"], "" if match[0] == remedy else remedy

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
-from archlint.compat.plain_answers import read_answer
+from archlint.compat.plain_answers import value_and_explanation
+from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.places import place_of_field, route_of
 from archlint.engine.findings.priority import priority
 from archlint.engine.findings.results import Question
@@ -23,7 +24,7 @@ def questions_of_plugins(asked: Iterable[Raised]) -> Iterator[Question]:
     for (code, field), (first, *others) in groups.items():
         finding = first.finding
         route = route_of(finding.at, field)
-        answer = read_answer(route, without_credentials(str(finding.remedy)) or "Set this field:")
+        value, explanation = value_and_explanation(without_credentials(str(finding.remedy)) or "Set this field:")
         yield Question(
             file=finding.at.system.document.name,
             line=place_of_field(finding.at, field).line,
@@ -37,5 +38,5 @@ def questions_of_plugins(asked: Iterable[Raised]) -> Iterator[Question]:
             kind=f"{code} {field}",
             who="person",
             other_paths=tuple(route_of(other.finding.at, field) for other in others),
-            answer_lines=(answer,),
+            answer_lines=(AnswerLine(route, value, explanation),),
         )
