@@ -50,9 +50,13 @@ def amount(value: float) -> int | str:
 
 
 def money(usd: float) -> str:
-    """Return an amount as text in USD, rounded to three digits, and at least 1 USD."""
+    return f"{money_figure(usd)} USD"
+
+
+def money_figure(usd: float) -> str:
+    """Format an amount without its currency, rounded to three digits, and at least 1."""
     # The assumptions support only two of the digits, and nothing is free.
-    return f"{max(1.0, float(f'{usd:.3g}')):,.0f} USD"
+    return f"{max(1.0, float(f'{usd:.3g}')):,.0f}"
 
 
 def format_availability(availability: float) -> str:

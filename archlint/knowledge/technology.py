@@ -276,6 +276,11 @@ class Signal(NamedTuple):
     optional: bool = False
     needs: Need | None = None
 
+    @property
+    def is_status(self) -> bool:
+        """Return whether the query gives 1 or 0. A technology file marks this as `shows: whether ...`."""
+        return self.shows.startswith("whether ")
+
 
 class Fit(NamedTuple):
     """Where a command may be printed.
@@ -302,6 +307,11 @@ class Action(NamedTuple):
     when: str = ""
     target: str = ""
     fit: Fit = Fit()
+
+    @property
+    def needs_no_undo(self) -> bool:
+        """Return whether the technology file has `undo: not needed`, with or without a reason after it."""
+        return self.undo.startswith("not needed")
 
 
 class Command(NamedTuple):

@@ -13,7 +13,7 @@ from archlint.analysis.primitives.cold_caches import cold_reads
 from archlint.analysis.requests.paths import Entry
 from archlint.manifest.formatting import rounded_down
 from archlint.plugin import show
-from archlint.queries.recovery.step import Step
+from archlint.queries.recovery.step import NO_COST, Step
 from archlint.queries.slot_advice import slot_advice
 from archlint.queries.trials import OverrideTrials
 from archlint.system.elements import Component, given
@@ -59,7 +59,7 @@ def contact_of(component: Component, owner: str | None) -> str:
 def step_text(component: Component, step: Step, trials: OverrideTrials | None) -> str:
     """Return a recovery step with its component, its cost and any finding that forbids it."""
     sentences = [f"'{component.label}': {step.do}"]
-    if step.cost != "none":
+    if step.cost != NO_COST:
         sentences.append(f"Trade-off: {step.cost}")
     # The objection to a rollback only applies while the service still works.
     if step.kind == "failover" and trials is not None:

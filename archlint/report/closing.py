@@ -122,11 +122,11 @@ def severity_counts(summary: Summary, color: bool = False) -> str:
     )
 
 
-def counts_line(summary: Summary, color: bool = False) -> str:
+def counts_line(summary: Summary, color: bool = False, *, reason_label: str = "no verdict: ") -> str:
     """Return the numbers of findings, files and components, or why there is no verdict."""
     findings = severity_counts(summary, color)
     if summary.no_verdict:
-        return f"{findings}{'; ' if findings else ''}no verdict: {summary.no_verdict}"
+        return f"{findings}{'; ' if findings else ''}{reason_label}{summary.no_verdict}"
     files = counted(summary.files, "file")
     if summary.read_share < 1 and not findings:
         files = f"what could be read: {files}"

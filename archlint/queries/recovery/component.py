@@ -14,11 +14,11 @@ from archlint.plugin import show
 from archlint.queries.commands import Commands
 from archlint.queries.recovery.data import data_steps, must_keep_data
 from archlint.queries.recovery.failover import failover_steps, lost_controller_steps, prefers_failover
-from archlint.queries.recovery.step import LOGS, NOT_NEEDED, ON_CALL, Step, with_command
+from archlint.queries.recovery.step import LOGS, NO_COST, NOT_NEEDED, ON_CALL, Step, with_command
 from archlint.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Job, Network, Service, stated
 
-REMOVE_INSTANCES = Step("remove its failing instances from the load balancer", "", "none", "add them back", ON_CALL)
+REMOVE_INSTANCES = Step("remove its failing instances from the load balancer", "", NO_COST, "add them back", ON_CALL)
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,7 +102,7 @@ def _platform_steps(component: Component, commands: Commands, owner: str) -> Ite
         has_no_cronjob = commands.platform == "kubernetes" and not (component.spec.every or component.spec.at)
         yield step if has_no_cronjob else with_command(commands, step, "run")
     else:
-        step = Step("if an instance hangs or crashes, check its logs", "", "none", NOT_NEEDED, ON_CALL, known=True)
+        step = Step("if an instance hangs or crashes, check its logs", "", NO_COST, NOT_NEEDED, ON_CALL, known=True)
         yield with_command(commands, replace(step, kind=LOGS), "logs")
         yield from _restart_step(component, commands, owner)
         if commands.platform == "hosted":
@@ -113,7 +113,7 @@ def provider_step(component: Component) -> Step:
     technology = known_technology(runner_of(component))
     provider = stated(component.spec, "provider") or (technology.name if technology else "provider's")
     do = f"if it is failing or slow, check the {provider} status page, then open a ticket"
-    return Step(do, "", "none", NOT_NEEDED, ON_CALL, known=True)
+    return Step(do, "", NO_COST, NOT_NEEDED, ON_CALL, known=True)
 
 
 def _restart_step(component: Component, commands: Commands, owner: str) -> Iterator[Step]:
@@ -153,4 +153,4 @@ def _full_restart_step(component: Component, owner: str) -> Iterator[Step]:
         yield Step(do, "", "it may start empty, because its disk isn't persistent", NOT_NEEDED, owner, known=True)
     else:
         disks = ", keeping their disks" if must_keep_data(component) else ""
-        yield Step(do + disks, "", "none", NOT_NEEDED, owner, known=True)
+        yield Step(do + disks, "", NO_COST, NOT_NEEDED, owner, known=True)

@@ -11,7 +11,7 @@ from archlint.analysis.replication.recovery import restore_time
 from archlint.phrases import listed_names
 from archlint.plugin import show
 from archlint.queries.commands import Commands
-from archlint.queries.recovery.step import NOT_NEEDED, ON_CALL, Step, with_command
+from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, Step, with_command
 from archlint.records import replace
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, stated
 
@@ -36,7 +36,7 @@ def must_keep_data(component: Component) -> bool:
 def relocation_step(component: Component, place: str, owner: str, *, has_nodes_left: bool) -> Step:
     """Return the step to run a component outside the lost zones or hosts that `place` names."""
     if not must_keep_data(component):
-        cost = "it starts empty" if isinstance(component, Cache) else "none"
+        cost = "it starts empty" if isinstance(component, Cache) else NO_COST
         return Step(f"start it outside {place}", "", cost, NOT_NEEDED, ON_CALL)
     fence = "keep its nodes there stopped" if offers(component, "shell") else "stop all writers"
     if has_nodes_left:

@@ -17,7 +17,7 @@ from archlint.knowledge.behaviours import BehaviourName
 from archlint.phrases import listed_names
 from archlint.plugin import show
 from archlint.queries.commands import Commands, fails_over_elsewhere
-from archlint.queries.recovery.step import NOT_NEEDED, ON_CALL, Step, with_command
+from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, Step, with_command
 from archlint.records import replace
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, Network, Service, stated
 
@@ -107,7 +107,7 @@ def manual_failover_steps(component: Component, commands: Commands, analyses: An
         yield replace(promote, needs="the standby in `nodes`")
     else:
         do = "if its primary is lost, find the most up-to-date standby"
-        compare = with_command(commands, Step(do, "", "none", NOT_NEEDED, ON_CALL, known=True), "position")
+        compare = with_command(commands, Step(do, "", NO_COST, NOT_NEEDED, ON_CALL, known=True), "position")
         if compare.command:
             yield compare
         yield with_command(commands, promote, "failover")

@@ -23,7 +23,7 @@ from archlint.queries.recovery.component import (
 )
 from archlint.queries.recovery.data import relocation_step
 from archlint.queries.recovery.failover import can_promote_any_node, declares_failover, manual_failover_steps, wait_step
-from archlint.queries.recovery.step import LOGS, NOT_NEEDED, ON_CALL, Step
+from archlint.queries.recovery.step import LOGS, NO_COST, NOT_NEEDED, ON_CALL, Step
 from archlint.system.elements import Cache, Component, Job, Outside, Service
 
 
@@ -78,7 +78,7 @@ def _has_lost_its_controller(component: Component, end: Cascade) -> bool:
 def _steps_for(component: Component, event: Event | None, analyses: Analyses, end: Cascade) -> list[Step]:
     """Return the steps of one component that fit the way in which it failed."""
     if not has_runbook(component):
-        return [Step("escalate to the team that runs it", "", "none", NOT_NEEDED, ON_CALL)]
+        return [Step("escalate to the team that runs it", "", NO_COST, NOT_NEEDED, ON_CALL)]
     commands = Commands(component, analyses.knowledge)
     if event is not None and event.automatic:
         return [wait_step(component, commands)]

@@ -6,6 +6,7 @@ from archlint.knowledge.technology import StepName
 from archlint.queries.commands import Commands
 from archlint.records import dataclass, replace
 
+NO_COST = "none"
 NOT_NEEDED = "not needed"
 ON_CALL = "whoever is on call"
 LOGS = "logs"
@@ -33,6 +34,20 @@ class Step:
     is_first: bool = False
     is_forbidden: bool = False
     afterwards: str = ""
+    _needs_no_undo: bool = False
+
+    def without_placeholders(self) -> Step:
+        """Return the step with "" for each detail that doesn't apply to it."""
+        return replace(
+            self,
+            target=_unless_placeholder(self.target),
+            cost=_unless_placeholder(self.cost),
+            undo="" if self._needs_no_undo else _unless_placeholder(self.undo),
+        )
+
+
+def _unless_placeholder(detail: str) -> str:
+    return "" if detail in (NO_COST, NOT_NEEDED) else detail
 
 
 def with_command(commands: Commands, step: Step, name: StepName, *, count: int = 0, current: int = 0) -> Step:

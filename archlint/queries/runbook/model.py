@@ -40,6 +40,20 @@ class Look:
     measured: str = ""
     is_optional: bool = False
     title: str = ""
+    _unit: str = ""
+    _is_status: bool = False
+
+    @property
+    def is_status(self) -> bool:
+        """Return whether the query gives 1 if the component is healthy, and 0 if not."""
+        return self._is_status
+
+    @property
+    def is_rule_of_thumb(self) -> bool:
+        """Return whether the limit is a typical value, rather than the manifest's or a test for any or none."""
+        counts_things = self._unit in ("", "/s")
+        means_any_or_none = counts_things and self.limit == (0 if self.is_above else 1)
+        return self.known and not means_any_or_none
 
 
 @dataclass(frozen=True, slots=True)

@@ -32,7 +32,7 @@ def looks(series: Series, known: Technology | None, analyses: Analyses) -> tuple
     signals = list(_signal_looks(series, known)) if known else []
     if answers := series.answers():  # its alert does not depend on a place among the three
         look = _without_alert(_look(ANSWERS, answers, "below 1", 1, is_above=False))
-        look = replace(look, query=series.node_states())
+        look = replace(look, query=series.node_states(), _is_status=True)
         signals.append(_as_optional(look) if signals else look)
     served = [] if platform in ("lambda", "provider") else list(_request_looks(series, analyses))
     waiting = [look for consume in _consumes(component) for look in _lag_looks(consume, series, analyses)]
@@ -103,7 +103,9 @@ def _signal_look(signal: Signal, series: Series, known: Technology) -> Look | No
     wrong = f"{word} {show(figure, signal.unit)}{why}"
     look = _look(signal.shows, series.watched(signal.query), wrong, figure, known=not why, is_above=word == "above")
     may_have_no_copy = signal.of == "rpo" and stated(series.component.spec, "nodes") is None
-    look = replace(look, is_optional=signal.optional or may_have_no_copy)
+    look = replace(
+        look, is_optional=signal.optional or may_have_no_copy, _unit=signal.unit, _is_status=signal.is_status
+    )
     return _without_alert(look) if series.component.kind in signal.normal_in else look
 
 

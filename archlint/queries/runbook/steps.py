@@ -11,7 +11,7 @@ from archlint.queries.commands import Commands
 from archlint.queries.impact import Impact
 from archlint.queries.recovery.component import pause_steps, recovery_of, switch_steps
 from archlint.queries.recovery.failover import declares_failover
-from archlint.queries.recovery.step import NOT_NEEDED, ON_CALL, Step, with_command
+from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, Step, with_command
 from archlint.records import replace
 from archlint.system.elements import NONE, Component, stated
 
@@ -24,9 +24,8 @@ def steps(component: Component, analyses: Analyses, count: int | None, lost: Imp
     cheap_first = [*containment, *recovery.rollback]
     for action in commands.actions():
         do = f"if {action.when}, {action.do}" if action.when else action.do
-        cheap_first.append(
-            Step(do, action.command, action.cost, action.undo, ON_CALL, known=True, target=action.target)
-        )
+        step = Step(do, action.command, action.cost, action.undo, ON_CALL, known=True, target=action.target)
+        cheap_first.append(replace(step, _needs_no_undo=action.needs_no_undo))
     if count is not None:
         cheap_first.append(_scale_up_step(component, commands, count))
     cheap_first += [*recovery.platform, *recovery.failover, *recovery.without_controller, *recovery.full_restart]
@@ -40,7 +39,7 @@ def _containment_steps(component: Component, lost: Impact) -> Iterator[Step]:
     for step in pause_steps(lost.messages, [component.label]):
         yield replace(step, do=f"if it is down, {step.do}")
     if lost.failed and not declares_failover(component):  # else its failover comes first
-        yield from (Step(f"if it is down, {advice}", "", "none", NOT_NEEDED, ON_CALL) for advice in lost.containment)
+        yield from (Step(f"if it is down, {advice}", "", NO_COST, NOT_NEEDED, ON_CALL) for advice in lost.containment)
 
 
 def _redrive_steps(lost: Impact) -> Iterator[Step]:

@@ -3,62 +3,120 @@
 from __future__ import annotations
 
 import math
+from enum import Enum
 
 from archlint.analysis.formulas.thresholds import exceeds
+from archlint.records import dataclass, replace
+
+_MAX_DECIMALS = 14
+
+
+class Bound(Enum):
+    """How an availability relates to the percentage that is shown for it."""
+
+    OVER = "over"
+    UNDER = "under"
+    JUST_UNDER = "just under"
+    AT_LEAST = "at least"
+    AT_MOST = "at most"
+
+
+@dataclass(frozen=True, slots=True)
+class RoundedAvailability:
+    """An availability as reports show it: a percentage, a bound, or a range from `percent` to `up_to`."""
+
+    percent: float
+    bound: Bound | None = None
+    up_to: float | None = None
+
+    @property
+    def text(self) -> str:
+        figure = _format_percent(self.percent)
+        if self.up_to is not None:
+            return f"{figure} to {_format_percent(self.up_to)}"
+        return figure if self.bound is None else f"{self.bound.value} {figure}"
+
+    def ignoring_near_miss(self) -> RoundedAvailability:
+        """Return the same figure without the mark that it falls just short of its target."""
+        return replace(self, bound=None) if self.bound is Bound.JUST_UNDER else self
 
 
 def nines(value: float) -> str:
     """Format an availability with two digits of its distance from 100%: 99.95%, 99.9987%."""
-    unavailability = 1 - value
-    if unavailability <= 1e-12:
-        return "100%"
-    digits = max(0, 1 - math.floor(math.log10(unavailability)) - 2)
-    return f"{100 * value:.{digits}f}".rstrip("0").rstrip(".") + "%" if digits else f"{100 * value:.0f}%"
+    return _format_percent(_rounded_percent(value))
 
 
 def chance_text(chance: float) -> str:
     return "over 99%" if chance > 0.995 else f"{100 * chance:.0f}%"
 
 
-def format_interval(ends: tuple[float, float], target: float | None) -> str:
-    """Return an interval of availability in words, such as "99.9% to 99.95%"."""
-    low, high = (format_near_target(end, target) for end in ends)
-    if not ends[0] and target is not None and _rounds_up_to(ends[1], target):
-        return f"under {nines(target)}"
-    if not ends[0]:
-        return f"at most {nines(ends[1]) if high.startswith('over') else high}"
-    if low == high or low.startswith("over"):
+def round_interval(ends: tuple[float, float], target: float | None) -> RoundedAvailability:
+    """Round an interval of availability to a range, or to one figure if the other end adds nothing."""
+    lowest, highest = ends
+    if not lowest:
+        return _round_upper_bound(highest, target)
+    low = round_near_target(lowest, target)
+    high = round_near_target(highest, target)
+    if low == high or low.bound is Bound.OVER:
         return low
-    if "just under" in low + high:  # only a figure can be the end of a range
-        low, high = (_format_figure_below(end, text) for end, text in zip(ends, (low, high), strict=True))
-    return f"at least {low}" if high.startswith(("over", "100%")) else f"{low} to {high}"
+    start = _range_end(lowest, low)
+    if high.bound is Bound.OVER or high == RoundedAvailability(100):
+        return RoundedAvailability(start, Bound.AT_LEAST)
+    return RoundedAvailability(start, up_to=_range_end(highest, high))
 
 
-def format_near_target(value: float, target: float | None) -> str:
-    """Format an availability with one digit more than the target, or more if needed to tell them apart."""
-    exact, goal = nines(value), nines(target or 0.999)
+def round_near_target(value: float, target: float | None) -> RoundedAvailability:
+    """Round an availability to one digit more than the target, or more if needed to tell them apart."""
+    exact = _rounded_percent(value)
+    goal = _rounded_percent(target or 0.999)
     # Assumed failure rates do not support more digits.
     for digits in range(max(2, _count_decimals(goal) + 1), _count_decimals(exact)):
-        text = f"{100 * value:.{digits}f}".rstrip("0").rstrip(".") + "%"
-        if text != goal:
-            return f"over 99.{'9' * digits}%" if text == "100%" else text
-    return f"just under {goal}" if target is not None and _rounds_up_to(value, target) else exact
+        percent = round(100 * value, digits)
+        if percent == goal:
+            continue
+        if percent == 100:
+            return RoundedAvailability(round(100 - 10**-digits, digits), Bound.OVER)
+        return RoundedAvailability(percent)
+    return RoundedAvailability(exact, Bound.JUST_UNDER if _rounds_up_to(value, target) else None)
 
 
-def _rounds_up_to(value: float, target: float) -> bool:
-    return nines(value) == nines(target) and exceeds(1 - value, 1 - target)
+def _round_upper_bound(value: float, target: float | None) -> RoundedAvailability:
+    if _rounds_up_to(value, target):
+        return RoundedAvailability(_rounded_percent(value), Bound.UNDER)
+    rounded = round_near_target(value, target)
+    percent = _rounded_percent(value) if rounded.bound is Bound.OVER else rounded.percent
+    return RoundedAvailability(percent, Bound.AT_MOST)
 
 
-def _format_figure_below(value: float, text: str) -> str:
-    """Return the text of an availability, with a figure that is rounded down in place of "just under 99.9%"."""
-    if not text.startswith("just under"):
-        return text
-    digits = _count_decimals(text) + 3
-    return f"{math.floor(value * 10 ** (digits + 2)) / 10**digits:.{digits}f}".rstrip("0") + "%"
+def _rounds_up_to(value: float, target: float | None) -> bool:
+    if target is None:
+        return False
+    return _rounded_percent(value) == _rounded_percent(target) and exceeds(1 - value, 1 - target)
 
 
-def _count_decimals(percentage: str) -> int:
-    return len(percentage.removesuffix("%").partition(".")[2])
+def _range_end(value: float, rounded: RoundedAvailability) -> float:
+    """Return the percentage for one end of a range. A near miss gets more digits and is rounded down."""
+    if rounded.bound is not Bound.JUST_UNDER:
+        return rounded.percent
+    scale = 10.0 ** (_count_decimals(rounded.percent) + 3)
+    return math.floor(value * (100 * scale)) / scale
+
+
+def _rounded_percent(value: float) -> float:
+    """Return an availability in percent, rounded to two digits of its distance from 100%."""
+    unavailability = 1 - value
+    if unavailability <= 1e-12:
+        return 100.0
+    digits = max(0, -math.floor(math.log10(unavailability)) - 1)
+    return round(100 * value, digits)
+
+
+def _count_decimals(percent: float) -> int:
+    return next((digits for digits in range(_MAX_DECIMALS) if round(percent, digits) == percent), _MAX_DECIMALS)
+
+
+def _format_percent(percent: float) -> str:
+    return f"{percent:.{_count_decimals(percent)}f}%"
 
 
 def round_up_availability(value: float) -> float:

@@ -7,7 +7,14 @@ from collections.abc import Iterable, Iterator, Sequence
 from archlint.decision.answer import Design, Proposal
 from archlint.decision.hot_keys import BusiestKey
 from archlint.decision.practices import ToBuild
-from archlint.decision.quantities import exact_share, format_availability, money, rounded_duration, two_digits
+from archlint.decision.quantities import (
+    exact_share,
+    format_availability,
+    money,
+    money_figure,
+    rounded_duration,
+    two_digits,
+)
 from archlint.decision.storage import OPERATOR_COST
 from archlint.decision.validation import Verdict
 from archlint.phrases import counted, listed, listed_fields
@@ -94,7 +101,7 @@ def _bottleneck_notes(design: Design) -> Iterator[str]:
 
 def _cost_notes(design: Design, proposal: Proposal) -> Iterator[str]:
     """Yield the bill, what it omits, and how the staff cost is estimated."""
-    bill = ", ".join(f"{charge.part} {money(charge.cost).removesuffix(' USD')}" for charge in design.bill)
+    bill = ", ".join(f"{charge.part} {money_figure(charge.cost)}" for charge in design.bill)
     yield f"USD/month: {bill or 'less than 1'}."
     egress = [f"internet egress (up to {money(design.egress or 0)})"] if (design.egress or 0) >= 1 else []
     yield f"Not included: {', '.join((*design.unpriced, *egress, *_NEVER_PRICED))}."

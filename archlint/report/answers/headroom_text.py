@@ -108,7 +108,7 @@ def _first_limit_text(headroom: Headroom) -> str:
     if first.at <= 1:
         return f"Saturated at today's peak load{zone}: {resources}"
     label = "First bottleneck" if headroom.is_complete else "First known bottleneck"
-    return f"{label}{zone}: {resources}, at {multiple.replace('<', 'under ')} peak load"
+    return f"{label}{zone}: {resources}, at {full_at_text(first, below='under ')} peak load"
 
 
 def _while_up(wall: CapacityLimit, headroom: Headroom) -> str:
@@ -239,12 +239,12 @@ def _is_nonlinear(wall: CapacityLimit) -> bool:
     return not math.isclose(wall.used * wall.at, 1, rel_tol=0.05)
 
 
-def full_at_text(wall: CapacityLimit) -> str:
+def full_at_text(wall: CapacityLimit, *, below: str = "<") -> str:
     """Return the multiple of today's peak at which a limit is reached, such as "2.5x", or "exceeded" at any load."""
     if not wall.by_load:
         return "exceeded"
     # Replicas are added before the old ones are full, so a resource that they fill is full earlier.
-    return ("<" if wall.by_replicas and wall.at > 1 else "") + format_multiple(wall.at)
+    return (below if wall.by_replicas and wall.at > 1 else "") + format_multiple(wall.at)
 
 
 def usage_text(wall: CapacityLimit, percent_width: int = 0) -> str:

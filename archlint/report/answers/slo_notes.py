@@ -9,7 +9,7 @@ from archlint.analysis.peak_overloads import PeakOverload
 from archlint.phrases import counted, listed, listed_fields, listed_names
 from archlint.plugin import show
 from archlint.queries.slo import Promised
-from archlint.report.answers.availability import format_near_target, nines, round_up_availability
+from archlint.report.answers.availability import Bound, nines, round_near_target, round_up_availability
 from archlint.report.answers.slo_results import (
     has_unknown_parts,
     is_uncertain_only_by_risks,
@@ -138,9 +138,9 @@ def _sla_notes(flow: Promised) -> Iterator[str]:
 
 def _common_cause_notes(flow: Promised) -> Iterator[str]:
     """Yield the availability with correlated failures, if they change it."""
-    value = format_near_target(flow.with_common_causes, flow.availability)
+    value = round_near_target(flow.with_common_causes, flow.availability)
     misses = ", which misses the SLO" if flow.met and flow.with_common_causes < (flow.availability or 0) else ""
-    if value == format_near_target(flow.expected[1], flow.availability) or value.startswith("over"):
+    if value == round_near_target(flow.expected[1], flow.availability) or value.bound is Bound.OVER:
         return
     bound = " at best" if has_unknown_parts(flow) else ""
-    yield f"If 1 in 10 failures hits all replicas at once, availability is {value}{bound}{misses}"
+    yield f"If 1 in 10 failures hits all replicas at once, availability is {value.text}{bound}{misses}"

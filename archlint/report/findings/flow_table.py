@@ -2,20 +2,40 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.records import replace
-from archlint.report.answers.availability import nines
-from archlint.report.answers.slo_results import at_slas_text, expected_text, windows_met_text
+from archlint.records import dataclass, replace
+from archlint.report.answers.availability import RoundedAvailability, nines
+from archlint.report.answers.slo_results import rounded_at_slas, rounded_estimate, windows_met_text
 
 if TYPE_CHECKING:
     from archlint.queries.changes import FlowChange, FlowSummary
     from archlint.queries.walls import CapacityLimit
 
 FLOWS = 20
-_ARROW = " → "
-_NOT_STATED = "not set"
+
+
+@dataclass(frozen=True, slots=True)
+class _Column:
+    """A column of figures. `blank` stands for a figure that only the other side of the change has."""
+
+    head: str
+    describe: Callable[[FlowSummary], RoundedAvailability | str]
+    blank: str = "not set"
+    is_shown_unchanged: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class _Cell:
+    text: str = ""
+    is_changed: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class _Row:
+    flow: str
+    cells: Mapping[_Column, _Cell]
 
 
 def flow_table(changes: Sequence[FlowChange]) -> list[tuple[str, ...]]:
@@ -24,63 +44,74 @@ def flow_table(changes: Sequence[FlowChange]) -> list[tuple[str, ...]]:
     An unchanged figure is shown once. Besides the objective and the availability, a column needs a changed figure.
     """
     rows = [_row(change, has_cost=len(changes) > 1) for change in changes]
-    rows = [row for row in rows if any(_ARROW in cell for cell in row[1:])]
-    if not rows:
+    changed = [row for row in rows if any(cell.is_changed for cell in row.cells.values())]
+    if not changed:
         return []
-    heads = ("Flow", *_COLUMNS)
-    shown = [index for index, head in enumerate(heads) if _says_something(head, [row[index] for row in rows[:FLOWS]])]
-    table = [tuple(row[index] for index in shown) for row in (heads, *rows[:FLOWS])]
-    more = [(f"and {len(rows) - FLOWS} more", *[""] * (len(shown) - 1))] if len(rows) > FLOWS else []
-    return table + more
+    shown = changed[:FLOWS]
+    columns = [column for column in _COLUMNS if _says_something(column, shown)]
+    table = [("Flow", *(column.head for column in columns))]
+    table += [(row.flow, *(row.cells[column].text for column in columns)) for row in shown]
+    if len(changed) > FLOWS:
+        table.append((f"and {len(changed) - FLOWS} more", *[""] * len(columns)))
+    return table
 
 
-def _says_something(head: str, cells: list[str]) -> bool:
-    if head in ("Flow", "SLO", "Availability", "At provider SLAs"):
-        return any(cells)
-    return any(_ARROW in cell for cell in cells)
+def _says_something(column: _Column, rows: Sequence[_Row]) -> bool:
+    if column.is_shown_unchanged:
+        return any(row.cells[column].text for row in rows)
+    return any(row.cells[column].is_changed for row in rows)
 
 
-def _row(change: FlowChange, *, has_cost: bool) -> tuple[str, ...]:
-    cells = {describe: _cell(change, describe) for describe in _COLUMNS.values()}
+def _row(change: FlowChange, *, has_cost: bool) -> _Row:
+    cells = {column: _cell(change, column) for column in _COLUMNS}
     if not has_cost:  # the line on the system's cost says it for its only flow
-        cells[_cost_cell] = ""
+        cells[_COST] = _Cell()
     if change.after is not None and change.after.promised.met is False:
-        cells[_objective_cell] += " (missed)"
-    return change.flow, *cells.values()
+        cells[_SLO] = replace(cells[_SLO], text=f"{cells[_SLO].text} (missed)")
+    return _Row(change.flow, cells)
 
 
-def _cell(change: FlowChange, describe: Callable[[FlowSummary], str]) -> str:
+def _cell(change: FlowChange, column: _Column) -> _Cell:
     """Return a figure as "before → after", or once if it stays."""
-    before, after = ("none" if side is None else describe(side) for side in (change.before, change.after))
-    if {before, after} <= {"", "none"}:
-        return ""
-    if before == after or _is_only_worded_otherwise(change, describe):
-        return after
-    missing = _BLANKS.get(describe, _NOT_STATED)
-    return f"{before or missing}{_ARROW}{after or missing}"
+    before, after = (None if side is None else column.describe(side) for side in (change.before, change.after))
+    if not before and not after:
+        return _Cell()
+    if before == after or _differs_only_by_slo(change, column):
+        return _Cell(_figure_text(after))
+    text = " → ".join(_figure_text(figure) or column.blank for figure in (before, after))
+    return _Cell(text, is_changed=True)
 
 
-def _is_only_worded_otherwise(change: FlowChange, describe: Callable[[FlowSummary], str]) -> bool:
-    """Return whether both availabilities are the same figure. Their words depend on the objective."""
-    if describe not in (_availability_cell, _at_slas_cell) or change.before is None or change.after is None:
+def _figure_text(figure: RoundedAvailability | str | None) -> str:
+    if figure is None:  # the flow was added or removed
+        return "none"
+    return figure.text if isinstance(figure, RoundedAvailability) else figure
+
+
+def _differs_only_by_slo(change: FlowChange, column: _Column) -> bool:
+    """Return whether both availabilities are the same figure when they are rounded for the same SLO."""
+    if column not in (_AVAILABILITY, _AT_SLAS) or change.before is None or change.after is None:
         return False
-    sides = (change.before, change.after)
-    # Against the same objective, and without "just under", which only says on which side of that a figure lies.
-    objective = change.after.promised.availability
-    texts = {describe(replace(side, promised=replace(side.promised, availability=objective))) for side in sides}
-    return len({text.replace("just under ", "") for text in texts}) == 1
+    with_new_slo = replace(change.before.promised, availability=change.after.promised.availability)
+    before = column.describe(replace(change.before, promised=with_new_slo))
+    after = column.describe(change.after)
+    if isinstance(before, RoundedAvailability) and isinstance(after, RoundedAvailability):
+        return before.ignoring_near_miss() == after.ignoring_near_miss()
+    return before == after
 
 
 def _objective_cell(flow: FlowSummary) -> str:
     return "" if flow.promised.availability is None else nines(flow.promised.availability)
 
 
-def _availability_cell(flow: FlowSummary) -> str:
-    return _failure_text(flow) or expected_text(flow.promised)
+def _availability_cell(flow: FlowSummary) -> RoundedAvailability | str:
+    return _failure_text(flow) or rounded_estimate(flow.promised)
 
 
-def _at_slas_cell(flow: FlowSummary) -> str:
-    return "" if _failure_text(flow) else at_slas_text(flow.promised)
+def _at_slas_cell(flow: FlowSummary) -> RoundedAvailability | str:
+    if _failure_text(flow):
+        return ""
+    return rounded_at_slas(flow.promised) or ""
 
 
 def _chance_cell(flow: FlowSummary) -> str:
@@ -115,12 +146,10 @@ def _cost_cell(flow: FlowSummary) -> str:
     return f"{'at least ' if flow.cost.without else ''}{flow.cost.month:,.0f}"
 
 
-_BLANKS: dict[object, str] = {_at_slas_cell: "n/a", _chance_cell: "unknown", _cost_cell: "unknown"}
-_COLUMNS: dict[str, Callable[[FlowSummary], str]] = {
-    "SLO": _objective_cell,
-    "Availability": _availability_cell,
-    "At provider SLAs": _at_slas_cell,
-    "Chance of meeting SLO": _chance_cell,
-    "Max load (x peak)": _first_limit_cell,
-    "USD/month": _cost_cell,
-}
+_SLO = _Column("SLO", _objective_cell, is_shown_unchanged=True)
+_AVAILABILITY = _Column("Availability", _availability_cell, is_shown_unchanged=True)
+_AT_SLAS = _Column("At provider SLAs", _at_slas_cell, blank="n/a", is_shown_unchanged=True)
+_CHANCE = _Column("Chance of meeting SLO", _chance_cell, blank="unknown")
+_MAX_LOAD = _Column("Max load (x peak)", _first_limit_cell)
+_COST = _Column("USD/month", _cost_cell, blank="unknown")
+_COLUMNS = (_SLO, _AVAILABILITY, _AT_SLAS, _CHANCE, _MAX_LOAD, _COST)

@@ -11,6 +11,7 @@ import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict
+from typing import Any
 
 from archlint.phrases import listed
 from archlint.queries.monitoring.rules import RuleGroup
@@ -175,10 +176,14 @@ def _pages_by_sign(signs: Mapping[RunbookPage, Sequence[str]]) -> dict[str, list
 
 def _as_data(page: RunbookPage) -> dict[str, object]:
     """Return a page for JSON, which identifies a diagnostic query by `shows` alone."""
-    data = asdict(page)
+    data = asdict(page, dict_factory=_public_fields)
     for look in data["looks"]:
         del look["title"]
     return data
+
+
+def _public_fields(fields: Iterable[tuple[str, Any]]) -> dict[str, Any]:
+    return {name: value for name, value in fields if not name.startswith("_")}
 
 
 def as_json(pages: Sequence[RunbookPage], today: datetime.date) -> str:

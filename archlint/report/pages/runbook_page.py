@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Sequence
 
-from archlint.queries.recovery.step import LOGS, NOT_NEEDED, ON_CALL, Step
+from archlint.queries.recovery.step import LOGS, ON_CALL, Step
 from archlint.queries.runbook.advice import NO_HASTE
 from archlint.queries.runbook.model import Line, Look, RunbookPage
 from archlint.records import replace
@@ -139,12 +139,11 @@ def _diagnosis_lines(looks: Sequence[Look]) -> Iterator[str]:
 
 def _reading(look: Look) -> str:
     """Return what a query shows, and which answer is bad."""
-    if look.shows.startswith("whether "):
+    if look.is_status:
         return f"{look.title}: unhealthy if 0 or missing"
     if look.limit is None:
         return f"{look.title}: unhealthy if {look.wrong}"
-    means_any_or_none = look.wrong.removesuffix("/s") in ("above 0", "below 1")
-    source = " (rule of thumb)" if look.known and not means_any_or_none else ""
+    source = " (rule of thumb)" if look.is_rule_of_thumb else ""
     return f"{look.title}: unhealthy {look.wrong}{source}"
 
 
@@ -152,7 +151,7 @@ def _step_lines(steps: Iterable[Step]) -> Iterator[str]:
     """Yield each mitigation step as a numbered item, with its details and its command."""
     for number, step in enumerate(steps, 1):
         yield paragraph(as_sentence(step.do), f"{number}. ")
-        if details := bullets(map(escaped, _details(step)), STEP_INDENT):
+        if details := bullets(map(escaped, _details(step.without_placeholders())), STEP_INDENT):
             yield details
         if step.command:
             yield command_block(step.command)
@@ -164,5 +163,5 @@ def _details(step: Step) -> Iterator[str]:
         yield f"Check with '{step.by}' first."
     details = {"Target": step.target, "Trade-off": step.cost, "Afterwards": step.afterwards, "To undo": step.undo}
     for label, detail in details.items():
-        if detail not in ("", "none") and not detail.startswith(NOT_NEEDED):
+        if detail:
             yield f"{label}: {detail}."

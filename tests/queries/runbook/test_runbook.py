@@ -407,3 +407,8 @@ def test_a_page_lists_only_the_drills_that_took_place(folder, capsys):
     page = capsys.readouterr().out
     assert "## Last drills\n\n- Passed on 2026-11-01" in page
     assert "Never tested" not in page
+
+
+def test_json_has_no_private_fields(pages):
+    records = [*pages["db"]["looks"], *pages["db"]["steps"]]
+    assert [key for record in records for key in record if key.startswith("_")] == []
