@@ -49,7 +49,6 @@ def command(
 
     `limits` takes an optional TECHNOLOGY. `patterns --recognised` takes manifests or folders.
     """
-    from archlint.knowledge.catalogue import CatalogueError
     from archlint.report.pages.listing import COLUMNS, as_json, as_table
 
     if recognised and kind != "patterns":
@@ -57,10 +56,7 @@ def command(
     if names and not recognised and (kind != "limits" or len(names) > 1):
         raise UsageError(f"unexpected argument `{names[-1]}`; only `catalog limits` takes a technology, and only one")
     lists = _CatalogLists(rules, names[0] if names else None)
-    try:
-        items = _recognised_patterns(names) if recognised else lists.counts() if kind is None else _ITEMS[kind](lists)
-    except CatalogueError as error:
-        raise UsageError(str(error)) from error
+    items = _recognised_patterns(names) if recognised else lists.counts() if kind is None else _ITEMS[kind](lists)
     columns = COLUMNS["recognised" if recognised else kind or "kinds"]
     text = as_json(kind or "kinds", items) if format == "json" else as_table(items, columns)
     put(text, output, json=format == "json")

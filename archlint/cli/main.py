@@ -127,7 +127,7 @@ def main(arguments: Sequence[str]) -> int:
         to_stderr(shown.getvalue())
         return exit_codes.USAGE
     except UsageError as error:
-        return _usage_error(*(visible(_redact_error(line, arguments)) for line in error.lines))
+        return _report_usage_error(error, arguments)
     except Exception as error:
         # `archlint --help | head`. The same error from any other code is a fault, and must not pass a gate.
         if is_closed_pipe(error) and _is_from_echo(error):
@@ -139,11 +139,18 @@ def main(arguments: Sequence[str]) -> int:
             return _usage_error(f"error: cannot write the output: {error.strerror}")
         from archlint.cli.crash import crash_report
         from archlint.cli.dependencies import broken_dependency
+        from archlint.knowledge.errors import CatalogueError
 
+        if isinstance(error, CatalogueError):  # files are read on first use, so any command can meet an invalid one
+            return _report_usage_error(UsageError(str(error)), arguments)
         if message := broken_dependency(error):
             return _usage_error(visible(f"error: {message}"))
         to_stderr(crash_report(error, arguments))
         return exit_codes.INTERNAL
+
+
+def _report_usage_error(error: UsageError, arguments: Sequence[str]) -> int:
+    return _usage_error(*(visible(_redact_error(line, arguments)) for line in error.lines))
 
 
 def _redact_error(line: str, arguments: Sequence[str]) -> str:

@@ -26,20 +26,15 @@ def known_catalogue() -> Catalogue:
 def explain_topic(topic: str, registry: Registry) -> Explanation:
     """Return the page of a topic. If a word names several things, the order here decides.
 
-    Raises UsageError for an unknown topic.
+    Raises UsageError for an unknown topic, and CatalogueError for an invalid technology file.
     """
-    from archlint.knowledge.catalogue import CatalogueError
-
     if page := _check_page(topic, registry) or _guide_page(topic):
         return page
-    try:
-        catalogue = known_catalogue()
-        page = _named_page(topic, catalogue, registry) or _symptom_page(topic, catalogue, registry)
-        page = _term_page(topic, page, registry) or page or _respelled_page(topic, catalogue, registry)
-        if page is None:
-            raise UsageError(_unknown_topic_message(topic, catalogue, registry))
-    except CatalogueError as error:
-        raise UsageError(str(error)) from error
+    catalogue = known_catalogue()
+    page = _named_page(topic, catalogue, registry) or _symptom_page(topic, catalogue, registry)
+    page = _term_page(topic, page, registry) or page or _respelled_page(topic, catalogue, registry)
+    if page is None:
+        raise UsageError(_unknown_topic_message(topic, catalogue, registry))
     return _with_namesakes(page, topic)
 
 

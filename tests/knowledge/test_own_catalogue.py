@@ -194,3 +194,30 @@ def test_other_commands_refuse_a_damage_too(archlint: Run, folder: Path, argumen
     result = archlint(*arguments)
     assert result.code == 2
     assert "own/abacus.yaml:8:11: " in result.err
+
+
+UNKNOWN_UNITS = {
+    "limit": ("unit: GiB", "unit: parsecs", "8:11"),
+    "key of a limit": ("unit: GiB", "unit: GiB\n    key_unit: parsecs", "9:15"),
+    "default": ("{key: max", "{unit: parsecs, key: max", "16:12"),
+    "setting": ("defaults:", "settings: [{unit: parsecs, key: max}]\ndefaults:", "15:19"),
+}
+
+
+@pytest.mark.parametrize("command", ["check", "explain abacus", "catalog", "headroom"])
+@pytest.mark.parametrize("owner", UNKNOWN_UNITS)
+def test_an_unknown_unit_gets_its_place_and_the_valid_units(
+    archlint: Run, folder: Path, owner: str, command: str
+) -> None:
+    old, new, place = UNKNOWN_UNITS[owner]
+    (folder / "abacus.yaml").write_text(TECHNOLOGY.replace(old, new), encoding="utf-8")
+    result = archlint(*command.split())
+    assert result.code == 2
+    assert f"abacus.yaml:{place}: " in result.err
+    assert "MiB" in result.err
+
+
+def test_the_unit_of_a_signal_is_free_text(folder: Path) -> None:
+    signals = "signals: [{shows: backlog, query: up, above: 2, unit: beads, source: {title: M, year: 2025}}]\n"
+    (folder / "abacus.yaml").write_text(TECHNOLOGY + signals, encoding="utf-8")
+    assert Catalogue([folder]).technology("abacus").signals[0].unit == "beads"

@@ -375,3 +375,15 @@ def test_a_manifest_in_json_stays_json(serve, write):
         assert write(serve().url, "--window", window)[0] == 0
         web = json.loads(Path("archlint.yaml").read_text())["services"]["web"]
         assert f"over {window}" in web["origins"]["replicas"]
+
+
+def test_an_invalid_technology_file_is_a_usage_error(serve, run):
+    Path("archlint.yaml").write_text(MANIFEST + "datastores: {db: {technology: abacus}}\n")
+    Path("archlint.toml").write_text('technologies = ["own"]\n')
+    Path("own").mkdir()
+    Path("own/abacus.yaml").write_text(
+        "slug: abacus\nname: A\nkinds: [datastore]\nsettings: [{key: k, unit: parsecs}]\n"
+    )
+    code, output = run("import", "prometheus", serve().url, "--into", "archlint.yaml", *WINDOW)
+    assert code == 2, output
+    assert "abacus.yaml:4:27: " in output

@@ -52,7 +52,6 @@ def command(
     from archlint.cli.settings import nearest, prices_of, technologies_of
     from archlint.decision.answer import design
     from archlint.engine.request import Request
-    from archlint.knowledge.errors import CatalogueError
     from archlint.report.answers.design_text import commented_manifest, design_text, manifest_with_conditions
     from archlint.report.answers.encoding import as_json
 
@@ -62,10 +61,7 @@ def command(
         technologies=technologies_of(configuration),
         prices=tuple(map(Path, prices)) or prices_of(configuration),
     )
-    try:
-        answer = design(stated_requirements, request, alternatives)
-    except CatalogueError as error:
-        raise UsageError(str(error)) from error
+    answer = design(stated_requirements, request, alternatives)
     if output is not None and answer.manifest:
         inputs = [requirements, *map(str, request.prices), *(file.path for file in configuration.files)]
         write_manifest(output, manifest_with_conditions(answer), "design", inputs, force)
