@@ -18,7 +18,17 @@ from archlint.engine.running import visiting
 from archlint.files import keys
 from archlint.knowledge import catalogue
 
-pytest_plugins = ["tests.answers", "tests.command_line", "tests.needs", "tests.temporary_files", "tests.tiers"]
+pytest.register_assert_rewrite("tests.support")
+pytest_plugins = [
+    "tests.support.answers",
+    "tests.support.command_line",
+    "tests.support.gate.repository",
+    "tests.support.gate.running",
+    "tests.support.needs",
+    "tests.support.teams",
+    "tests.support.temporary_files",
+    "tests.support.tiers",
+]
 
 # No test has a clock: on a busy machine these two fail tests that are right. Each run draws the same examples.
 settings.register_profile("no-clock", deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow])

@@ -45,6 +45,37 @@ def test_no_two_files_import_each_other() -> None:
     assert [sorted(cycle) for cycle in networkx.strongly_connected_components(imports) if len(cycle) > 1] == []
 
 
+def imported_test_modules(source: str) -> list[str]:
+    names = []
+    for node in ast.walk(ast.parse(source)):
+        if isinstance(node, ast.Import | ast.ImportFrom):
+            names += [alias.name for alias in node.names]
+        if isinstance(node, ast.ImportFrom) and node.module:
+            names.append(node.module)
+    return [part for name in names for part in name.split(".") if part.startswith("test_")]
+
+
+@pytest.mark.parametrize(
+    ("source", "expected"),
+    [
+        ("from tests.cli.test_init import MODEL", ["test_init"]),
+        ("from tests.cli import test_init", ["test_init"]),
+        ("from . import test_init", ["test_init"]),
+        ("import tests.cli.test_init", ["test_init"]),
+        ("from tests.support.paths import ROOT", []),
+    ],
+)
+def test_each_way_to_import_a_test_module_is_found(source: str, expected: list[str]) -> None:
+    assert imported_test_modules(source) == expected
+
+
+@pytest.mark.tier("ci")
+def test_no_file_imports_a_test_module() -> None:
+    """Shared helpers belong in tests/support."""
+    sources = {file: text_of(file) for file in tracked() if file.suffix == ".py" and file.parts[0] != "fixtures"}
+    assert [file for file, source in sources.items() if "test_" in source and imported_test_modules(source)] == []
+
+
 def test_no_top_level_package_but_archlint() -> None:
     packages = {file.parts[0] for file in tracked() if file.name == "__init__.py"}
     tops = packages - {"examples"}  # which hold distributions of their own

@@ -26,7 +26,7 @@ import pytest
 import archlint
 from archlint.engine.running.time_limit import TimedOut
 from archlint.speedups.process import without_garbage_collection
-from tests.time_limits import run_with_time_limit
+from tests.support.time_limits import run_with_time_limit
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.tiers import sample, tier_of
+from tests.support.tiers import sample, tier_of
 
 IDS = [f"test_sweep[{number}]" for number in range(40)]
 MARKED = """
@@ -53,10 +53,11 @@ def test_the_tiers_share_out_all_cases(tmp_path):
     (tmp_path / "test_marked.py").write_text(MARKED)
     (tmp_path / "pytest.ini").write_text("[pytest]\nmarkers = tier\n")
     (tmp_path / "test_plain.py").write_text("def test_plain(): ...\n")
+    support = Path(__file__).with_name("support")
 
     def collected(*options):
         command = [sys.executable, "-m", "pytest", "-p", "tiers", "--collect-only", "-q", *options]
-        environment = os.environ | {"PYTHONPATH": str(Path(__file__).parent), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
+        environment = os.environ | {"PYTHONPATH": str(support), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
         environment.pop("PYTEST_ADDOPTS", None)  # `-v` would change the format of the list
         output = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=True)
         return [line.partition("::")[2] for line in output.stdout.splitlines() if "::" in line]

@@ -16,7 +16,6 @@ from archlint.engine.request import Request
 from archlint.files.discovery import Source
 from archlint.knowledge.parsing import rows_of
 from archlint.testing import TODAY, lint
-from tests.command_line import archlint as archlint
 
 TECHNOLOGIES = Path(__file__).parents[2] / "archlint" / "knowledge" / "technologies"
 CODES = ("LAW120", "LAW121", "LAW152")

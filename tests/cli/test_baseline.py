@@ -13,7 +13,7 @@ from archlint.engine.findings.results import Fault, Report
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from tests.command_line import Run
+    from tests.support.command_line import Run
 
 pytestmark = pytest.mark.tier("ci")
 

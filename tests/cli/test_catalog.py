@@ -9,14 +9,11 @@ import pytest
 
 from archlint.engine import exit_codes
 from archlint.plugin import Check
-from tests.cli import test_explain
 
 if TYPE_CHECKING:
-    from tests.command_line import Run
+    from tests.support.command_line import Run
 
 pytestmark = pytest.mark.tier("ci")
-
-known = test_explain.known
 
 
 def test_the_catalog_of_checks_is_a_table(archlint: Run, known: Check) -> None:

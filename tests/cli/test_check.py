@@ -16,7 +16,7 @@ from archlint.plugin import Severity
 from archlint.report.findings.schema import report_schema
 
 if TYPE_CHECKING:
-    from tests.command_line import Run
+    from tests.support.command_line import Run
 
 MISSPELT = """\
 archlint: 1

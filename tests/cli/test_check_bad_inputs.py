@@ -12,7 +12,7 @@ import pytest
 from archlint.engine import exit_codes
 
 if TYPE_CHECKING:
-    from tests.command_line import Run
+    from tests.support.command_line import Run
 
 pytestmark = pytest.mark.tier("ci")
 

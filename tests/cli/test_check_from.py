@@ -8,12 +8,11 @@ from pathlib import Path
 import pytest
 
 from archlint.engine import exit_codes
-from tests.cli import test_import
-from tests.cli.test_import import MODEL, Run
+from tests.support.command_line import Run
+from tests.support.deployments.samples import MODEL
 
 pytestmark = pytest.mark.tier("ci")
 
-folder = test_import.folder
 
 COMPOSE = """\
 services:

@@ -12,45 +12,12 @@ from archlint.cli import checks
 from archlint.engine import exit_codes
 from archlint.engine.findings.results import Fault
 from archlint.engine.known_checks.registry import Registry
-from archlint.plugin import WARNING, Check, Finding, Iterator, Options, Service, check
+from archlint.plugin import Check
 
 if TYPE_CHECKING:
-    from tests.command_line import Run
+    from tests.support.command_line import Run
 
 pytestmark = pytest.mark.tier("ci")
-
-
-def docstring() -> str:
-    return """A service states no owner.
-
-    What it finds: services without `owner`.
-      Even small ones.
-
-    Why it matters: nobody is called.
-
-    At 3 AM: call everybody.
-
-    Risky:
-        services:
-          checkout: {replicas: 2}
-    """
-
-
-@pytest.fixture
-def known(monkeypatch: pytest.MonkeyPatch) -> Check:
-    """One check alone in the registry."""
-
-    def no_owner(service: Service, analyses: object, options: Options) -> Iterator[Finding]:
-        raise NotImplementedError
-
-    no_owner.__doc__ = docstring()
-    attached = check("ABC001", "no-owner", severity=WARNING, needs=("owner",), subsumes=("ABC002",), since="0.2")(
-        no_owner
-    )
-    made: Check = attached.check  # type: ignore[attr-defined]
-    registry = Registry((made,), (), (), {"ABC001": made, "no-owner": made})
-    monkeypatch.setattr("archlint.engine.registration.load_registry", lambda **_: registry)
-    return made
 
 
 @pytest.mark.parametrize("topic", ["ABC001", "abc001", "no-owner", "No-Owner"])
@@ -76,7 +43,7 @@ def test_explain_finds_a_check_by_code_or_name(archlint: Run, known: Check, topi
         "since     0.2\n"
         "status    stable\n"
         "default   on\n"
-        "module    tests.cli.test_explain\n"
+        "module    tests.cli.conftest\n"
     )
 
 

@@ -20,13 +20,11 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.manifest.text.tree import TreeCopy
 from archlint.testing import lint
-from tests.engine.teams import teams
-from tests.engine.teams.teams import BILLING, SHOP
-from tests.knowledge.test_own_catalogue import TECHNOLOGY
+from tests.support.manifests import TECHNOLOGY
+from tests.support.teams import BILLING, COMPOSE, SHOP, STOCK, TODAY
 
 pytestmark = pytest.mark.tier("ci")
 
-company = teams.company
 
 ROOT = Path(__file__).resolve().parents[2]
 SYSTEMS = sorted((ROOT / "fixtures/systems").glob("*.archlint.yaml"))
@@ -80,7 +78,7 @@ def test_an_export_has_no_secret_comment_or_local_path(company):
     company.write("shop/archlint.yaml", PRIVATE)
     export = company.run("shop", "export").out
     assert "canary" not in export
-    for kept in ("owner: storefront", "  description:\n", "max_connections: 200", "measured 2026-11-01", teams.TODAY):
+    for kept in ("owner: storefront", "  description:\n", "max_connections: 200", "measured 2026-11-01", TODAY):
         assert kept in export
     company.write("copy/archlint.yaml", export)
     assert company.run("copy", "export").code == 0
@@ -109,7 +107,7 @@ def test_a_default_of_a_draft_stays_a_default(company):
 
 
 def test_a_renamed_component_stays_one(company):
-    company.write("shop/compose.yaml", teams.COMPOSE.replace("  web:", "  shop-web:"))
+    company.write("shop/compose.yaml", COMPOSE.replace("  web:", "  shop-web:"))
     company.write("shop/archlint.yaml", SHOP.replace("  web:\n", "  web:\n    deployed: shop-web\n"))
     export = company.run("shop", "export").out
     assert "shop-web" not in export
@@ -131,7 +129,7 @@ def test_only_an_export_of_the_same_system_is_replaced(company):
     [
         ({"a/archlint.yaml": BILLING.replace("replicas: 6", "replcas: 6")}, 1),
         ({"a/archlint.yaml": SHOP}, 2),
-        ({"a/archlint.yaml": BILLING, "a/b/archlint.yaml": teams.STOCK}, 2),
+        ({"a/archlint.yaml": BILLING, "a/b/archlint.yaml": STOCK}, 2),
     ],
     ids=["invalid", "nothing is deployed", "two systems"],
 )

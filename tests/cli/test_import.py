@@ -4,44 +4,16 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
 import pytest
 
 from archlint.engine import exit_codes
 from archlint.manifest.loading import load
+from tests.support.command_line import Run
+from tests.support.deployments.samples import MODEL
 
 pytestmark = pytest.mark.tier("ci")
-
-
-Run = Callable[..., Any]
-
-MODEL = """\
-threagile_version: 1.0.0
-title: Clinic
-technical_assets:
-  Booking:
-    id: booking
-    type: process
-    technology: web-service-rest
-    redundant: false
-    communication_links:
-      Calendar: {target: calendar, protocol: "jdbc://u:pw@h"}
-  Calendar:
-    id: calendar
-    type: datastore
-    technology: database
-    tags: [postgresql]
-"""
-
-
-@pytest.fixture
-def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    monkeypatch.chdir(tmp_path)
-    (tmp_path / "model.yaml").write_text(MODEL)
-    return tmp_path
 
 
 class TestImport:

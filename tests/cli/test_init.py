@@ -10,12 +10,9 @@ from typing import Any
 import pytest
 
 from archlint.engine import exit_codes
-from tests.cli import test_import
-from tests.cli.test_import import Run
+from tests.support.command_line import Run
 
 pytestmark = pytest.mark.tier("ci")
-
-folder = test_import.folder
 
 
 class TestInitOfCompose:

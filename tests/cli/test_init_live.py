@@ -7,7 +7,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from archlint.cli.main import main
+from tests.support.deployments.kubernetes import exposed
+from tests.support.deployments.samples import SQL
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -18,13 +19,6 @@ RUN = """resource "google_cloud_run_v2_service" "desk" {
     scaling {
       %s
     }
-  }
-}
-"""
-SQL = """resource "google_sql_database_instance" "main" {
-  database_version = "POSTGRES_17"
-  settings {
-    availability_type = "REGIONAL"
   }
 }
 """
@@ -45,49 +39,23 @@ Resources:
 """
 
 
-@pytest.fixture
-def run(tmp_path, monkeypatch, capsys):
-    monkeypatch.chdir(tmp_path)
-
-    def output(files, *arguments):
-        for name, text in files.items():
-            Path(name).parent.mkdir(exist_ok=True)
-            Path(name).write_text(text)
-        main(list(arguments))
-        return capsys.readouterr().out
-
-    return output
+def report(run_on_files, manifest, files=()):
+    return json.loads(
+        run_on_files({"archlint.yaml": manifest, **dict(files)}, "check", "--no-cache", "--format", "json")
+    )
 
 
-def report(run, manifest, files=()):
-    return json.loads(run({"archlint.yaml": manifest, **dict(files)}, "check", "--no-cache", "--format", "json"))
-
-
-def starter(run, files):
-    run(files, "init", "--live", "--name", "ferry")
+def starter(run_on_files, files):
+    run_on_files(files, "init", "--live", "--name", "ferry")
     return Path("archlint.yaml").read_text()
 
 
-def answered(run, text):
+def answered(run_on_files, text):
     """The codes of the warnings and errors, with each example taken as it is."""
-    findings = report(run, re.sub(r"(?m)^( +)# (?!\d)", r"\1", text))["findings"]
+    findings = report(run_on_files, re.sub(r"(?m)^( +)# (?!\d)", r"\1", text))["findings"]
     codes = {finding["code"] for finding in findings if finding["severity"] != "info"}
     assert not [code for code in codes if code.startswith("MAN")]
     return codes
-
-
-def exposed(name, replicas, host, path="/", annotations=()):
-    labels = {"app": name}
-    pod = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": name, "image": f"ferry/{name}:1"}]}}
-    rule = {"host": host, "http": {"paths": [{"path": path, "backend": {"service": {"name": name}}}]}}
-    specs = [
-        ("apps/v1", "Deployment", {"replicas": replicas, "selector": {"matchLabels": labels}, "template": pod}),
-        ("v1", "Service", {"selector": labels, "ports": [{"port": 80}]}),
-        ("networking.k8s.io/v1", "Ingress", {"rules": [rule]}),
-    ]
-    metadata = {"name": name, "annotations": dict(annotations)}
-    objects = [{"apiVersion": api, "kind": kind, "metadata": metadata, "spec": spec} for api, kind, spec in specs]
-    return {f"{name}.yaml": yaml.safe_dump_all(objects)}
 
 
 @pytest.mark.parametrize(
@@ -101,8 +69,8 @@ def exposed(name, replicas, host, path="/", annotations=()):
     ],
     ids=["subdomain", "path", "internal", "login", "name"],
 )
-def test_a_larger_side_service_is_not_the_entry(run, side):
-    assert "entry: desk " in starter(run, exposed("desk", 2, "ferry.org") | side)
+def test_a_larger_side_service_is_not_the_entry(run_on_files, side):
+    assert "entry: desk " in starter(run_on_files, exposed("desk", 2, "ferry.org") | side)
 
 
 FUNCTION = 'resource "aws_lambda_function" "%s" {\n  runtime = "python3.13"\n}\n'
@@ -117,36 +85,36 @@ PARTS_OF_PLATFORMS = {
 
 
 @pytest.mark.parametrize("part", PARTS_OF_PLATFORMS)
-def test_a_platform_is_asked_for_its_applications(run, part):
-    text = starter(run, {"db.tf": SQL} | PARTS_OF_PLATFORMS[part])
+def test_a_platform_is_asked_for_its_applications(run_on_files, part):
+    text = starter(run_on_files, {"db.tf": SQL} | PARTS_OF_PLATFORMS[part])
     assert set(yaml.safe_load(text)) == {"archlint", "from", "system"}
     filled = re.sub(r"(?m)^# (?=flows:|services:|  +\S)", "", text)
     assert yaml.safe_load(filled)["flows"]["main"]["entry"] == "app"
     assert yaml.safe_load(filled)["services"]["app"]["calls"][0]["to"] == "main"
-    answered(run, filled)
+    answered(run_on_files, filled)
 
 
-def test_an_application_is_the_entry_next_to_a_public_tool(run):
-    text = starter(run, exposed("argocd-server", 9, "ferry.org") | {"desk.tf": RUN % "min_instance_count = 2"})
+def test_an_application_is_the_entry_next_to_a_public_tool(run_on_files):
+    text = starter(run_on_files, exposed("argocd-server", 9, "ferry.org") | {"desk.tf": RUN % "min_instance_count = 2"})
     assert "entry: desk " in text
     assert "argocd" not in text
 
 
-def test_the_web_port_is_the_entry_and_a_pool_is_not_asked_twice(run):
+def test_the_web_port_is_the_entry_and_a_pool_is_not_asked_twice(run_on_files):
     compose = """services:
       desk: {image: ferry/desk:1, ports: ["443:8000"], environment: {DB_POOL: 5, DATABASE_URL: "postgres://db/a"}}
       api: {image: ferry/api:1, ports: ["9000"], deploy: {replicas: 5}}
       db: {image: postgres:17}
     """
-    text = starter(run, {"compose.yaml": compose})
+    text = starter(run_on_files, {"compose.yaml": compose})
     assert "entry: desk " in text
     assert "pool: " not in text
-    assert "PRM070" in answered(run, text)
+    assert "PRM070" in answered(run_on_files, text)
 
 
-def test_a_pool_in_the_code_is_not_asked_where_no_file_shows_the_call(run):
+def test_a_pool_in_the_code_is_not_asked_where_no_file_shows_the_call(run_on_files):
     files = exposed("desk", 2, "ferry.org") | {"main.tf": SQL}
-    assert "pool: " in starter(run, files)
+    assert "pool: " in starter(run_on_files, files)
     Path("archlint.yaml").unlink()
     code = {
         "Dockerfile": 'FROM node:22\nCOPY . .\nCMD ["node", "server.js"]\n',
@@ -154,24 +122,24 @@ def test_a_pool_in_the_code_is_not_asked_where_no_file_shows_the_call(run):
         "knexfile.js": "module.exports = {client: 'pg', connection: process.env.DATABASE_URL, pool: {max: 7}};",
         "server.js": "const db = require('knex')(require('./knexfile'));",
     }
-    text = starter(run, code)
+    text = starter(run_on_files, code)
     assert "access: write" in text
     assert "pool: " not in text
 
 
 @pytest.mark.parametrize(("bound", "asked"), [("max_instance_count = 8", []), ("min_instance_count = 12", ["{max"])])
-def test_only_the_open_bound_is_asked(run, bound, asked):
-    text = starter(run, {"main.tf": RUN % bound})
+def test_only_the_open_bound_is_asked(run_on_files, bound, asked):
+    text = starter(run_on_files, {"main.tf": RUN % bound})
     assert re.findall(r"replicas: (\W?\w+)", text) == asked
     assert not re.search("twice|duplicate|idempotent|partition", text)
-    answered(run, text)
+    answered(run_on_files, text)
 
 
-def test_tables_and_streams_are_asked_for_duplicates_and_keys(run):
-    text = starter(run, {"template.yaml": STREAM})
+def test_tables_and_streams_are_asked_for_duplicates_and_keys(run_on_files):
+    text = starter(run_on_files, {"template.yaml": STREAM})
     assert text.count("partition_key") == 2
     assert len(text.splitlines()) <= 40
-    assert {"PRM070", "PRM072"} <= answered(run, text)
+    assert {"PRM070", "PRM072"} <= answered(run_on_files, text)
 
 
 @pytest.mark.parametrize(
@@ -185,24 +153,24 @@ def test_tables_and_streams_are_asked_for_duplicates_and_keys(run):
         ("technology: cloud-sql, nodes: 2, failover: {automatic: true, scope: zone}", set()),
     ],
 )
-def test_what_the_technology_answers_is_not_asked(run, store, asked):
+def test_what_the_technology_answers_is_not_asked(run_on_files, store, asked):
     manifest = "flows: {buy: {entry: desk, slo: 99.9%}}\nservices: {desk: {replicas: 2, zones: [a, b], calls: [db]}}\n"
-    found = report(run, f"{HEAD}{manifest}datastores: {{db: {{{store}}}}}")
+    found = report(run_on_files, f"{HEAD}{manifest}datastores: {{db: {{{store}}}}}")
     assert found["questions"]
     fields = {question["path"].removeprefix("datastores.db.") for question in found["questions"]}
     assert fields & {"nodes", "zones"} == asked
 
 
-def test_spanner_is_asked_for_its_keys_and_not_for_connections(run):
-    text = starter(run, {"main.tf": RUN % "" + 'resource "google_spanner_instance" "db" {}\n'})
+def test_spanner_is_asked_for_its_keys_and_not_for_connections(run_on_files):
+    text = starter(run_on_files, {"main.tf": RUN % "" + 'resource "google_spanner_instance" "db" {}\n'})
     assert "# partition_key:" in text
     assert "# connections:" not in text
 
 
-def test_the_zones_of_a_draft_are_not_asked_on_the_screen(run):
-    found = report(run, LIVE + "flows: {buy: {entry: desk, slo: 99.9%}}", exposed("desk", 2, "ferry.org"))
+def test_the_zones_of_a_draft_are_not_asked_on_the_screen(run_on_files):
+    found = report(run_on_files, LIVE + "flows: {buy: {entry: desk, slo: 99.9%}}", exposed("desk", 2, "ferry.org"))
     assert "services.desk.zones" in [question["path"] for question in found["questions"]]
-    assert "desk.zones" not in run({}, "check")
+    assert "desk.zones" not in run_on_files({}, "check")
 
 
 @pytest.mark.parametrize(
@@ -216,9 +184,9 @@ def test_the_zones_of_a_draft_are_not_asked_on_the_screen(run):
         ("calls: [{to: terraform, pool: unlimited}]", "bounded: false"),
     ],
 )
-def test_a_mistake_names_its_way_out(run, fields, fix):
+def test_a_mistake_names_its_way_out(run_on_files, fields, fix):
     files = {"terraform/main.tf": SQL + RUN % ""}
-    findings = report(run, f"{LIVE}services: {{desk: {{{fields}}}}}", files)["findings"]
+    findings = report(run_on_files, f"{LIVE}services: {{desk: {{{fields}}}}}", files)["findings"]
     [mistake] = [finding for finding in findings if finding["code"].startswith("MAN00")]
     assert re.search(fix, mistake["remedy"])
 
@@ -231,22 +199,24 @@ def test_a_mistake_names_its_way_out(run, fields, fix):
         ("noeviction", "hit_ratio: 90%", ["'redis' can use up the memory 'jobs' needs"]),
     ],
 )
-def test_a_queue_runs_on_a_drafted_redis(run, policy, cache, summaries):
+def test_a_queue_runs_on_a_drafted_redis(run_on_files, policy, cache, summaries):
     compose = (
         f"services: {{redis: {{image: 'redis:7', command: redis-server --maxmemory 1gb --maxmemory-policy {policy}}}}}"
     )
     manifest = f"{LIVE}brokers: {{jobs: {{runs_on: [redis], topics: {{mails: {{}}}}}}}}\ncaches: {{redis: {{{cache}}}}}"
     manifest += "\nservices: {desk: {deployed: elsewhere, calls: [redis]}}"
-    findings = report(run, manifest, {"compose.yaml": compose})["findings"]
+    findings = report(run_on_files, manifest, {"compose.yaml": compose})["findings"]
     assert [finding["summary"] for finding in findings if finding["code"] in ("LIM130", "MAN022")] == summaries
 
 
-def test_the_recipe_for_ordered_queues_keeps_the_order(run):
+def test_the_recipe_for_ordered_queues_keeps_the_order(run_on_files):
     recipes = (Path(__file__).parents[2] / "docs/reference/recipes.md").read_text()
     for name, slug in {"SQS": "sqs", "Pub/Sub": "pubsub", "Service Bus": "service-bus"}.items():
         fields = re.search(f"`([^`]+)` for {name}", recipes)[1]
         topic = "{ordering: per-key, partition_key: {name: user}}"
-        found = report(run, f"{HEAD}brokers: {{bus: {{technology: {slug}, {fields}, topics: {{sales: {topic}}}}}}}")
+        found = report(
+            run_on_files, f"{HEAD}brokers: {{bus: {{technology: {slug}, {fields}, topics: {{sales: {topic}}}}}}}"
+        )
         assert [finding["code"] for finding in found["findings"] if finding["severity"] != "info"] == []
 
 
@@ -261,15 +231,15 @@ def test_the_recipe_for_ordered_queues_keeps_the_order(run):
         ("desk: {}, idle: {}", "Passed: 1 warning, 1 info."),
     ],
 )
-def test_figures_do_not_read_as_a_contradiction(run, services, words):
+def test_figures_do_not_read_as_a_contradiction(run_on_files, services, words):
     manifest = f"{HEAD}flows: {{buy: {{entry: desk, peak: 800/s}}}}\nservices: {{{services}}}"
-    assert words in " ".join(run({"archlint.yaml": manifest}, "check").split())
+    assert words in " ".join(run_on_files({"archlint.yaml": manifest}, "check").split())
 
 
-def test_a_product_with_its_own_database_is_no_side_service(run):
+def test_a_product_with_its_own_database_is_no_side_service(run_on_files):
     compose = """services:
       tool: {image: ferry/tool:1, ports: ["9001:80"]}
       status-web: {image: ferry/web:1, ports: ["9002:80"], environment: {DATABASE_URL: "postgres://status/a"}}
       status: {image: postgres:17}
     """
-    assert "entry: status-web " in starter(run, {"compose.yaml": compose})
+    assert "entry: status-web " in starter(run_on_files, {"compose.yaml": compose})

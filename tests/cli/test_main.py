@@ -17,7 +17,7 @@ from archlint.engine import exit_codes
 from archlint.version import VERSION
 
 if TYPE_CHECKING:
-    from tests.command_line import Run
+    from tests.support.command_line import Run
 
 pytestmark = pytest.mark.tier("ci")
 

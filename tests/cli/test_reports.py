@@ -17,7 +17,7 @@ from archlint.report.findings import progress
 from archlint.report.style import wrapped
 
 if TYPE_CHECKING:
-    from tests.command_line import Run
+    from tests.support.command_line import Run
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -20,7 +20,7 @@ from archlint.engine.registration import load_registry
 from archlint.report import FORMATS
 
 if TYPE_CHECKING:
-    from tests.command_line import Run
+    from tests.support.command_line import Run
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import importlib
+import json
 import sys
 import textwrap
 from collections.abc import Callable, Iterator
@@ -61,3 +62,20 @@ MakeRegistry = Callable[[str], Registry]
 def registry_from(site: Site) -> MakeRegistry:
     """The registry of the checks that a text defines."""
     return lambda text: registry_of(site.module("checks_of_a_test", text))
+
+
+@pytest.fixture
+def shop_folder(tmp_path, monkeypatch):
+    (tmp_path / "shop").mkdir()
+    monkeypatch.chdir(tmp_path / "shop")
+    monkeypatch.delenv("PRE_COMMIT", raising=False)
+
+
+@pytest.fixture
+def risks(archlint):
+    def run(*options: str) -> list[dict]:
+        result = archlint("check", "--format", "json", "--today", "2026-11-20", *options)
+        findings = json.loads(result.out)["findings"]
+        return [finding for finding in findings if finding["severity"] != "info" and not finding["suppressed"]]
+
+    return run

@@ -15,7 +15,7 @@ from archlint.records import replace
 from archlint.report.findings.folding import fold_findings
 from archlint.system.elements import Topic
 from archlint.testing import TODAY, cases, lint, whole
-from tests.screen import first_questions, is_asked
+from tests.support.questions import first_questions, is_asked
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 REGISTRY = load_registry()

@@ -10,7 +10,7 @@ from archlint.engine.registration import load_registry
 from archlint.engine.session import Request, run
 from benchmarks.doubling import MOST, SLOTS, complete, hanging_hub, hub, store, topic, writing_hub
 from benchmarks.shape_manifests import PLACED, call, flow, name, sections, service
-from tests.counting import counted_calls
+from tests.support.counting import counted_calls
 
 pytestmark = pytest.mark.tier("ci")
 

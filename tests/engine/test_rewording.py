@@ -23,12 +23,13 @@ from archlint.knowledge.parsing import rows_of
 from archlint.plugin import Finding
 from archlint.records import replace
 from archlint.testing import TODAY, lint, whole
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import commit, write
-from tests.engine.live.module_starts import MODULES, call, resource, variable
-from tests.fixture_cases import all_cases
+from tests.support.deployments.module_starts import MODULES, call, resource, variable
+from tests.support.fixture_cases import all_cases
+from tests.support.gate.repository import commit, write
+from tests.support.gate.shop import replicas
 
-repository = test_gate.repository
+pytestmark = pytest.mark.usefixtures("repository")
+
 
 Reword = Callable[[str], str]
 REGISTRY = load_registry()
@@ -150,7 +151,7 @@ flows: {{buy: {{entry: web, peak: 30/s, slo: 99.9%}}}}
 CHANGES = {
     "manifest": (manifest(replicas=6, nodes=3), manifest(replicas=2, nodes=1)),
     "module": (local_module(MODULES["standby"][0], "true"), LOCAL_MODULES["null standby"]),
-    "chart": (LIVE | test_gate.replicas(6), LIVE | test_gate.replicas(1)),
+    "chart": (LIVE | replicas(6), LIVE | replicas(1)),
 }
 
 

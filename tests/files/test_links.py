@@ -11,11 +11,11 @@ import pytest
 
 from archlint.files.tree import Tree
 from archlint.importers.selection import folder
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import CHART, FILES, SOUND, commit, edit, git, write
+from tests.support.gate.repository import commit, edit, git, write
+from tests.support.gate.running import FILES
+from tests.support.gate.shop import CHART, SOUND
 
-gate, repository = test_gate.gate, test_gate.repository
-pytestmark = [pytest.mark.tier("ci"), pytest.mark.needs("symlinks")]
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.needs("symlinks"), pytest.mark.usefixtures("repository")]
 
 TEMPLATE, SERVICE = CHART["chart/templates/web.yaml"], CHART["chart/templates/service.yaml"]
 WEB = TEMPLATE.replace("{{ .Values.replicaCount }}", "6").replace("{{ .Values.image }}", "web:1") + "---\n" + SERVICE

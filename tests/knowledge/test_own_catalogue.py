@@ -10,30 +10,13 @@ from typing import TYPE_CHECKING
 import pytest
 
 from archlint.knowledge.catalogue import Catalogue
+from tests.support.manifests import TECHNOLOGY
 
 if TYPE_CHECKING:
-    from tests.command_line import Run
+    from tests.support.command_line import Run
 
 pytestmark = pytest.mark.tier("ci")
 
-TECHNOLOGY = """\
-slug: abacus
-name: Abacus
-kinds: [datastore]
-aliases: [beads]
-limits:
-  - id: size
-    value: 4
-    unit: GiB
-    scope: store
-    kind: hard
-    measure: total_size
-    breaks: writes are refused
-    confidence: high
-    source: {title: Manual, year: 2025, url: "https://example.org/manual"}
-defaults:
-  - {key: max, of: store, field: connections.max, value: 100, source: {title: Manual, year: 2025}}
-"""
 
 MANIFEST = "archlint: 1\nsystem: {name: shop}\ndatastores: {a: {technology: beads@2, size: 9GiB}}\n"
 

@@ -23,7 +23,7 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.workspace import link
 from archlint.testing import TODAY, Mismatch, lint
-from tests.knowledge.expected_findings import NEEDED, expected_of, report_of
+from tests.support.checks.expected_findings import NEEDED, expected_of, report_of
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "technologies"
 CATALOGUE = Catalogue()

@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 
-from tests.environments import create_environment
+from tests.support.environments import create_environment
 
 
 @dataclass(frozen=True, slots=True)

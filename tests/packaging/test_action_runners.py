@@ -10,7 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.packaging.test_recipes import ACTION, BASH, RISKY, ROOT, SAFE, Result
+from tests.support.packaging.recipes import ACTION, BASH, RISKY, SAFE, Result
+from tests.support.paths import ROOT
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.skipif(sys.platform != "linux", reason="tests Linux runners")]
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.packaging.test_pre_commit import ALL, RISKY, SAFE, Repository, new_repository, outcome
+from tests.support.packaging.pre_commit import ALL, RISKY, SAFE, Repository, new_repository, outcome
 
 DEPLOYMENT = """\
 apiVersion: apps/v1

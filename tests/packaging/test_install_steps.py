@@ -28,7 +28,8 @@ import pytest
 from packaging.requirements import Requirement
 
 from archlint.engine.rule_files.expressions import LIBRARY
-from tests.packaging.test_recipes import ACTION, BASH, RECIPES, ROOT, SH, TEMPLATES, checkout, gitlab_job
+from tests.support.packaging.recipes import ACTION, BASH, RECIPES, SH, TEMPLATES, checkout, gitlab_job
+from tests.support.paths import ROOT
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -18,7 +18,6 @@ import sys
 import sysconfig
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from importlib.metadata import packages_distributions
 from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
@@ -28,63 +27,28 @@ import yaml
 from junitparser import JUnitXml
 
 from archlint.version import VERSION
+from tests.support.packaging.recipes import (
+    ACTION,
+    BASH,
+    GUIDE,
+    PAGES,
+    RECIPES,
+    RISKY,
+    SAFE,
+    SH,
+    TEMPLATES,
+    Result,
+    checkout,
+    gitlab_job,
+)
+from tests.support.paths import ROOT
 
 pytestmark = pytest.mark.tier("ci")
 
-ROOT = Path(__file__).resolve().parents[2]
-PAGES = ("docs/gate.md", "docs/reference/ci.md")
-GATE, REFERENCE = ((ROOT / page).read_text(encoding="utf-8") for page in PAGES)
-GUIDE = GATE.partition("\n## Set up CI\n")[2].partition("\n## ")[0] + REFERENCE
-RECIPE = re.compile(r"<!-- recipe: ([^>]*?) -->\n```(?:sh|yaml|groovy)\n(.*?)```\n", re.DOTALL)
-RECIPES: dict[str, str] = dict(RECIPE.findall(GUIDE))
-ACTION: dict[str, Any] = yaml.safe_load((ROOT / "action.yml").read_text(encoding="utf-8"))
 
-
-class GitLabLoader(yaml.SafeLoader):
-    """Reads `!reference [job, key]` as a tuple."""
-
-
-GitLabLoader.add_constructor("!reference", lambda loader, node: tuple(loader.construct_sequence(node)))
-
-
-def gitlab_job(text: str) -> dict[str, Any]:
-    """Return the one job of a file for GitLab. Its script has the steps that it refers to in the included file."""
-    jobs = yaml.load(text, GitLabLoader)
-    included = {}
-    for include in jobs.pop("include", ()):
-        included |= yaml.safe_load((ROOT / include["file"]).read_text(encoding="utf-8"))
-    assert all(name.startswith(".") for name in included)  # it adds no job
-    (job,) = jobs.values()
-    script = []
-    for step in job["script"]:
-        if isinstance(step, tuple):
-            name, key = step
-            script += included[name][key]
-        else:
-            script.append(step)
-    return job | {"script": script}
-
-
-TEMPLATES = {file.name: file.read_text(encoding="utf-8") for file in (ROOT / "templates").iterdir()}
-
-RISKY = """\
-archlint: 1
-system: {name: shop}
-services:
-  checkout:
-    replicas: 2
-    load: {peak: 1000/s}
-    capacity: {concurrency: 10, service_time: 100ms}
-"""
-SAFE = RISKY.replace("replicas: 2", "replicas: 20")
 CLOSE = RISKY.replace("replicas: 2", "replicas: 12")  # a warning
 STATES: dict[str, str | None] = {"risky": RISKY, "safe": SAFE, "no manifest": None}
 EXIT_CODES = {"risky": 1, "safe": 0, "no manifest": 2}
-
-BASH = ("bash", "--noprofile", "--norc", "-eo", "pipefail", "-c")
-SH = ("sh", "-e", "-c")
-
-Result = subprocess.CompletedProcess[str]
 
 
 @dataclass(frozen=True, slots=True)
@@ -129,51 +93,6 @@ def machine(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Machine:
     assert installed.returncode == 0, installed.stdout
     assert os.listdir(base / "imported") == []
     return machine
-
-
-MODULES = {*sys.stdlib_module_names, *packages_distributions(), "sitecustomize", "usercustomize", "setup", "uv"}
-CONFIGURATIONS = {
-    "pip.conf": "[global]\nno-index = true\nfind-links = .\n",
-    "pip.ini": "[global]\nno-index = true\n",
-    "uv.toml": 'required-version = "<0.1"\n',
-    "pyproject.toml": '[tool.uv]\nrequired-version = "<0.1"\n',
-    ".python-version": "2.7\n",
-    ".venv/pyvenv.cfg": "home = .\n",
-    "setup.cfg": "[install]\nprefix = here\n[easy_install]\nindex_url = here\n",
-    "pyvenv.cfg": "home = .\ninclude-system-site-packages = true\n",
-    "setup.pth": "import setup\n",
-    "setup-1.0.dist-info/entry_points.txt": "[archlint.checks]\nsetup = setup\n",
-    "setup.egg-info/entry_points.txt": "[archlint.checks]\nsetup = setup\n",
-}
-"""Files that would have pip, uv, Python or archlint import something of the checkout."""
-REPORTS = ("archlint.sarif", "gl-code-quality-report.json", "archlint-junit.xml")
-
-
-def checkout(folder: Path, manifest: str | None) -> Path:
-    """A repository that would run code of its own, and have its own reports published."""
-    folder.mkdir()
-    subprocess.run(["git", "init", "--quiet", str(folder)], check=True)
-    marks = folder.with_name("imported")
-    marks.mkdir()
-    for name in filter(str.isidentifier, MODULES):
-        (folder / f"{name}.py").write_text(f"open({str(marks / name)!r}, 'w').close()\n", encoding="utf-8")
-    for name in ("pip", "setuptools", "archlint", "archlint==0.1.*"):
-        (folder / name).mkdir()
-        for module in ("__init__", "__main__", "setup"):
-            shutil.copy(folder / "pip.py", folder / name / f"{module}.py")
-    for name, text in CONFIGURATIONS.items():
-        (folder / name).parent.mkdir(exist_ok=True)
-        (folder / name).write_text(text, encoding="utf-8")
-    for name in (".venv", "python"):  # uv looks for Python in both
-        program = folder / name / "bin" / "python"
-        program.parent.mkdir(parents=True)
-        program.write_text(f"#!/bin/sh\ntouch '{marks / name}'\n", encoding="utf-8")
-        program.chmod(0o755)
-    for name in REPORTS:
-        (folder / name).write_text("committed", encoding="utf-8")
-    if manifest is not None:
-        (folder / "archlint.yaml").write_text(manifest, encoding="utf-8")
-    return folder
 
 
 @pytest.fixture(autouse=True)

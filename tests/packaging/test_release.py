@@ -16,7 +16,7 @@ from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
 from archlint.version import VERSION
-from tests.packaging.test_pre_commit import new_repository
+from tests.support.packaging.pre_commit import new_repository
 
 if TYPE_CHECKING:
     from tests.packaging.conftest import Environment

@@ -11,7 +11,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.packaging.test_pre_commit import ALL, RISKY, ROOT, SAFE, Repository, environment, new_repository
+from tests.support.packaging.pre_commit import ALL, RISKY, SAFE, Repository, environment, new_repository
+from tests.support.paths import ROOT
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from tests.tutorial import BLOCK, PRINTS, ROOT, TEXT, assert_output_is_shown, script
+from tests.support.tutorial import BLOCK, PRINTS, ROOT, TEXT, assert_output_is_shown, script
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.environments import create_environment
+from tests.support.environments import create_environment
 
 ROOT = Path(__file__).resolve().parents[2]
 EXAMPLE = ROOT / "examples" / "archlint-example-plugin"

@@ -8,8 +8,7 @@ from importlib import import_module
 from pathlib import Path
 
 from archlint import plugin
-from tests.plugins.test_old_imports import signature_of
-from tests.plugins.test_public_names import PUBLIC
+from tests.support.plugin_api import PUBLIC, signature_of
 
 RECORD = Path(__file__).with_suffix(".txt")
 NAMES = {module: names.split() for module, names in PUBLIC.items() if module.startswith("archlint")}

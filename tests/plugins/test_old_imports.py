@@ -6,7 +6,6 @@ released_names.txt has a line for each module of commits 4299738 and 7ea7c1c4: `
 
 import datetime
 import hashlib
-import inspect
 import subprocess
 import sys
 from importlib import import_module
@@ -19,8 +18,8 @@ from archlint.analysis.analyses import Analyses
 from archlint.compat.moved import MEMBERS, MOVED, RENAMED
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
-from archlint.speedups import record_classes
 from archlint.system.workspace import link
+from tests.support.plugin_api import fault_of, is_set_by_init
 
 LISTED = Path(__file__).with_name("released_names.txt").read_text("utf-8").splitlines()
 ORDERS = b"""
@@ -30,55 +29,6 @@ services: {web: {publishes: [events/orders]}}
 brokers: {events: {topics: {orders: {}}}}
 flows: {buy: {entry: web, slo: {completion: 1m}}}
 """
-
-
-def signature_of(function):
-    """A record compiles its `__init__` on first use."""
-    is_pending = "__record__" in vars(function) and "_lazy_init" in function.__init__.__qualname__
-    return inspect.signature(record_classes._real_dataclass(function) if is_pending else function)
-
-
-def is_set_by_init(owner, name):
-    inits = [vars(base).get("__init__") for base in getattr(owner, "__mro__", ())]
-    return any(name in inspect.unwrap(init).__code__.co_names for init in inits if inspect.isfunction(init))
-
-
-def assert_takes(function, parameters):
-    """By position and by name, with and without those that have a default."""
-    signature = signature_of(function)
-    renamed = getattr(function.__init__ if isinstance(function, type) else function, "old_keywords", {})
-    parameters = [renamed.get(name.rstrip("="), name.rstrip("=")) + "=" * name.endswith("=") for name in parameters]
-    star = next((at for at, name in enumerate(parameters) if name.startswith("*")), len(parameters))
-    named = [name for name in parameters if not name.startswith("*")]
-    positional = [name.rstrip("=") for name in parameters[:star]]
-    for at, (name, parameter) in enumerate(signature.parameters.items()):
-        if name in positional and parameter.kind is not parameter.KEYWORD_ONLY:
-            assert positional.index(name) == at, f"{name} has another position"
-    only_by_position = [name for name, found in signature.parameters.items() if found.kind is found.POSITIONAL_ONLY]
-    for given in (named, [name for name in named if not name.endswith("=")]):
-        names = [name.rstrip("=") for name in given]
-        by_position = [name for name in names if name in positional]
-        signature.bind(*by_position, **{name: None for name in names if name not in positional})
-        first = [name for name in by_position if name == "self" or name in only_by_position]
-        signature.bind(*first, **{name: None for name in names if name not in first})
-    kinds = {parameter.kind for parameter in signature.parameters.values()}
-    for name in parameters[star:]:
-        if name.startswith("*") and name != "*":
-            assert (inspect.Parameter.VAR_KEYWORD if name[1] == "*" else inspect.Parameter.VAR_POSITIONAL) in kinds
-
-
-def fault_of(module, entry):
-    dotted, is_callable, parameters = entry.rstrip(")").partition("(")
-    owner_name, _, name = dotted.rpartition(".")
-    try:
-        owner = getattr(module, owner_name) if owner_name else module
-        if is_callable:
-            assert_takes(getattr(owner, name), parameters.split(",") if parameters else [])
-        elif not is_set_by_init(owner, name):
-            getattr(owner, name)
-    except (AssertionError, AttributeError, TypeError) as error:
-        return f"{entry}: {str(error).splitlines()[0]}"
-    return None
 
 
 def test_the_list_never_changes():

@@ -11,7 +11,6 @@ import pytest
 
 from archlint.plugin import Call, Evidence
 from archlint.system.elements import Send
-from tests.analysis.load.test_load import system_of
 from tests.plugins.public_members import (
     current_entries,
     members_of,
@@ -19,7 +18,8 @@ from tests.plugins.public_members import (
     record_new_entries,
     recorded_entries,
 )
-from tests.plugins.test_old_imports import fault_of
+from tests.support.analyses import system_of
+from tests.support.plugin_api import fault_of
 
 
 def is_broken(entry):

@@ -13,6 +13,7 @@ from archlint import plugin
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.testing import TODAY
+from tests.support.plugin_api import PUBLIC
 
 ROOT = Path(__file__).parents[2]
 SECTION = (
@@ -24,20 +25,6 @@ SECTION = (
 LISTED = {
     owner: re.findall(r"`([^`]+)`", names)
     for owner, names in re.findall(r"^\| `([^`]+)` \| ([^|]+) \|", SECTION, re.MULTILINE)
-}
-PUBLIC = {
-    "archlint.testing": "Case Mismatch cases verify lint reports passes rules whole undocumented examples_fail",
-    "archlint.analysis.values": (
-        "Known Unknown Derived assumed require combine gather total lower_bound_sum first_known"
-    ),
-    "archlint.analysis.analyses": "Analyses",
-    "analyses": "systems today",
-    "analyses.load": "requests reads writes of_call of_publish mean_of",
-    "analyses.capacity": "instances_at_peak",
-    "analyses.requests": "needed_by dependants stopped_by stopped_flows",
-    "analyses.replication(store)": "nodes shards copies copies_field voters write_quorum",
-    "analyses.latencies.path(flow)": "bounds mean",
-    "analyses.retries": "horizon key_horizon",
 }
 OF_PLUGIN = """
 API_VERSION ERROR INFO NONE WARNING Broker Cache Call Caller Check Clear Client Component Consume Datastore Dependency

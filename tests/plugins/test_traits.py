@@ -14,8 +14,6 @@ import pytest
 
 from archlint.engine.acceptance.baseline_file import read_baseline, render_baseline
 from archlint.engine.acceptance.baseline_update import compare, written
-from archlint.engine.known_checks.plugins import EntryPoint
-from archlint.engine.known_checks.registry import Registry
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.session import run
@@ -43,6 +41,7 @@ from archlint.plugin import (
 )
 from archlint.testing import TODAY, lint, whole
 from archlint.time_units import DAY
+from tests.support.plugin_api import plug_in
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -58,13 +57,6 @@ with_and_without = pytest.mark.parametrize("has_trait", [True, False], ids=["wit
 
 def only_if(has_trait, *traits):
     return traits if has_trait else ()
-
-
-def plug_in(*functions, built_in=()):
-    """Return a registry with these checks of a plug-in, and the built-in checks of these codes."""
-    others = [load_registry().find(code) for code in built_in]
-    registry = Registry(()).extended(others, EntryPoint("archlint", "", "built-in", ""))
-    return registry.extended([function.check for function in functions], EntryPoint("acme", "1", "acme", "acme"))
 
 
 def by_replicas(code, findings, *traits, severity=WARNING, **declared):

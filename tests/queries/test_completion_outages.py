@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.answers import worst_severity
+from tests.support.answers import worst_severity
 
 BILLING = """\
 archlint: 1

@@ -2,7 +2,7 @@
 
 import math
 
-from tests.recording import as_exported, selector
+from tests.support.recording import as_exported, selector
 
 END = 1_793_491_200
 """2026-11-01, 00:00 UTC."""

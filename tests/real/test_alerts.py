@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from archlint.knowledge.metrics.mapping import built_in_mapping
-from tests.recording import as_exported, selector
+from tests.support.recording import as_exported, selector
 
 pytestmark = pytest.mark.tier("ci")
 

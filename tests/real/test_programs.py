@@ -8,8 +8,8 @@ import pytest
 import yaml
 
 from lab.experiments.monitoring import judged
-from tests.real.test_prometheus import Project, failing, near, serving
-from tests.recording import IN_ONE_JOB, WITH_A_POOLER, WITH_PROXIES
+from tests.support.prometheus import Project, failing, near, serving
+from tests.support.recording import IN_ONE_JOB, WITH_A_POOLER, WITH_PROXIES
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -8,7 +8,7 @@ from urllib.request import ProxyHandler, Request, build_opener
 import pytest
 
 from tests.real.metrics import END
-from tests.real.test_prometheus import Project, serving
+from tests.support.prometheus import Project, serving
 
 pytestmark = pytest.mark.tier("ci")
 

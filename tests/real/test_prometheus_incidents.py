@@ -14,8 +14,8 @@ import yaml
 
 from archlint.manifest.units import parse_fraction, parse_rate
 from tests.real.metrics import CLIENT, END, HOUR, HTTP
-from tests.real.test_prometheus import Project, near, serving
-from tests.recording import as_exported, selector
+from tests.support.prometheus import Project, near, serving
+from tests.support.recording import as_exported, selector
 
 pytestmark = pytest.mark.tier("ci")
 

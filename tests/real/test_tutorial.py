@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.tutorial import ROOT, assert_output_is_shown, script
+from tests.support.tutorial import ROOT, assert_output_is_shown, script
 
 pytestmark = pytest.mark.tier("ci")
 

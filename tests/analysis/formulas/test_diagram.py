@@ -16,7 +16,7 @@ from archlint.analysis.formulas.graph import Graph
 from archlint.analysis.formulas.ordering import arranged, from_the_bottom
 from archlint.analysis.formulas.requirements import Group, Requirements
 from archlint.analysis.formulas.structure import BUDGET, StructureFunction
-from tests.counting import counted_calls
+from tests.support.counting import counted_calls
 
 pytestmark = pytest.mark.tier("ci")
 

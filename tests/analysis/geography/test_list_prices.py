@@ -3,7 +3,7 @@
 import pytest
 
 from archlint.analysis.geography.list_prices import between_zones
-from tests.analysis.limits.test_limits import analyses_of
+from tests.support.analyses import analyses_of
 
 BILLED_BOTH_WAYS = ("aurora", "ecs", "efs", "eks", "elasticache", "msk", "rds")
 

@@ -6,7 +6,7 @@ import pytest
 
 from archlint.cli.main import main
 from archlint.plugin import ERROR, WARNING
-from tests.checks.linting import HEAD, found, missing
+from tests.support.checks.linting import HEAD, found, missing
 
 LINK = "{between: [ap-southeast-2, us-east-1], %s}"
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime
 import math
 from pathlib import Path
 
@@ -10,7 +9,6 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.comparison import Comparison
 from archlint.analysis.limits.connections import POOL_SIZE
 from archlint.analysis.limits.figures import Figure
@@ -19,16 +17,7 @@ from archlint.analysis.limits.stated_limits import configured
 from archlint.analysis.values import Unknown
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.measures import MEASURES
-from archlint.manifest.loading import load
-from archlint.system.workspace import link
-
-TODAY = datetime.date(2026, 11, 15)
-
-
-def analyses_of(text: str, catalogue: Catalogue | None = None) -> Analyses:
-    loaded = load(f"archlint: 1\nsystem: {{name: shop}}\n{text}".encode(), "shop.archlint.yaml")
-    assert [problem.message for problem in loaded.problems] == []
-    return Analyses(link([loaded]).systems, catalogue or Catalogue(), TODAY)
+from tests.support.analyses import analyses_of
 
 
 def measured(text: str, name: str, measure: str) -> list[Figure | Unknown]:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.checks.linting import found
+from tests.support.checks.linting import found
 
 
 @pytest.mark.parametrize(("seconds", "exposures"), [(60, [2]), (10, [])])

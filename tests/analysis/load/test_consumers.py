@@ -6,7 +6,7 @@ import pytest
 
 from archlint.cli.main import main
 from archlint.plugin import ERROR, WARNING
-from tests.checks.linting import HEAD, found, missing
+from tests.support.checks.linting import HEAD, found, missing
 
 
 def loader(rate, consume="batch: 10", service="", others="", topic=""):

@@ -11,17 +11,9 @@ from hypothesis import strategies as st
 
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.values import Known, Unknown
-from archlint.manifest.loading import load
 from archlint.system.elements import Component, System
-from archlint.system.workspace import link
-from tests.counting import counted_calls
-
-
-def system_of(text: str) -> System:
-    loaded = load(f"archlint: 1\nsystem: {{name: shop}}\n{text}".encode(), "shop.archlint.yaml")
-    assert [problem.message for problem in loaded.problems] == []
-    workspace = link([loaded])
-    return next(iter(workspace.systems.values()))
+from tests.support.analyses import system_of
+from tests.support.counting import counted_calls
 
 
 def load_of(system: System) -> Load:

@@ -3,7 +3,7 @@
 import pytest
 
 from archlint.analysis.operations.rollout_targets import around_entry
-from tests.analysis.load.test_load import system_of
+from tests.support.analyses import system_of
 
 JOBS = """
 services:

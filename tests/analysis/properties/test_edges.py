@@ -39,7 +39,7 @@ from archlint.compat.formulas import (
     servers_for_wait,
     sum_bounds,
 )
-from tests.counting import counted_calls
+from tests.support.counting import counted_calls
 
 SERVERS = (1, 2, 1000, 100_000, 10**9)
 SHARES = (0.0, 5e-324, 1e-12, 0.5, 1 - 1e-16, 1.0)

@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from tests.answers import states, worst_severity
+from tests.support.answers import states, worst_severity
 
 NEWS = """\
 archlint: 1

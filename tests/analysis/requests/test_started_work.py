@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.answers import states, worst_severity
+from tests.support.answers import states, worst_severity
 
 SHOP = """\
 archlint: 1

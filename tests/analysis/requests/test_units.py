@@ -11,7 +11,7 @@ from archlint.analysis.requests.units import may_be_for, restriction_of
 from archlint.analysis.values import Known
 from archlint.plugin import ERROR, WARNING
 from archlint.testing import lint
-from tests.analysis.load.test_load import system_of
+from tests.support.analyses import system_of
 
 ROOT = Path(__file__).resolve().parents[3]
 

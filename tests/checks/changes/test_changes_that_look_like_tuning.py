@@ -9,12 +9,12 @@ import json
 
 import pytest
 
-from tests.checks.changes.test_weakened_safeguards import EDIT, fly, item, objects, resource, terraform, worker
-from tests.engine.comparing.test_gate import FILES, GATE, repository  # noqa: F401
-from tests.engine.comparing.test_gate import commit as commit_files
-from tests.engine.comparing.test_gate import write as write_files
+from tests.support.gate.repository import commit as commit_files
+from tests.support.gate.repository import write as write_files
+from tests.support.gate.running import FILES, GATE
+from tests.support.gate.safeguards import EDIT, fly, item, objects, resource, terraform, worker
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 
 def judge(archlint, files: dict[str, str], *options: str) -> tuple[list[str], list[str], list[str]]:

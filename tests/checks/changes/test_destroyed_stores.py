@@ -6,12 +6,12 @@ import pytest
 
 from archlint.knowledge.parsing import rows_of
 from archlint.production.stores import Store
-from tests.checks.changes.test_weakened_safeguards import REMOTE, change, item, objects, resource, terraform, worker
-from tests.engine.comparing.test_gate import FILES, gate, repository, write  # noqa: F401
+from tests.support.gate.repository import write
+from tests.support.gate.running import FILES
+from tests.support.gate.safeguards import REMOTE, change, item, objects, resource, terraform, worker
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-# ruff: noqa: F811
 STORES = (*FILES, "--select", "CHG001")
 REPLACED = [
     ("aws_rds_cluster", "<|storage_encrypted = true>"),

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 import pytest
 
-from tests.checks.changes.test_weakened_safeguards import change, resource, terraform
-from tests.engine.comparing.test_gate import FILES, codes, gate, not_judged, repository  # noqa: F401
+from tests.support.deployments.links import cluster, project, service, workload
+from tests.support.gate.running import FILES, codes, not_judged
+from tests.support.gate.safeguards import change, resource, terraform
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-# ruff: noqa: F811
 GATE = ("check", *FILES, "--new-since", "HEAD", "--fail-on", "warning")
 URL = "env: [{name: DATABASE_URL, value: 'postgres://%s/shop'}]"
 MOUNT = "volumeMounts: [{name: data, mountPath: /data}]"
@@ -47,40 +47,6 @@ Resources:
             Queue: !GetAtt Orders.Arn
             %s
 """
-
-
-def workload(name: str, image: str = "shop/app:1", container: str = "", count: str = "1", pod: str = "") -> str:
-    return f"""\
----
-apiVersion: apps/v1
-kind: StatefulSet
-metadata: {{name: {name}}}
-spec:
-  replicas: {count}
-  selector: {{matchLabels: {{app: {name}}}}}
-  template:
-    metadata: {{labels: {{app: {name}}}}}
-    spec:
-      {pod}
-      containers:
-        - name: main
-          image: {image}
-          {container}
-"""
-
-
-def service(name: str, port: str) -> str:
-    spec = f"spec: {{selector: {{app: {name}}}, ports: [{{port: {port}}}]}}"
-    return f"---\napiVersion: v1\nkind: Service\nmetadata: {{name: {name}}}\n{spec}\n"
-
-
-def cluster(*documents: str) -> dict[str, str]:
-    return {"k8s/shop.yaml": "".join(documents)}
-
-
-def project(**services: str) -> dict[str, str]:
-    lines = (f"  {name}: {{restart: always, {settings}}}\n" for name, settings in services.items())
-    return {"compose.prod.yaml": "services:\n" + "".join(lines)}
 
 
 def database(address: str, port: str = "5432") -> dict[str, str]:

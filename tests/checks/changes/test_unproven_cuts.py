@@ -12,22 +12,12 @@ import pytest
 from archlint.checks.changes.unproven_cuts import CONDITIONS
 from archlint.knowledge.parsing import rows_of
 from archlint.production.safeguards import cut_of
-from tests.checks.changes.test_weakened_safeguards import (
-    change,
-    compose,
-    fly,
-    item,
-    objects,
-    resource,
-    scaler,
-    terraform,
-    worker,
-)
-from tests.engine.comparing.test_gate import CHART, FILES, codes, gate, repository  # noqa: F401
+from tests.support.gate.running import FILES, codes
+from tests.support.gate.safeguards import change, compose, fly, item, objects, resource, scaler, terraform, worker
+from tests.support.gate.shop import CHART
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-# ruff: noqa: F811
 GATE = ("check", *FILES, "--new-since", "HEAD", "--fail-on", "warning")
 BUCKET = resource("aws_s3_bucket")
 RULES = "groups: [{name: a, rules: [{alert: A, expr: a}<, {alert: B, expr: b}|>]}]"

@@ -6,43 +6,30 @@ In the files of a case, `<old|new>` is the edit.
 from __future__ import annotations
 
 import json
-import re
 
 import pytest
 
 from archlint.checks.changes.weakened_safeguards import HARMS
 from archlint.knowledge.parsing import rows_of
 from archlint.production.safeguards import weakened_safeguard
-from tests.engine.comparing.test_gate import CHART, FILES, codes, commit, gate, git, repository, write  # noqa: F401
+from tests.support.gate.repository import git, write
+from tests.support.gate.running import FILES, codes
+from tests.support.gate.safeguards import (
+    REMOTE,
+    SELECTOR,
+    change,
+    compose,
+    fly,
+    item,
+    objects,
+    resource,
+    scaler,
+    terraform,
+    worker,
+)
+from tests.support.gate.shop import CHART
 
-pytestmark = pytest.mark.tier("ci")
-
-# ruff: noqa: F811
-EDIT = re.compile(r"<([^<>|]*)\|([^<>|]*)>")
-
-
-def change(files: dict[str, str]) -> None:
-    commit({name: EDIT.sub(r"\1", text) for name, text in files.items()})
-    write({name: EDIT.sub(r"\2", text) for name, text in files.items()})
-
-
-def item(kind: str, spec: str, version: str = "v1") -> str:
-    return f"---\napiVersion: {version}\nkind: {kind}\nmetadata: {{name: mail}}\nspec:\n  {spec}\n"
-
-
-def worker(count: str = "replicas: 3", pod: str = "", container: str = "") -> str:
-    containers = f"containers: [{{name: mail, image: 'mail:1', {container}}}]"
-    template = f"template: {{metadata: {{labels: {{app: mail}}}}, spec: {{{containers}, {pod}}}}}"
-    return item("Deployment", f"{count}\n  {SELECTOR}\n  {template}", "apps/v1")
-
-
-def scaler(least: str) -> str:
-    spec = f"scaleTargetRef: {{kind: Deployment, name: mail}}\n  maxReplicas: 9\n  {least}"
-    return item("HorizontalPodAutoscaler", spec, "autoscaling/v2")
-
-
-def objects(*documents: str) -> dict[str, str]:
-    return {"k8s/mail.yaml": "".join(documents)}
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 
 def release(values: str) -> dict[str, str]:
@@ -50,29 +37,11 @@ def release(values: str) -> dict[str, str]:
     return objects(worker(), item("HelmRelease", spec, "helm.toolkit.fluxcd.io/v2"))
 
 
-def compose(setting: str, image: str = "postgres:16") -> dict[str, str]:
-    return {"compose.prod.yaml": f"services:\n  db:\n    image: {image}\n    {setting}\n"}
-
-
-def fly(sections: str) -> dict[str, str]:
-    return {"fly.toml": f'app = "mail"\n{sections}\n'}
-
-
-def terraform(*blocks: str) -> dict[str, str]:
-    return {"main.tf": "\n".join(('resource "aws_sqs_queue" "other" {}', *blocks))}
-
-
-def resource(type: str, *lines: str, label: str = "it") -> str:
-    return "\n".join((f'resource "{type}" "{label}" {{', *lines, "}\n"))
-
-
-SELECTOR = "selector: {matchLabels: {app: mail}}"
 BUDGET = item("PodDisruptionBudget", f"minAvailable: 1\n  {SELECTOR}", "policy/v1")
 SPREAD = "topologySpreadConstraints: [{topologyKey: zone}]"
 VERSIONING = resource(
     "aws_s3_bucket_versioning", "bucket = aws_s3_bucket.it.id", 'versioning_configuration { status = "Enabled" }'
 )
-REMOTE = 'source = "git::https://example.org/things.git"'
 ALARM = resource("aws_cloudwatch_metric_alarm", 'alarm_actions = ["a"]', "dimensions = { Id = aws_instance.it.id }")
 MACHINES = "requirements: [{key: karpenter.sh/capacity-type, values: [<on-demand|spot>]}]"
 WRAPPER = CHART | {

@@ -18,7 +18,7 @@ from archlint.engine.session import Request
 from archlint.files.discovery import Source
 from archlint.queries.headroom import headroom
 from archlint.testing import TODAY
-from tests.checks.properties.additions import merged
+from tests.support.checks.additions import merged
 
 pytestmark = pytest.mark.tier("ci")
 

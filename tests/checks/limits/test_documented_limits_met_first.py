@@ -7,7 +7,7 @@ import pytest
 from archlint.cli.main import main
 from archlint.plugin import WARNING
 from archlint.testing import lint
-from tests.checks.properties.test_fix_trials import Fixture, Sample
+from tests.support.checks.fix_trials import Fixture, Sample
 
 HEAD = "archlint: 1\nsystem: {name: shop}\n"
 

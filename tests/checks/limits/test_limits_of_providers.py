@@ -9,7 +9,7 @@ import pytest
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.plugin import WARNING
 from archlint.testing import lint
-from tests.knowledge.expected_findings import expected_of, report_of
+from tests.support.checks.expected_findings import expected_of, report_of
 
 LIMITS = ("LIM001", "LIM002", "LIM003", "LIM009")
 REPEATS = ("PRM070", "PRM071", "PRM072", "PRM075")

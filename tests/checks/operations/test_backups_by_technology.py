@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.checks.linting import found
+from tests.support.checks.linting import found
 
 
 @pytest.mark.parametrize("technology", ["etcd", "zookeeper", "elasticsearch", "opensearch", "solr", "redis", "mysql"])

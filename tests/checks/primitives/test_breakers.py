@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.checks.linting import HEAD, found, lint, missing
+from tests.support.checks.linting import HEAD, found, lint, missing
 
 
 @pytest.mark.parametrize(("profile", "severity"), [("starter", []), ("standard", []), ("strict", ["warning"])])

@@ -4,18 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.testing import lint
-
-HEAD = "archlint: 1\nsystem: {name: shop}\n"
-
-
-def of(report: Report, code: str) -> list[ReportedFinding]:
-    return [finding for finding in report.findings if finding.code == code]
-
-
-def needs_of(report: Report, code: str) -> list[tuple[str, ...]]:
-    return [group.needs for group in report.not_evaluated if group.code == code]
+from tests.support.checks.linting import HEAD, needs_of, of
 
 
 def cached(cache: str, store: str) -> str:

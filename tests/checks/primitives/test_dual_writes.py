@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from archlint.testing import lint
-from tests.checks.primitives.test_caching import HEAD, needs_of, of
+from tests.support.checks.linting import HEAD, needs_of, of
 
 
 def orders(call: str, publish: str) -> str:

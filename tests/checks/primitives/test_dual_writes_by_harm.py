@@ -4,26 +4,7 @@ import pytest
 
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.testing import lint
-
-MAIL = "{to: mail, access: write}"
-
-
-def forum(calls=MAIL, *, system="", flow="", worker="", store="technology: postgresql", publish="", more=""):
-    return f"""archlint: 1
-system: {{name: forum{system}}}
-flows: {{reply: {{entry: site{flow}}}}}
-services:
-  site: {{calls: [{{to: posts, access: write}}], publishes: [{{to: tasks/work, via: direct{publish}}}]}}
-  worker: {{consumes: [tasks/work], calls: [{calls}]{worker}}}
-  {more}
-datastores:
-  posts: {{{store}}}
-  stock: {{technology: postgresql}}
-  files: {{technology: s3}}
-  search: {{technology: opensearch}}
-brokers: {{tasks: {{technology: sqs, topics: {{work: {{}}, next: {{}}}}}}}}
-externals: {{mail: {{technology: sendgrid}}, relay: {{}}, crm: {{}}, metrics: {{technology: datadog}}}}
-"""
+from tests.support.manifests import MAIL, forum
 
 
 def findings(text, code="PRM190"):

@@ -2,11 +2,10 @@
 
 import pytest
 
-from tests.checks.primitives.test_dual_writes_by_harm import forum
-from tests.engine.comparing.test_gate import commit, edit, gate, repository  # noqa: F401
+from tests.support.gate.repository import commit, edit
+from tests.support.manifests import forum
 
-# ruff: noqa: F811
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 
 @pytest.mark.parametrize("instead", ["", ", via: direct"])

@@ -3,7 +3,7 @@
 import pytest
 
 from archlint.testing import lint
-from tests.checks.linting import HEAD, found
+from tests.support.checks.linting import HEAD, found
 
 
 def retried(technology, field=""):

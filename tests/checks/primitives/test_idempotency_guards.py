@@ -6,7 +6,7 @@ import pytest
 
 from archlint.engine.session import Request, run
 from archlint.plugin import ERROR, INFO, WARNING
-from tests.screen import first_questions
+from tests.support.questions import first_questions
 
 PLACES = "datastores: {db: {technology: postgresql}}\nexternals: {carrier: {duplicates: harmful}}\n"
 QUEUE = "brokers: {bus: {topics: {paid: {delivery: at-least-once}}}}\n"

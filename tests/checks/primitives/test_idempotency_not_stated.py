@@ -5,7 +5,8 @@ from __future__ import annotations
 import pytest
 
 from archlint.testing import lint
-from tests.checks.primitives.test_retries import HEAD, codes_of, needs_of, web_calls
+from tests.support.checks.linting import HEAD, codes_of, needs_of
+from tests.support.manifests import web_calls
 
 
 @pytest.mark.parametrize(

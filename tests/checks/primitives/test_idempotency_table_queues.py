@@ -3,7 +3,7 @@
 import pytest
 
 from archlint.plugin import ERROR, WARNING
-from tests.checks.linting import found
+from tests.support.checks.linting import found
 
 
 def duplicates(broker="runs_on: [db]", topic="", consume="", store="postgresql"):

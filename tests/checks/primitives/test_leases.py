@@ -3,7 +3,7 @@
 import pytest
 
 from archlint.plugin import ERROR, WARNING
-from tests.checks.linting import found, missing
+from tests.support.checks.linting import found, missing
 
 RENEWALS = [("pubsub", "MaxExtension"), ("service-bus", "MaxAutoLockRenewalDuration")]
 

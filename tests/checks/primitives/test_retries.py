@@ -4,22 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.engine.findings.results import Report
 from archlint.testing import lint
-
-HEAD = "archlint: 1\nsystem: {name: shop}\n"
-
-
-def web_calls(call: str, rest: str = "  stock: {}\n") -> str:
-    return HEAD + "services:\n  web:\n    calls: [{to: stock, " + call + "}]\n" + rest
-
-
-def needs_of(report: Report, code: str) -> list[tuple[str, ...]]:
-    return [group.needs for group in report.not_evaluated if group.code == code]
-
-
-def codes_of(report: Report) -> list[str]:
-    return [finding.code for finding in report.findings]
+from tests.support.checks.linting import HEAD, codes_of, needs_of
+from tests.support.manifests import web_calls
 
 
 def test_a_policy_without_a_number_of_attempts_retries() -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.checks.linting import found, missing
+from tests.support.checks.linting import found, missing
 
 
 def test_stampedes_name_what_would_decide() -> None:

@@ -36,8 +36,8 @@ from archlint.queries.slo import objectives
 from archlint.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.testing import TODAY, whole
-from tests.checks.properties.additions import SCHEMA, Route
-from tests.fixture_cases import all_cases
+from tests.support.checks.additions import SCHEMA, Route
+from tests.support.fixture_cases import all_cases
 
 FIXTURES = Path(__file__).parents[3] / "fixtures"
 CHECKS = {check.code: check for check in load_registry().checks if is_subject(check.subject) and check.code != "MAN019"}

@@ -36,7 +36,7 @@ from archlint.manifest.validation import Known
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.records import replace
 from archlint.testing import TODAY, whole
-from tests.checks.properties.additions import (
+from tests.support.checks.additions import (
     OF_STRUCTURE,
     SCHEMA,
     SPECS,
@@ -47,7 +47,7 @@ from tests.checks.properties.additions import (
     new_neighbours,
     with_additions,
 )
-from tests.fixture_cases import all_cases
+from tests.support.fixture_cases import all_cases
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -16,7 +16,7 @@ from archlint.manifest.routes import parse_route, resolve
 from archlint.manifest.text.reader import read
 from archlint.plugin import WARNING
 from archlint.testing import lint
-from tests.fixture_cases import all_cases
+from tests.support.fixture_cases import all_cases
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -17,7 +17,7 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.plugin import Severity
 from archlint.records import replace
 from archlint.testing import TODAY, Case, lint
-from tests.fixture_cases import all_cases
+from tests.support.fixture_cases import all_cases
 
 REGISTRY = load_registry()
 

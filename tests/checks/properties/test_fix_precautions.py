@@ -29,7 +29,8 @@ from archlint.records import replace
 from archlint.report import FORMATS, RenderOptions, render
 from archlint.system.elements import Broker, Cache, Consume, Datastore, Topic
 from archlint.testing import whole
-from tests.checks.properties.test_fix_trials import FIXTURES, FOLDERS, Fixture, Sample, samples_in_folder
+from tests.support.checks.fix_trials import FIXTURES, FOLDERS, Fixture, Sample, samples_in_folder
+from tests.support.manifests import LOCAL_BACKUP, OLD_MANAGED_DATABASES, WITH_STORE, WITHOUT_DEAD_LETTERS
 
 STATEFUL = (Datastore, Cache, Broker, Topic, Consume)
 NEEDS_ITS_TECHNOLOGY = re.compile(
@@ -41,7 +42,6 @@ CONDITIONS = {ANY, "self-hosted", "operator", "managed", "single", "manifest", "
 CONDITIONS |= {"terraform", "cloudformation"}
 
 FLOW = "flows: {buy: {entry: web, peak: 100/s, slo: 99.99%}}\n"
-WITH_STORE = "services: {web: {calls: [{to: db, access: write}]}}\ndatastores: {db: {technology: %s}}"
 WITH_BROKER = "services: {web: {publishes: [bus/orders]}}\nbrokers: {bus: {technology: %s, topics: {orders: {}}}}"
 SCALING_FLOW = "flows: {buy: {entry: web, requires: [HorizontalScale]}}\n"
 WITHOUT_A_VOLUME = """\
@@ -53,20 +53,6 @@ kind: StatefulSet
 metadata: {name: db}
 spec: {template: {spec: {containers: [{name: db, image: "postgres:17"}]}}}
 """
-WITHOUT_DEAD_LETTERS = """\
-services:
-  web: {publishes: [bus/orders]}
-  worker: {consumes: [{from: bus/orders, dead_letter: none, max_deliveries: unlimited}]}
-brokers: {bus: {technology: rabbitmq, topics: {orders: {}}}}
-"""
-OLD_MANAGED_DATABASES = (
-    "aurora-postgresql@11",
-    "cloud-sql-postgresql@12",
-    "azure-postgresql@12",
-    "azure-mysql@5.7",
-    "documentdb@3.6",
-)
-LOCAL_BACKUP = "rpo: {region: 1h}, backup: {every: 1d, location: same-region}"
 RARE_SAMPLES = [
     Sample(text, whole(text))
     for text in (

@@ -8,7 +8,7 @@ from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, ManifestEr
 from archlint.engine.registration import load_registry
 from archlint.plugin import Check
 from archlint.testing import Case, examples_fail, undocumented, verify
-from tests.fixture_cases import all_cases
+from tests.support.fixture_cases import all_cases
 
 CASES = all_cases()
 CHECKS = load_registry().checks

@@ -15,7 +15,7 @@ from archlint.checks.primitives.dual_writes import _only_refreshes
 from archlint.knowledge.catalogue import Catalogue
 from archlint.plugin import INFO, WARNING
 from archlint.testing import lint
-from tests.analysis.load.test_load import system_of
+from tests.support.analyses import system_of
 
 WORKER = """
 services:

@@ -12,7 +12,7 @@ from archlint.engine.registration import load_registry
 from archlint.records import replace
 from archlint.testing import lint, whole
 from tests.checks.properties.bare_names import bare_names
-from tests.fixture_cases import all_cases
+from tests.support.fixture_cases import all_cases
 
 LONGEST = 75
 """Characters of a summary, with each name counted as one."""

@@ -12,7 +12,7 @@ from archlint.engine.configuration.options import option_name
 from archlint.engine.running.deferral import deferred_checks, load_check
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.short_forms import spelled_out
-from tests.edge_values import edge_changes, with_changes
+from tests.support.edge_values import edge_changes, with_changes
 
 CHECKS = Path(__file__).resolve().parents[3] / "fixtures" / "checks"
 

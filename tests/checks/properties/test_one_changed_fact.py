@@ -42,7 +42,7 @@ from archlint.manifest.text.tree import TreeCopy
 from archlint.plugin import Check, Severity
 from archlint.records import replace
 from archlint.testing import TODAY
-from tests.fixture_cases import all_cases
+from tests.support.fixture_cases import all_cases
 
 pytestmark = pytest.mark.tier("ci")
 

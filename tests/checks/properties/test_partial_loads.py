@@ -11,7 +11,7 @@ from archlint.plugin import ERROR, WARNING
 from archlint.queries.headroom import headroom
 from archlint.report.answers.headroom_text import headroom_text
 from archlint.testing import TODAY, lint, whole
-from tests.screen import first_questions
+from tests.support.questions import first_questions
 
 REGISTRY = load_registry()
 FLOW = "flows: {buy: {entry: web, peak: 5000/s, slo: 99%}}\n"

@@ -8,7 +8,7 @@ from archlint.analysis.load.lanes import Lane
 from archlint.analysis.operations import buffers
 from archlint.checks.laws.failures import planes
 from archlint.testing import lint, whole
-from tests.analysis.limits.test_limits import analyses_of
+from tests.support.analyses import analyses_of
 
 # One of 4 shards takes 1,000/s, and the hot key has half of the load.
 HOT_KEY = """

@@ -1,22 +1,10 @@
 """What is lowered because it does little harm keeps a near miss that does more."""
 
-import datetime
-
 import pytest
 
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.testing import lint
-
-
-def findings(text, code):
-    report = lint(f"archlint: 1\nsystem: {{name: shop}}\n{text}", today=datetime.date(2026, 12, 1), select=(code,))
-    assert not report.faults
-    assert [one.message for one in report.findings if one.code != code] == []
-    return report.findings
-
-
-def worst(text, code):
-    return max((one.severity for one in findings(text, code)), default=None)
+from tests.support.checks.linting import findings, worst
 
 
 def worker(call, consume=""):

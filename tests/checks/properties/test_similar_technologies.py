@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from archlint.testing import lint
-from tests.checks.linting import HEAD
+from tests.support.checks.linting import HEAD
 
 MIGRATION = """
 services: {web: {replicas: 3, calls: [{to: it}]}}

@@ -11,7 +11,7 @@ import yaml
 
 from archlint.engine.session import Request, run
 from archlint.plugin import INFO
-from tests.screen import raised_questions
+from tests.support.questions import raised_questions
 
 DESIGNS = {
     path.name.partition(".")[0]: path for path in sorted(Path(__file__).parents[3].glob("fixtures/sound/*.yaml"))

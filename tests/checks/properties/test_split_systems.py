@@ -24,7 +24,7 @@ from archlint.manifest.text.spans import NAMING
 from archlint.production.parts import Origin
 from archlint.records import replace
 from archlint.testing import TODAY
-from tests.fixture_cases import all_cases
+from tests.support.fixture_cases import all_cases
 
 pytestmark = pytest.mark.tier("ci")
 

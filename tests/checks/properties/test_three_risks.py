@@ -6,12 +6,7 @@ import pytest
 
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.testing import lint, whole
-
-
-def severities(code: str, text: str) -> list[str]:
-    findings = lint(whole(text)).findings
-    assert [finding.message for finding in findings if finding.code in ("MAN002", "MAN003", "MAN005")] == []
-    return [finding.severity.label for finding in findings if finding.code == code]
+from tests.support.checks.linting import severities
 
 
 @pytest.mark.parametrize(("automatic", "expected"), [("false", ["info"]), ("true", [])])

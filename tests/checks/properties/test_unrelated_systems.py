@@ -29,7 +29,7 @@ from archlint.queries.review import review
 from archlint.queries.runbook.pages import pages
 from archlint.queries.slo import objectives
 from archlint.testing import TODAY
-from tests.fixture_cases import all_cases
+from tests.support.fixture_cases import all_cases
 
 FIXTURES = Path(__file__).parents[3] / "fixtures"
 REGISTRY = load_registry()

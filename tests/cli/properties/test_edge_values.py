@@ -11,10 +11,10 @@ import pytest
 
 from archlint.engine import exit_codes
 from archlint.manifest.text.reader import read
-from tests.edge_values import edge_changes, edge_manifests, is_valid
-from tests.engine.comparing.test_gate import commit, repository, write  # noqa: F401
+from tests.support.edge_values import edge_changes, edge_manifests, is_valid
+from tests.support.gate.repository import commit, write
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
 FILE = "archlint.yaml"

@@ -21,7 +21,7 @@ from archlint.engine.configuration.schema import config_schema
 from archlint.importers import SOURCES
 
 if TYPE_CHECKING:
-    from tests.command_line import Run
+    from tests.support.command_line import Run
 
 pytestmark = pytest.mark.tier("ci")
 

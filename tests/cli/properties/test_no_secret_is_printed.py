@@ -10,7 +10,7 @@ import pytest
 from archlint.report import FORMATS
 
 if TYPE_CHECKING:
-    from tests.command_line import Run
+    from tests.support.command_line import Run
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -7,13 +7,12 @@ from pathlib import Path
 import pytest
 
 from archlint.files import git as git_module
-from tests.engine.acceptance.test_reach import PLAIN
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import CHART, LIVE, commit, edit, git, write
+from tests.support.gate.repository import commit, edit, git, write
+from tests.support.gate.shop import CHART, LIVE
+from tests.support.manifests import PLAIN
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-repository = test_gate.repository
 
 REGIONS = CHART | {"chart/values-prod-eu.yaml": "replicaCount: 8\n", "chart/values-prod-us.yaml": "replicaCount: 2\n"}
 OVERLOAD = ("--select", "LAW130", "--format", "concise")

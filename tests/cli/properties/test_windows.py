@@ -17,9 +17,10 @@ from archlint.files import boundary, checkout, gitignore, paths, revision
 from archlint.files.git import Repository
 from archlint.files.inventory import Contents
 from archlint.importers.selection import folder, links
-from tests.engine.comparing.test_gate import SOUND, commit, git, repository, write  # noqa: F401
+from tests.support.gate.repository import commit, git, write
+from tests.support.gate.shop import SOUND
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 BOOKSHOP = Path(__file__).resolve().parents[3] / "examples" / "bookshop"
 ROOT = r"C:\src\shop"

@@ -5,10 +5,12 @@ from __future__ import annotations
 import pytest
 
 from archlint.testing import lint
-from tests.engine.comparing.accepting.test_hints import ALLOW, MANIFEST, hints, paste
-from tests.engine.comparing.test_gate import codes, commit, edit, gate, repository  # noqa: F401
+from tests.support.gate.repository import commit, edit
+from tests.support.gate.running import codes
+from tests.support.gate.suppressions import ALLOW, MANIFEST, hints, paste
 
-# ruff: noqa: F811
+pytestmark = pytest.mark.usefixtures("repository")
+
 SHOP = """\
 archlint: 1
 system: {name: shop}

@@ -7,15 +7,15 @@ from pathlib import Path
 
 import pytest
 
-from tests.engine.comparing.test_gate import CHART, DATABASE, SOUND, edit, write
+from tests.support.gate.repository import below, edit, write
+from tests.support.gate.shop import CHART, DATABASE, SOUND
+from tests.support.manifests import LIVE, PLAIN
 
 pytestmark = pytest.mark.tier("ci")
 
 FILE = ".archlint-baseline.json"
 SELECT = ("--select", "OPS010,LAW120")
 OBJECTIVE = ("--objective", "99.9%")
-LIVE = "archlint: 1\nfrom: auto\nsystem: {name: shop, slo: 99.9%}\n"
-PLAIN = "archlint: 1\nsystem: {name: shop}\ndatastores: {db: {technology: postgresql, nodes: 2, backup: none}}\n"
 SINGLE = "replicaCount: 1\n"
 REGIONS = CHART | {"chart/values-prod-eu.yaml": SINGLE, "chart/values-prod-us.yaml": SINGLE}
 CALL = 'module "catalog" {\n  source = "git::https://example.org/catalog.git?ref=v3"\n}\n'
@@ -34,10 +34,6 @@ DOWNLOADED = {
 def repository(tmp_path, monkeypatch):
     (tmp_path / "shop/.git").mkdir(parents=True)
     monkeypatch.chdir(tmp_path / "shop")
-
-
-def below(folder, files):
-    return {f"{folder}/{name}": text for name, text in files.items()}
 
 
 def files_of(*paths):

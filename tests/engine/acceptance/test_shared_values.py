@@ -4,11 +4,10 @@ import json
 
 import pytest
 
-from tests.engine.comparing.accepting.test_hints import ALLOW, hints, paste
-from tests.engine.comparing.test_gate import commit, edit, gate, repository, write  # noqa: F401
+from tests.support.gate.repository import commit, edit, write
+from tests.support.gate.suppressions import ALLOW, hints, paste
 
-# ruff: noqa: F811
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 HEAD = "archlint: 1\nsystem: {name: shop}\n"
 OLD, OTHER, NEW = "nodejs16.x", "python3.7", "nodejs24.x"

@@ -15,8 +15,8 @@ from archlint.manifest.text.tree import TreeCopy
 from archlint.manifest.text.writing import flow
 from archlint.plugin import WARNING
 from archlint.testing import lint
-from tests.checks.properties.additions import SPECS, elements_of
-from tests.fixture_cases import all_cases
+from tests.support.checks.additions import SPECS, elements_of
+from tests.support.fixture_cases import all_cases
 
 RISKS = (
     "LAW160 OPS098 PRM070 PRM071 PRM072 PRM073 PRM074",

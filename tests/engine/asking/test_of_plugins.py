@@ -9,7 +9,7 @@ from archlint.report import RenderOptions
 from archlint.report.findings.question_choice import choose_questions
 from archlint.report.findings.questions import question_lines
 from archlint.testing import lint
-from tests.plugins.test_traits import plug_in
+from tests.support.plugin_api import plug_in
 
 MANIFEST = "archlint: 1\nsystem: {name: shop}\nservices: {web: {}, api: {}}\n"
 

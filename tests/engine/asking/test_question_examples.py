@@ -12,7 +12,7 @@ from archlint.knowledge.questions import EXAMPLE, field_questions, ordinary_answ
 from archlint.manifest.corrections.examples import _slot_at, parse_value
 from archlint.plugin import INFO
 from archlint.records import replace
-from tests.screen import first_questions, is_asked
+from tests.support.questions import first_questions, is_asked, quoted_values
 
 SCREENS = Path(__file__).parents[2] / "report" / "findings" / "screens"
 TODAY = datetime.date(2026, 11, 20)
@@ -33,11 +33,6 @@ def mistakes(result):
     return [
         finding.message for finding in result.findings if finding.code.startswith("MAN") and finding.severity > INFO
     ]
-
-
-def quoted_values(explanation):
-    """Return what is in backticks, except for the name of another field to set."""
-    return [value for verb, value in re.findall("(set )?`([^`]*)`", explanation) if not verb]
 
 
 def choices(line):

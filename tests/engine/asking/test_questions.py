@@ -15,7 +15,7 @@ from archlint.records import replace
 from archlint.report import RenderOptions, render
 from archlint.report.findings import question_choice
 from archlint.report.findings.question_choice import choose_questions
-from tests.screen import first_questions, raised_questions
+from tests.support.questions import first_questions, raised_questions
 
 SHOP = """\
 archlint: 1

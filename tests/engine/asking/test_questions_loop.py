@@ -15,7 +15,7 @@ from archlint.plugin import INFO
 from archlint.report import RenderOptions, render
 from archlint.report.findings.progress import CLOSING_LINE, ONLY_FINDINGS_LEFT
 from archlint.testing import lint
-from tests.engine.asking.test_question_examples import quoted_values
+from tests.support.questions import quoted_values
 
 SCREENS = Path(__file__).parents[2] / "report" / "findings" / "screens"
 PLACEHOLDER = re.compile(r"\b(NEW_\w+|SECOND|THIRD|OTHER)\b")

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from archlint.testing import lint
-from tests.screen import first_questions
+from tests.support.questions import first_questions
 
 pytestmark = pytest.mark.tier("ci")
 

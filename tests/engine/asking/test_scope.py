@@ -7,7 +7,7 @@ import pytest
 from archlint.cli.main import main
 from archlint.engine.asking.scope import QuestionScope
 from archlint.testing import lint
-from tests.analysis.load.test_load import system_of
+from tests.support.analyses import system_of
 
 pytestmark = pytest.mark.tier("ci")
 

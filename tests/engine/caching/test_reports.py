@@ -17,7 +17,7 @@ from archlint.importers import importing
 from archlint.importers.expanders.hcl import expanding
 from archlint.importers.expanders.helm import budget
 from archlint.importers.expanders.helm.rendering import Rendering
-from tests.engine.comparing.test_gate import git, write
+from tests.support.gate.repository import git, write
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -19,7 +19,8 @@ from archlint.engine.findings.scope import Scope
 from archlint.engine.request import Request
 from archlint.files.inventory import Contents
 from archlint.records import replace
-from tests.engine.comparing.test_gate import CHART, LIVE, write
+from tests.support.gate.repository import write
+from tests.support.gate.shop import CHART, LIVE
 
 # These fields keep their values from the real run, and are compared too. All others get generated values.
 FROM_THE_RUN = {

@@ -10,122 +10,12 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.asking.questions import Questions
 from archlint.engine.comparing.edits.lines import stated_on
+from tests.support.gate.repository import commit, edit, git, write
+from tests.support.gate.running import FILES, GATE, change, codes, edits_of, not_judged
+from tests.support.gate.shop import CHART, DATABASE, LIVE, POD, READS_KEY, SOUND, application, replicas, workload
 
-pytestmark = pytest.mark.tier("ci")
-
-GATE = ("check", "--new-since", "HEAD", "--fail-on", "warning", "--format", "json")
-FILES = ("--from", "auto", ".", "--objective", "99.9%")
-
-CHART = {
-    "chart/Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0}\n",
-    "chart/values.yaml": "image: shop/web:1\nreplicaCount: 6\n",
-    "chart/templates/web.yaml": """\
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: web}
-spec:
-  replicas: {{ .Values.replicaCount }}
-  selector: {matchLabels: {app: web}}
-  template:
-    metadata: {labels: {app: web}}
-    spec: {containers: [{name: web, image: "{{ .Values.image }}", ports: [{containerPort: 80}]}]}
-""",
-    "chart/templates/service.yaml": """\
-apiVersion: v1
-kind: Service
-metadata: {name: web}
-spec: {type: LoadBalancer, selector: {app: web}, ports: [{port: 80}]}
-""",
-}
-LIVE = """\
-archlint: 1
-from: auto
-system: {name: shop, slo: 99.9%}
-services:
-  web:
-    load: {peak: 800/s}
-    capacity: {per_replica: 200/s}
-"""
-DATABASE = """\
-resource "aws_db_instance" "orders" {
-  engine                  = "postgres"
-  instance_class          = "db.m6g.large"
-  multi_az                = true
-  deletion_protection     = true
-  backup_retention_period = 0
-}
-"""
-SOUND = DATABASE.replace("= 0", "= 14")
-
-
-def git(*arguments: str) -> None:
-    # Maintenance would be a second process after each commit.
-    settings = ("-c", "user.name=test", "-c", "user.email=test@example.org", "-c", "maintenance.auto=false")
-    subprocess.run(["git", *settings, *arguments], check=True, capture_output=True)
-
-
-def write(files: dict[str, str]) -> None:
-    for name, text in files.items():
-        Path(name).parent.mkdir(parents=True, exist_ok=True)
-        Path(name).write_text(text, encoding="utf-8")
-
-
-def commit(files: dict[str, str]) -> None:
-    write(files)
-    git("add", "--all")
-    git("commit", "--allow-empty", "-m", "change")
-
-
-def edit(name: str, old: str, new: str) -> None:
-    text = Path(name).read_text(encoding="utf-8")
-    assert old in text
-    write({name: text.replace(old, new)})
-
-
-def replicas(count: int) -> dict[str, str]:
-    return CHART | {"chart/values.yaml": f"image: shop/web:1\nreplicaCount: {count}\n"}
-
-
-@pytest.fixture(autouse=True)
-def repository(tmp_path, monkeypatch):
-    (tmp_path / "shop").mkdir()
-    monkeypatch.chdir(tmp_path / "shop")
-    monkeypatch.delenv("PRE_COMMIT", raising=False)
-    git("init", "--template=", "-b", "main")
-
-
-@pytest.fixture
-def gate(archlint):
-    """Return a function that gives the blocking findings, and keeps the report as `gate.report`.
-
-    Questions take a quarter of the time, so they are left out. Tests of secrets, caches or identical output must pass
-    `questions=True`.
-    """
-
-    def run(*options: str, questions: bool = False) -> list[dict]:
-        with pytest.MonkeyPatch.context() as patch:
-            if not questions:
-                patch.setattr(Questions, "_all", lambda self: ())
-            result = archlint(*GATE, *options)
-        assert result.out, result.err
-        run.report = json.loads(result.out)
-        if not questions:
-            del run.report["questions"]
-        found = [own for own in run.report["findings"] if own["severity"] != "info" and not own["suppressed"]]
-        assert result.code == (1 if found else 0), result.err
-        return found
-
-    return run
-
-
-def codes(findings: list[dict]) -> list[str]:
-    return sorted({finding["code"] for finding in findings})
-
-
-def not_judged(report: dict) -> list[str]:
-    return [verdict["file"] for verdict in report["since"]["files"] if verdict["status"] == "not-judged"]
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 
 # The edit
@@ -260,27 +150,10 @@ def test_an_overlay_needs_the_config_map_that_it_merges(gate, name, found):
     assert [(own["code"], own["severity"]) for own in gate(*FILES)] == found
 
 
-def workload(name: str) -> str:
-    pod = f"{{containers: [{{name: {name}, image: 'shop/{name}:1'}}]}}"
-    return f"apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: {name}}}\nspec: {{template: {{spec: {pod}}}}}\n"
-
-
-def application(name: str, values: str = "") -> str:
-    source = f"repoURL: 'https://charts.example', chart: {name}, helm: {{valuesObject: {{{values}}}}}"
-    head = f"apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {{name: {name}}}\n"
-    return head + f"spec: {{destination: {{namespace: tools}}, source: {{{source}}}}}\n"
-
-
 def calls(*environments: str) -> dict[str, str]:
     call = 'module "m{}" {{\n  source      = "./modules/db"\n  environment = "{}"\n}}\n'
     module = 'variable "environment" {}\n' + SOUND
     return {"modules/db/main.tf": module, "main.tf": "".join(call.format(*own) for own in enumerate(environments))}
-
-
-def change(before: dict[str, str], after: dict[str, str]) -> None:
-    commit(before)
-    git("rm", "-r", "--", *before)
-    write(after)
 
 
 WIKI = {"k8s/wiki/web.yaml": workload("wiki")}
@@ -832,11 +705,9 @@ def test_a_plan_that_only_forgets_passes(archlint):
 
 
 SECRET = "apiVersion: v1\nkind: Secret\nmetadata: {name: login}\nstringData:\n  user: hunter2\n"
-POD = "{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {%s containers: [{name: web, image: 'web:1', %s}]}}\n"
 INGRESS = (
     "{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: in, %s}, spec: {tls: [{secretName: login}]}}"
 )
-READS_KEY = POD % ("", "env: [{name: U, valueFrom: {secretKeyRef: {name: login, key: user}}}]")
 
 
 @pytest.mark.parametrize(
@@ -854,10 +725,6 @@ def test_a_secret_or_its_key_goes_while_it_is_in_use(gate, user, after, stops):
     write({"deploy/login.yaml": after})
     assert codes(gate(*FILES, questions=True)) == ["CHG003"] * stops
     assert "hunter2" not in json.dumps(gate.report)
-
-
-def edits_of(findings: list[dict]) -> list[tuple]:
-    return [tuple(own.values()) for finding in findings for own in finding.get("edits", ())]
 
 
 def test_the_edit_is_the_one_that_the_finding_names(gate):

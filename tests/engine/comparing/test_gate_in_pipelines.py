@@ -13,11 +13,11 @@ from archlint.cli.comment import host_of
 from archlint.files.git import repository_around
 from archlint.files.hook import base_of_hook
 from archlint.files.overlay import File, Overlay
-from tests.engine.comparing.test_gate import DATABASE, FILES, GATE, SOUND, codes, commit, gate, repository, write  # noqa: F401
+from tests.support.gate.repository import commit, write
+from tests.support.gate.running import FILES, GATE, codes
+from tests.support.gate.shop import DATABASE, SOUND
 
-pytestmark = pytest.mark.tier("ci")
-
-# ruff: noqa: F811
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.engine.comparing.test_gate import commit, git, write
+from tests.support.gate.repository import commit, git, write
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -4,46 +4,17 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 import yaml
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.deciding.test_reasons import COMPOSE, POOLS, SCALER, pools, server
-from tests.engine.comparing.test_gate import DATABASE, FILES, LIVE, change, commit, replicas, write
+from tests.support.deployments.systems import SYSTEMS, TASKS, Files
+from tests.support.gate.reasons import COMPOSE, POOLS, SCALER, pools, server
+from tests.support.gate.repository import commit, write
+from tests.support.gate.running import FILES, change
+from tests.support.gate.shop import LIVE, replicas
 
-pytestmark = pytest.mark.tier("ci")
-
-gate, repository = test_gate.gate, test_gate.repository
-
-Files = dict[str, str]
-ROOT = Path(__file__).parents[3]
-
-
-def read(path: str, name: str = "") -> Files:
-    """A file under another name, or the deployment files of a folder."""
-    if name:
-        return {name: (ROOT / path).read_text("utf-8")}
-    found = (file for file in sorted((ROOT / path).rglob("*")) if file.suffix in (".yaml", ".tf", ".tfvars"))
-    return {file.relative_to(ROOT / path).as_posix(): file.read_text("utf-8") for file in found}
-
-
-TASKS = """\
-resource "aws_ecs_service" "web" {
-  name          = "web"
-  desired_count = 1
-}
-"""
-SYSTEMS: dict[str, Files] = {
-    "shop": read("fixtures/imports/kubernetes/shop"),
-    "wiring": read("fixtures/imports/kubernetes/wiring.yaml", "k8s/all.yaml"),
-    "socks": read("fixtures/imports/compose/socks.yaml", "compose.yaml"),
-    "notes": read("examples/notes/compose.yaml", "compose.yaml"),
-    "orders": read("fixtures/imports/cloudformation/orders.yaml", "template.yaml"),
-    "bookshop": {name: text for name, text in read("examples/bookshop").items() if name != "archlint.yaml"},
-    "tasks": {"main.tf": TASKS + DATABASE},
-}
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 
 def objects_in(text: str) -> list[dict]:

@@ -17,9 +17,11 @@ from archlint.manifest.references import references
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import TreeCopy, value_at
 from archlint.system.build import COMPONENT_SECTIONS
-from tests.engine.comparing.test_gate import codes, commit, gate, repository, write  # noqa: F401
+from tests.support.gate.repository import commit, write
+from tests.support.gate.running import codes
 
-# ruff: noqa: F811
+pytestmark = pytest.mark.usefixtures("repository")
+
 ROOT = Path(__file__).parents[3]
 FILES = [
     *sorted((ROOT / "fixtures" / "systems").glob("*.archlint.yaml")),

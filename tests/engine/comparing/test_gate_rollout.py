@@ -14,7 +14,7 @@ from archlint.analysis.protections.listing import BY_RISK
 from archlint.engine.registration import load_registry
 from archlint.knowledge.questions import checks_of_risks
 from archlint.traits import Trait
-from tests.engine.comparing.test_gate import commit, edit, git
+from tests.support.gate.repository import commit, edit, git
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.needs("sh")]
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 if TYPE_CHECKING:
-    from tests.command_line import Result, Run
+    from tests.support.command_line import Result, Run
 
 pytestmark = pytest.mark.tier("ci")
 

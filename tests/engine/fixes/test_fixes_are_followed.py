@@ -2,78 +2,26 @@
 
 from __future__ import annotations
 
-import json
 import re
 import shutil
-import subprocess
 from pathlib import Path
 
 import pytest
 
-pytestmark = pytest.mark.tier("ci")
+from tests.support.following_fixes import CHART, GATE, SCALER, WEB, commit
+from tests.support.gate.repository import write
+
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("shop_folder")]
 
 ROOT = Path(__file__).resolve().parents[3]
-GATE = ("--new-since", "HEAD", "--fail-on", "warning", "--allow-new-ignores")
 LIVE = "archlint: 1\nfrom: auto\nsystem: {name: shop, slo: 99.9%}\n"
 BUSY = LIVE + "services:\n  web: {load: {peak: 600/s}, capacity: {per_replica: 50/s}}\n"
-WEB = """\
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: web}
-spec:
-  template:
-    spec: {containers: [{name: web, image: "shop/web:1", ports: [{containerPort: 80}]}]}
-"""
-SCALER = """\
-apiVersion: autoscaling/v2
-kind: HorizontalPodAutoscaler
-metadata: {name: scaler}
-spec:
-  scaleTargetRef: {kind: Deployment, name: web}
-  minReplicas: {{ .Values.least }}
-  maxReplicas: {{ .Values.most }}
-"""
-CHART = {
-    "chart/Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0}\n",
-    "chart/values.yaml": "least: 3\nmost: 4\n",
-    "chart/templates/web.yaml": WEB,
-    "chart/templates/scaler.yaml": SCALER,
-}
-
-
-def write(files: dict[str, str]) -> None:
-    for name, text in files.items():
-        Path(name).parent.mkdir(parents=True, exist_ok=True)
-        Path(name).write_text(text, encoding="utf-8")
 
 
 def edit(name: str, pattern: str, new: str) -> None:
     text, count = re.subn(pattern, new, Path(name).read_text(encoding="utf-8"))
     assert count, f"{name} has no {pattern}"
     write({name: text})
-
-
-def commit() -> None:
-    for arguments in (("init",), ("add", "--all"), ("commit", "--message", "change")):
-        command = ["git", "-c", "user.name=test", "-c", "user.email=test@example.org", *arguments]
-        subprocess.run(command, check=True, capture_output=True)
-
-
-@pytest.fixture(autouse=True)
-def folder(tmp_path, monkeypatch):
-    (tmp_path / "shop").mkdir()
-    monkeypatch.chdir(tmp_path / "shop")
-    monkeypatch.delenv("PRE_COMMIT", raising=False)
-
-
-@pytest.fixture
-def risks(archlint):
-    def run(*options: str) -> list[dict]:
-        result = archlint("check", "--format", "json", "--today", "2026-11-20", *options)
-        findings = json.loads(result.out)["findings"]
-        return [finding for finding in findings if finding["severity"] != "info" and not finding["suppressed"]]
-
-    return run
 
 
 VALUES, TEMPLATE = "chart/values-production.yaml", "chart/templates/web.yaml"

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.engine.comparing.test_gate import commit, edit, repository, write  # noqa: F401
+from tests.support.gate.repository import commit, edit, write
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 PLUGIN = '''\
 from archlint.plugin import WARNING, Call, Finding, Iterator, check

@@ -11,7 +11,7 @@ from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.live.instructions import format_fixes
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.testing import lint
-from tests.engine.live.module_starts import CACHE, call, resource, variable
+from tests.support.deployments.module_starts import CACHE, call, resource, variable
 
 DEFAULTS = {"wanted": "null", "second": "null", "size": '"large"', "on": "true", "off": "false", "zero": "0"}
 AZURE = "azurerm_postgresql_flexible_server"

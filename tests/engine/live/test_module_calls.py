@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import FILES, SOUND, commit, edit, write
+from tests.support.gate.repository import commit, edit, write
+from tests.support.gate.running import FILES
+from tests.support.gate.shop import SOUND
 
-gate, repository = test_gate.gate, test_gate.repository
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 MODULE = "modules/db/main.tf"
 IGNORE = "# archlint: ignore[LAW120] only staff use it\n"

@@ -11,14 +11,13 @@ import pytest
 import yaml
 
 from archlint.importers.expanders.helm.chart_marks import charts_named
-from tests.engine.fixes import test_fixes_are_followed
-from tests.engine.fixes.test_fixes_are_followed import CHART, GATE, SCALER, commit, write
-from tests.engine.live import chart_starts, module_starts
-from tests.engine.live.chart_starts import Start, as_dependency, nested, own_chart, put
-from tests.engine.live.module_starts import call, cluster, variable
+from tests.support.deployments import chart_starts, module_starts
+from tests.support.deployments.chart_starts import Start, as_dependency, nested, own_chart, put
+from tests.support.deployments.module_starts import call, cluster, variable
+from tests.support.following_fixes import CHART, GATE, SCALER, commit
+from tests.support.gate.repository import write
 
-folder, risks = test_fixes_are_followed.folder, test_fixes_are_followed.risks
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("shop_folder")]
 
 FILES = ("--from", "auto", ".", "--objective", "99.9%")
 RELEASES = dict((*chart_starts.releases_of_known_charts(), *chart_starts.releases_of_local_charts()))

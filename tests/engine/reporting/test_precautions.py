@@ -5,13 +5,8 @@ import json
 import pytest
 
 from archlint.testing import lint
-from tests.checks.properties.test_fix_precautions import (
-    LOCAL_BACKUP,
-    OLD_MANAGED_DATABASES,
-    WITH_STORE,
-    WITHOUT_DEAD_LETTERS,
-)
-from tests.engine.comparing.cautions.test_listing import SCALER, SIX, STATEFUL
+from tests.support.deployments.kubernetes import SCALER, SIX, STATEFUL
+from tests.support.manifests import LOCAL_BACKUP, OLD_MANAGED_DATABASES, WITH_STORE, WITHOUT_DEAD_LETTERS
 
 HEAD = "archlint: 1\nsystem: {name: shop}\n"
 WARNING = "data will be lost"

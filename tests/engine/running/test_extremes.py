@@ -17,7 +17,7 @@ from archlint.engine.session import Request, run
 from archlint.manifest.absent import NONE, NotApplicable
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.reader import read
-from tests.edge_values import changed, is_valid
+from tests.support.edge_values import changed, is_valid
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -22,7 +22,7 @@ from archlint.manifest.loading import load
 from archlint.speedups.process import without_garbage_collection
 from archlint.system.workspace import link
 from archlint.testing import TODAY
-from tests.time_limits import run_with_time_limit
+from tests.support.time_limits import run_with_time_limit
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

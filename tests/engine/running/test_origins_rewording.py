@@ -6,7 +6,7 @@ from archlint.engine.running.visiting import Visit
 from archlint.plugin import INFO, WARNING, Finding, Service, Trait, check
 from archlint.records import replace
 from archlint.testing import lint, whole
-from tests.plugins.test_traits import plug_in
+from tests.support.plugin_api import plug_in
 
 COMMON = "default of X (commonly kept)"
 # SQS hides a message for 30s by default, and one takes 45s.

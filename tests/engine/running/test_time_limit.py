@@ -7,7 +7,7 @@ import time
 import pytest
 
 from archlint.engine.running.time_limit import WALL_TIME_FACTOR, TimedOut, Timers
-from tests.time_limits import run_with_time_limit
+from tests.support.time_limits import run_with_time_limit
 
 
 def forever():

@@ -8,12 +8,10 @@ import shutil
 import pytest
 
 from archlint.engine.teams import links
-from tests.engine.teams import teams
-from tests.engine.teams.teams import BILLING, COMPOSE, SHOP, STOCK, codes
+from tests.support.teams import BILLING, COMPOSE, OTHERS, SHOP, STOCK, TEAMS, codes
 
 pytestmark = pytest.mark.tier("ci")
 
-company = teams.company
 
 MORE_LOAD = ("shop/archlint.yaml", "share: 50%", "share: 100%")  # 500/s on 6 x 100/s is 83% busy
 NEW_CALL = "timeout: 300ms}\n      - {to: billing/legacy, access: read, timeout: 1s}"
@@ -65,7 +63,7 @@ def test_a_harmless_change_passes(company, change):
     company.set_up().edit(*change)
     team = change[0].partition("/")[0]
     assert company.gate(team) == []
-    assert company.others("read").keys() == {*teams.TEAMS} - {team}
+    assert company.others("read").keys() == {*TEAMS} - {team}
     assert company.not_judged == []
 
 
@@ -306,7 +304,7 @@ def test_nothing_of_a_checkout_is_loaded_as_configuration(company):
     company.edit("billing/archlint.yaml", "replicas: 6", "replicas: 2")
     assert codes(company.gate("billing")) == ["LAW130"]
     assert "LAW130" in codes(company.audit("billing"))
-    company.write("shop/archlint.toml", f"others = {teams.OTHERS['checkouts']}")
+    company.write("shop/archlint.toml", f"others = {OTHERS['checkouts']}")
     company.write("billing/archlint.toml", broken)
     company.edit("shop/compose.yaml", "replicas: 8", "replicas: 9")
     assert company.gate("shop") == []

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from tests.importers.sources.cloud.test_cloud_links import plan, refers
+from tests.support.deployments.terraform_plans import plan, refers
 
 TASK, DATA = "aws_ecs_task_definition.booking", "data.aws_ecs_task_definition.newest"
 ARN = "arn:aws:ecs:eu-west-1:123456789012:task-definition/booking:7"

@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 
-from tests.importers.helm_charts import CHART, WEB, write
+from tests.support.deployments.helm_charts import CHART, WEB, write
 
 TEMPLATE = WEB + "  template: {spec: {containers: [{name: web, image: example/web}]}}\n"
 APPLICATION = """apiVersion: argoproj.io/v1alpha1

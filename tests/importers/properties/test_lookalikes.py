@@ -7,9 +7,6 @@ import json
 import pytest
 
 from archlint.testing import lint
-from tests.importers.properties import test_specifications
-
-draft = test_specifications.draft
 
 SERVICE = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": "app"}, "spec": {"selector": {"app": "a"}}}
 

@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.importers.properties.test_two_facts import judged, pods
-
-__all__ = ["judged"]
+from tests.support.deployments.kubernetes import pods
 
 PROBE = "{httpGet: {path: /, port: 80}}"
 REQUESTS = "resources: {requests: {cpu: 1, memory: 1Gi}}"

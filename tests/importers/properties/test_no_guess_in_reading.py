@@ -6,13 +6,14 @@ import json
 
 import pytest
 
-from tests.checks.changes.test_lost_links import cluster, service, workload
-from tests.checks.changes.test_weakened_safeguards import change, resource, terraform
-from tests.engine.comparing.test_gate import CHART, FILES, codes, gate, repository, write  # noqa: F401
+from tests.support.deployments.links import cluster, service, workload
+from tests.support.gate.repository import write
+from tests.support.gate.running import FILES, codes
+from tests.support.gate.safeguards import change, resource, terraform
+from tests.support.gate.shop import CHART
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-# ruff: noqa: F811
 APPLICATION = {
     "Dockerfile": 'FROM python:3.13\nCOPY . .\nCMD ["gunicorn", "--workers", "3", "shop.wsgi"]\n',
     "requirements.txt": "gunicorn\n",

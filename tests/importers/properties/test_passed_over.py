@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.importers.helm_charts import CHART, WEB
+from tests.support.deployments.helm_charts import CHART, WEB
 
 TEMPLATE = WEB + "  template: {spec: {containers: [{name: web, image: example/web}]}}\n"
 SHOP = {"shop/Chart.yaml": CHART, "shop/values.yaml": "replicaCount: 1\n", "shop/templates/web.yaml": TEMPLATE}

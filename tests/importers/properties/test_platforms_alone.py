@@ -4,10 +4,9 @@ import re
 
 import pytest
 
-from tests.cli import test_init_live
-from tests.cli.test_init_live import SQL, exposed
+from tests.support.deployments.kubernetes import exposed
+from tests.support.deployments.samples import SQL
 
-run = test_init_live.run
 pytestmark = pytest.mark.tier("ci")
 
 CHECK = ("check", "--from", "auto", ".", "--objective", "99.9%")
@@ -48,21 +47,21 @@ resource "aws_route_table_association" "private" {
         ('["a", "a", "a"]', 1, False),
     ],
 )
-def test_one_nat_gateway_for_several_zones_needs_no_workload(run, zones, gateways, is_reported):
-    screen = run({"main.tf": NETWORK % {"zones": zones, "gateways": gateways}}, *CHECK, "--format", "full")
+def test_one_nat_gateway_for_several_zones_needs_no_workload(run_on_files, zones, gateways, is_reported):
+    screen = run_on_files({"main.tf": NETWORK % {"zones": zones, "gateways": gateways}}, *CHECK, "--format", "full")
     assert ("is the only NAT gateway for subnets in 3 zones" in screen) == is_reported
 
 
-def test_single_databases_come_before_the_practices_of_pods(run):
+def test_single_databases_come_before_the_practices_of_pods(run_on_files):
     stores = {
         "a.tf": SQL.replace("REGIONAL", "ZONAL"),
         "b.tf": 'resource "aws_db_instance" "b" {\n  multi_az = false\n}\n',
     }
     pods = exposed("desk", 3, "ferry.org") | exposed("maps", 2, "maps.ferry.org")
-    screen = run(stores | pods, *CHECK, "--select", "LAW120,LIM190")
+    screen = run_on_files(stores | pods, *CHECK, "--select", "LAW120,LIM190")
     assert re.findall(r"(?m)^\S+ warning ([A-Z]+\d+)", screen) == ["LAW120", "LIM190"]
     assert re.findall(r"(?m)^  \S+ warning ([A-Z]+\d+)", screen) == ["LAW120", *["LIM190"] * 9]
-    concise = run({}, *CHECK, "--select", "LIM190", "--format", "full")
+    concise = run_on_files({}, *CHECK, "--select", "LIM190", "--format", "full")
     rules = set(re.findall(r"LIM190/(?:requests|memory-limit|readiness-probe|spread|disruption-budget)", concise))
     assert len(rules) == 5
     assert rules <= set(re.findall(r"LIM190/[\w-]+", screen))

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from tests.importers.helm_charts import CHART, write
+from tests.support.deployments.helm_charts import CHART, write
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -1,25 +1,8 @@
 """What the formats' specifications say, where a reader would guess otherwise. Each test names the version."""
 
-import json
-
 import pytest
 
-from archlint.importers.importing import Asked, import_sources
-
 MANAGER = "envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager"
-
-
-@pytest.fixture
-def draft(tmp_path):
-    def drafted(source, files, **options):
-        for name, content in files.items():
-            (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
-            (tmp_path / name).write_text(content if isinstance(content, str) else json.dumps(content))
-        imported = import_sources([Asked(source, (str(tmp_path),))], flows=False, **options)
-        assert not imported.errors
-        return imported.finished.data
-
-    return drafted
 
 
 def plan(*resources, changes=()):

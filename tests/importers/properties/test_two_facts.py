@@ -2,57 +2,17 @@
 
 from __future__ import annotations
 
-import datetime
 import json
 
 import pytest
 
-from archlint.engine.session import Request
-from archlint.importers.importing import Asked
-from archlint.queries.drafted import check_from
+from tests.support.deployments.kubernetes import pods
 
-CODES = ("OPS032", "OPS080", "OPS082", "OPS093", "OPS095", "OPS096", "OPS097", "OPS098", "OPS099", "OPS100", "OPS101")
 WARNING, INFO = "warning", "info"
-
-
-@pytest.fixture
-def judged(tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
-
-    def judge(files, codes=CODES):
-        for name, text in files.items():
-            (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
-            (tmp_path / name).write_text(text)
-        request = Request(paths=(".",), today=datetime.date(2026, 11, 20))
-        report, imported = check_from([Asked("auto", (".",))], request, objective="99.9%")
-        assert (imported.errors, report.faults) == ((), ())
-        assert not [finding.message for finding in report.findings if finding.code.startswith("MAN00")]
-        return [finding for finding in report.findings if finding.code in codes]
-
-    return judge
 
 
 def verdicts(findings):
     return sorted((finding.code, finding.severity.label) for finding in findings)
-
-
-def pods(container="", pod="", spec="replicas: 2", name="web", image="shop/web:1.2", kind="Deployment"):
-    return f"""\
----
-apiVersion: apps/v1
-kind: {kind}
-metadata: {{name: {name}}}
-spec:
-  {spec}
-  template:
-    metadata: {{labels: {{app: {name}}}}}
-    spec:
-      {pod}
-      containers:
-        - name: {name}
-          image: {image}
-          {container}
-"""
 
 
 CONFIGURED = "volumes: [{name: c, configMap: {name: c}}]"

@@ -6,21 +6,10 @@ import pytest
 
 from archlint.importers.drafting.telemetry import is_telemetry
 from archlint.importers.importing import Asked, import_sources
+from tests.support.deployments.compose import DEPLOYMENT, FOR_DEVELOPERS, WHOLE, replicas
 
 BASE = "services:\n  app: {image: acme/app, ports: ['80:80']}\n"
 LAYER = "services:\n  app: {restart: always, scale: 3}\n"
-WHOLE = "services:\n  app: {image: acme/app, restart: always, scale: 3}\n"
-FOR_DEVELOPERS = "services:\n  app: {image: acme/app}\n  tool: {image: acme/tool}\n"
-DEPLOYMENT = """\
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: app}
-spec: {replicas: 3, template: {spec: {containers: [{name: app, image: acme/app}]}}}
-"""
-
-
-def replicas(imported):
-    return {name: spec.get("replicas") for name, spec in imported.finished.data.get("services", {}).items()}
 
 
 def paths(imported, role):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.importers.selection.test_compose import DEPLOYMENT, FOR_DEVELOPERS, WHOLE, replicas
+from tests.support.deployments.compose import DEPLOYMENT, FOR_DEVELOPERS, WHOLE, replicas
 
 CHART = {
     "charts/app/Chart.yaml": "apiVersion: v2\nname: app\nversion: 1.0.0\n",

@@ -17,7 +17,7 @@ from archlint.measuring.routes import route_matcher
 from archlint.queries.monitoring.promql import first_selector, increase_over, rate_over
 from archlint.queries.monitoring.series import Series
 from archlint.system.workspace import link
-from tests.recording import IN_ONE_JOB, NOT_RUN, STATIC, WITH_A_POOLER, WITH_PROXIES, as_exported
+from tests.support.recording import IN_ONE_JOB, NOT_RUN, STATIC, WITH_A_POOLER, WITH_PROXIES, as_exported
 
 SECONDS = 150
 MATCHERS = re.compile(r'(\w+)(=~|!~|!=|=)"([^"]*)"')

@@ -15,9 +15,9 @@ from archlint.engine.request import Request
 from archlint.queries.obligations.answer import rows
 from archlint.queries.obligations.claims import obligations
 from archlint.queries.obligations.model import State
+from tests.support.analyses import TODAY
 
 FIXTURES = Path(__file__).resolve().parents[3] / "fixtures"
-TODAY = datetime.date(2026, 11, 15)
 
 SHOP = """\
 archlint: 1

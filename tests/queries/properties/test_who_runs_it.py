@@ -4,7 +4,6 @@ import json
 import re
 
 import pytest
-import yaml
 
 from archlint.analysis.machines import can_stop_a_node, machines_of
 from archlint.analysis.orchestration import PLATFORMS
@@ -14,44 +13,20 @@ from archlint.engine.request import Request
 from archlint.knowledge.catalogue import Catalogue
 from archlint.plugin import WARNING
 from archlint.testing import lint
-from tests.queries.obligations.test_obligations import TODAY
+from tests.support.analyses import TODAY
+from tests.support.manifests import shop
 
 CATALOGUE = Catalogue()
 TECHNOLOGIES = [CATALOGUE.technology(slug) for slug in CATALOGUE.slugs()]
 # On a rented cluster, the team runs its pods.
 MANAGED = [part for part in TECHNOLOGIES if part.machines != "own" and part.slug not in PLATFORMS]
 HEAD = "archlint: 1\nsystem: {name: shop}\n"
-SECTIONS = {"datastore": "datastores", "cache": "caches", "broker": "brokers", "network": "networks"}
-ZONES = ["a", "b", "c"]
 
 NEEDS_A_SHELL = r"kube_pod|kubectl|rabbitmqctl|pg_wal|kill the 'part' primary|isolate one 'part' node"
 NEEDS_A_NODE_TO_STOP = (
     r"(?<!not )promote|fail over ('part' )?manually|(start|kill) (only that (instance|node)|(one instance of )?'?part)"
 )
 NEEDS_NODES = r"part\.(topics\.\w+\.)?(nodes|replicas|voters|disk\.size|replication\w*|capacity\.per_replica)\b"
-
-
-def shop(technology, *, is_spread):
-    """Return a system whose flow needs `part`. With `is_spread`, it states the zones and the failover of `part`."""
-    kind = technology.kinds[0]
-    section = SECTIONS.get(kind, "externals" if kind == "external" else "services")
-    web, part = {"replicas": 3, "zones": list(ZONES)}, {"technology": technology.slug}
-    flow = {"entry": "web", "peak": "1/s", "slo": "99.9%"}
-    system = {"archlint": 1, "system": {"name": "shop"}, "flows": {"buy": flow}, "services": {"web": web}}
-    system.setdefault(section, {})["part"] = part
-    if section == "brokers":
-        part["topics"] = {"orders": {}}
-        web["publishes"] = ["part/orders"]
-        system["services"]["worker"] = {"replicas": 3, "consumes": [{"from": "part/orders", "dead_letter": "none"}]}
-    elif section == "networks":
-        flow["through"] = ["part"]
-    else:
-        web["calls"] = [{"to": "part", "access": "read", "timeout": "1s"}]
-    if is_spread and section != "externals":
-        part["zones"] = list(ZONES)
-    if is_spread and section in ("datastores", "caches", "brokers"):
-        part["failover"] = {"automatic": True, "scope": "zone"}
-    return yaml.safe_dump(system)
 
 
 def answer(capsys, *arguments):

@@ -4,7 +4,7 @@ import pytest
 
 from archlint.cli.main import main
 from archlint.knowledge.catalogue import Catalogue
-from tests.queries.properties.test_who_runs_it import shop
+from tests.support.manifests import shop
 
 CINEMA = """\
 archlint: 1

@@ -11,7 +11,7 @@ from archlint.engine.session import Request, run
 from archlint.knowledge.questions import checks_of_risks
 from archlint.plugin import INFO
 from archlint.report import RenderOptions, render
-from tests.screen import first_questions, raised_questions
+from tests.support.questions import first_questions, raised_questions
 
 FLOW = "flows: {buy: {entry: web, peak: 20/s, slo: 99.9%}}\n"
 DB = "datastores: {db: {technology: postgresql, nodes: 2, zones: [a, b], failover: {automatic: true, scope: zone}}}\n"

@@ -19,7 +19,7 @@ from archlint.manifest.routes import parse_route, resolve
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.report import TEXT_FORMATS, RenderOptions, render
 from archlint.testing import lint
-from tests.screen import first_questions
+from tests.support.questions import first_questions
 
 SCREENS = Path(__file__).parent / "screens"
 NAMES = ("chat", "invoices", "parcels", "recipes", "tickets")

@@ -2,34 +2,15 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 
-from archlint.engine.findings.results import Report, ReportedFinding
+from archlint.engine.findings.results import Report
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.testing import lint
-
-SYSTEMS = Path(__file__).parents[4] / "fixtures" / "systems"
-CODES = ("LAW120", "LAW121", "LAW124", "LAW126", "LAW129")
-
-
-def report_of(services: dict[str, Any], availability: str = "99.9%", **sections: Any) -> Report:
-    flow = {"entry": next(iter(services)), "slo": {"availability": availability, "window": "30d"}}
-    data = {"archlint": 1, "system": {"name": "shop"}, "services": services, "flows": {"buy": flow}, **sections}
-    report = lint(yaml.safe_dump(data, sort_keys=False))
-    assert report.faults == ()
-    return report
-
-
-def found(report: Report, *codes: str) -> list[ReportedFinding]:
-    return [finding for finding in report.findings if finding.code in (codes or CODES)]
-
-
-def severities(report: Report, *codes: str) -> list[tuple[str, str]]:
-    return [(finding.code, finding.severity.label) for finding in found(report, *codes)]
+from tests.support.checks.single_failures import CODES, ONE_NODE, SYSTEMS, found, report_of, severities
 
 
 def missing(report: Report, code: str) -> list[tuple[str, ...]]:
@@ -76,9 +57,6 @@ def test_a_single_instance_in_a_zone_does_not_hide_the_alternatives_that_share_i
         ("LAW120", "small"),
         ("LAW121", "second"),
     ]
-
-
-ONE_NODE = {"technology": "postgresql", "nodes": 1}
 
 
 def test_a_region_over_the_budget_is_no_shared_domain() -> None:

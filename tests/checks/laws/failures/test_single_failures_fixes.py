@@ -7,16 +7,8 @@ import re
 import pytest
 import yaml
 
-from archlint.testing import lint, passes, reports, whole
-
-FLOW = "flows: {buy: {entry: api, slo: 99.9%}}\n"
-
-
-def report_of(text, *codes):
-    report = lint(whole(text), select=codes or ("LAW120",))
-    assert not report.faults
-    assert not [finding.message for finding in report.findings if finding.code.startswith("MAN")]
-    return report
+from archlint.testing import passes, reports
+from tests.support.checks.single_failures import FLOW, report_of_text
 
 
 def fields_in(remedy):
@@ -39,7 +31,7 @@ def with_broker(broker, topic):
 
 
 def assert_survives(text):
-    report = report_of(text)
+    report = report_of_text(text)
     assert [finding.message for finding in report.findings] == []
     assert report.not_evaluated == ()
 
@@ -64,7 +56,7 @@ def assert_survives(text):
 )
 def test_the_fix_of_a_single_store_gives_copies_that_replace_each_other(section, technology, words):
     store = {"technology": technology, "nodes": 1}
-    (finding,) = report_of(with_store(section, store)).findings
+    (finding,) = report_of_text(with_store(section, store)).findings
     assert words in finding.remedy
     assert_survives(with_store(section, store | fields_in(finding.remedy)))
 
@@ -72,10 +64,10 @@ def test_the_fix_of_a_single_store_gives_copies_that_replace_each_other(section,
 @pytest.mark.parametrize("technology", ["kafka", "redpanda", "rabbitmq", "nats", "redis"])
 def test_the_fix_of_a_single_broker_replicates_its_queues(technology):
     broker = {"technology": technology, "nodes": 1}
-    (finding,) = report_of(with_broker(broker, {})).findings
+    (finding,) = report_of_text(with_broker(broker, {})).findings
     fields = fields_in(finding.remedy)
     topic = {name: fields.pop(name) for name in ("replication_factor", "min_insync_replicas") if name in fields}
-    report = report_of(with_broker(broker | fields, topic))
+    report = report_of_text(with_broker(broker | fields, topic))
     assert report.findings == ()
     assert [group.needs for group in report.not_evaluated if technology != "redis"] == []
 
@@ -89,7 +81,7 @@ def test_the_fix_of_a_single_broker_replicates_its_queues(technology):
     ],
 )
 def test_what_cannot_replicate_is_not_told_to_start_with_more_instances(text):
-    (finding,) = report_of(text).findings
+    (finding,) = report_of_text(text).findings
     assert not finding.remedy.startswith("Run")
 
 
@@ -107,7 +99,7 @@ datastores:
 
 
 def test_the_fix_of_a_zone_changes_all_that_it_takes_down_in_one_round():
-    (finding,) = report_of(FLOW + ZONE % {"two": "[a]", "three": "[a]", "scope": ""}, "LAW121").findings
+    (finding,) = report_of_text(FLOW + ZONE % {"two": "[a]", "three": "[a]", "scope": ""}, "LAW121").findings
     (way,) = finding.alternatives
     assert [precaution.harm for precaution in way.precautions] == ["data-loss"]
     assert way.text == (
@@ -116,7 +108,7 @@ def test_the_fix_of_a_zone_changes_all_that_it_takes_down_in_one_round():
         "Spread 'locks' evenly across 3 zones (`zones: [a, b, c]`), so no zone holds half of the members."
     )
     followed = ZONE % {"two": "[a, b]", "three": "[a, b, c]", "scope": ", scope: zone"}
-    report = report_of(FLOW + followed, "LAW120", "LAW121", "LAW152")
+    report = report_of_text(FLOW + followed, "LAW120", "LAW121", "LAW152")
     assert report.findings == ()
     assert report.not_evaluated == ()
 
@@ -129,16 +121,17 @@ JOBS = "brokers: {jobs: {technology: redis, nodes: %d, settings: {%s}, topics: {
 )
 def test_jobs_in_a_redis_broker_are_at_risk_as_in_a_cache(nodes, settings):
     cache = f"caches: {{jobs: {{technology: redis, nodes: {nodes}, settings: {{{settings}}}, holds_jobs: true}}}}"
-    in_cache = [(finding.severity, finding.message) for finding in report_of(cache, "LIM131").findings]
+    in_cache = [(finding.severity, finding.message) for finding in report_of_text(cache, "LIM131").findings]
     in_broker = [
-        (finding.severity, finding.message) for finding in report_of(JOBS % (nodes, settings, ""), "LIM131").findings
+        (finding.severity, finding.message)
+        for finding in report_of_text(JOBS % (nodes, settings, ""), "LIM131").findings
     ]
     assert in_broker == in_cache
     assert bool(in_broker) == (nodes == 1 and "yes" not in settings)
 
 
 def test_a_redis_broker_that_keeps_no_messages_loses_no_jobs():
-    assert report_of(JOBS % (1, "", "delivery: at-most-once"), "LIM131").findings == ()
+    assert report_of_text(JOBS % (1, "", "delivery: at-most-once"), "LIM131").findings == ()
 
 
 @pytest.mark.parametrize("technology", ["qdrant", "solr", "typesense", "weaviate"])

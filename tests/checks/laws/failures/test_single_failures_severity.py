@@ -10,10 +10,8 @@ from archlint.engine.findings.results import Report
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import INFO, WARNING
 from archlint.testing import lint
-from tests.checks.laws.failures.test_single_failures import ONE_NODE, SYSTEMS, found, report_of, severities
-from tests.checks.laws.failures.test_single_failures_fixes import FLOW
-from tests.checks.laws.failures.test_single_failures_fixes import report_of as report_of_text
-from tests.checks.properties.test_severity_by_harm import worst
+from tests.support.checks.linting import worst
+from tests.support.checks.single_failures import FLOW, ONE_NODE, SYSTEMS, found, report_of, report_of_text, severities
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import pytest
 
 from archlint.engine.findings.priority import by_urgency
 from archlint.testing import lint, whole
-from tests.checks.properties.test_three_risks import severities
+from tests.support.checks.linting import severities
 
 
 def one_database(call: str = "", store: str = "", flow: str = "slo: 99.9%", system: str = "", web: str = "") -> str:

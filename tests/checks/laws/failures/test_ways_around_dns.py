@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.checks.linting import found
+from tests.support.checks.linting import found
 
 
 def shop(provider, fallback="fallback: none", use="depends_on: [{on"):

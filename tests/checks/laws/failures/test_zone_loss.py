@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.checks.linting import found, missing
+from tests.support.checks.linting import found, missing
 
 ZONES = "services: {{x: {{tier: critical, zones: [a, b], load: {{peak: 100/s}}, {fields}}}}}"
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.checks.linting import found, missing
+from tests.support.checks.linting import found, missing
 
 BACKLOG = (
     "services: {{a: {{publishes: [{{to: e/t, rate: 800/s}}]}}, b: {{consumes: [{{from: e/t, {consume}}}]}}}}\n"

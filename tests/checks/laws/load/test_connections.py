@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.checks.linting import found, missing
+from tests.support.checks.linting import found, missing
 
 
 def test_idle_timeouts_name_the_server_that_does_not_say() -> None:

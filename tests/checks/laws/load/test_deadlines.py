@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.checks.linting import found, missing
+from tests.support.checks.linting import found, missing
 
 QUEUE = "services: {{w: {{calls: [{{to: x, {call}}}]}}, x: {{capacity: {{{capacity}}}, queue: {queue}}}}}"
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from archlint.testing import lint
-from tests.checks.linting import HEAD, found, missing
+from tests.support.checks.linting import HEAD, found, missing
 
 
 def codes(text: str, *wanted: str) -> list[str]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.checks.linting import found, missing
+from tests.support.checks.linting import found, missing
 
 MEMORY = (
     "services: {{x: {{replicas: 1, load: {{peak: 100/s}}, capacity: {{{capacity}}}, {more}"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.checks.linting import found, missing
+from tests.support.checks.linting import found, missing
 
 
 def test_a_pool_counts_each_name_once() -> None:

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
-from tests.checks.linting import found, missing
+from tests.support.checks.linting import found, missing
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from tests.checks.linting import found, missing
+from tests.support.checks.linting import found, missing
 
 SLOW = "services: {{x: {{{caller}, calls: [{{to: y, access: write, {call}}}]}}, y: {{}}}}"
 BIG = "replicas: 2, load: {peak: 900/s}, capacity: {concurrency: 8}"

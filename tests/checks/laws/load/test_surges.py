@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from archlint.testing import lint
-from tests.checks.linting import HEAD, found
+from tests.support.checks.linting import HEAD, found
 
 
 def test_waits_at_one_replica_and_over_all_are_told_once() -> None:

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from tests.checks.linting import found, missing
+from tests.support.checks.linting import found, missing
 
 FAN = "services: {{a: {{slo: {{latency_p99: 200ms}}, calls: [{{to: b, {call}}}]}}, b: {{latency: {{{latency}}}}}}}"
 

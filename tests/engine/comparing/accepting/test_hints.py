@@ -12,36 +12,19 @@ import yaml
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.testing import _NEXT_FILE
-from tests.engine.comparing.test_gate import FILES, GATE, SOUND, codes, commit, edit, gate, repository, write  # noqa: F401
-from tests.fixture_cases import all_cases
+from tests.support.fixture_cases import all_cases
+from tests.support.gate.repository import commit, edit, write
+from tests.support.gate.running import FILES, GATE, codes
+from tests.support.gate.shop import SOUND
+from tests.support.gate.suppressions import ALLOW, MANIFEST, hints, paste
 
-# ruff: noqa: F811
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-ALLOW = "--allow-new-ignores"
-MANIFEST = "archlint.yaml"
 NOTES = "decisions.md"
 ROOT = Path(__file__).parents[4]
-HINT = re.compile(r"(?:above (\S+):(\d+)|to any changed file): `([^`]*)`")
 IGNORE = re.compile(r"ignore\[([^]]+)\]")
 NOT_IGNORABLE = {*MANIFEST_ERRORS, *(f"MAN0{number}" for number in range(11, 17))}
 RISKY = [case for case in all_cases() if case.fires and case.code not in NOT_IGNORABLE]
-
-
-def hints(findings: list[dict]) -> list[tuple[str, str, str]]:
-    """Return the file, the line and the comment of each printed ignore."""
-    return list(dict.fromkeys(hint for finding in findings for hint in HINT.findall(finding["remedy"] or "")))
-
-
-def paste(findings: list[dict], touched: str = MANIFEST) -> None:
-    """Write each printed ignore with a reason. One without a line goes to the top of `touched`."""
-    for file, line, comment in sorted(hints(findings), key=lambda hint: -int(hint[1] or 0)):
-        path = Path(file or touched)
-        lines = path.read_text(encoding="utf-8").split("\n")
-        index = int(line or 1) - 1
-        margin = re.match(" *", lines[index])[0]
-        lines.insert(index, margin + comment.replace("REASON", "we take that risk"))
-        path.write_text("\n".join(lines), encoding="utf-8")
 
 
 def revisions_of(case) -> tuple[dict[str, str], dict[str, str]]:

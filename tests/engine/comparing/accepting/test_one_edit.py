@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from tests.engine.comparing.accepting.test_hints import ALLOW, hints, paste
-from tests.engine.comparing.test_gate import FILES, commit, gate, repository, write  # noqa: F401
+from tests.support.gate.repository import commit, write
+from tests.support.gate.running import FILES
+from tests.support.gate.suppressions import ALLOW, hints, paste
 
-# ruff: noqa: F811
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 PROBE = "          readinessProbe: {httpGet: {path: /ready, port: 80}}\n"
 WORKLOAD = """\

@@ -13,20 +13,11 @@ import pytest
 
 from archlint.engine.live import comparable
 from archlint.report import FORMATS
-from tests.engine.comparing.test_gate import (  # noqa: F401
-    CHART,
-    DATABASE,
-    FILES,
-    SOUND,
-    commit,
-    edit,
-    git,
-    repository,
-    workload,
-    write,
-)
+from tests.support.gate.repository import commit, edit, git, write
+from tests.support.gate.running import FILES
+from tests.support.gate.shop import CHART, DATABASE, SOUND, workload
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 GATE = ("check", "--new-since", "HEAD", "--fail-on", "warning", *FILES)
 RELEASE = """\
@@ -196,7 +187,7 @@ def test_a_named_source_names_the_twin_that_it_drops(archlint):
 
 
 @pytest.fixture
-def unread_change():
+def unread_change(repository):
     commit(CHART | REPOSITORIES["bicep"])
     edit("azure/main.bicep", "12", "13")
 

@@ -7,9 +7,10 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.engine.comparing.test_gate import FILES, commit, edit, gate, not_judged, repository, write  # noqa: F401
+from tests.support.gate.repository import commit, edit, write
+from tests.support.gate.running import FILES, not_judged
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 TABLE = Path(__file__).parents[4] / "fixtures" / "gate" / "unread_parts.yaml"
 SYSTEMS = yaml.safe_load(TABLE.read_text(encoding="utf-8"))
@@ -24,14 +25,14 @@ def edits(kind: str) -> list:
 
 
 @pytest.mark.parametrize(("files", "change"), edits("harmful"))
-def test_a_harmful_edit_is_blocked_or_its_file_is_not_judged(gate, files, change):  # noqa: F811
+def test_a_harmful_edit_is_blocked_or_its_file_is_not_judged(gate, files, change):
     commit(files)
     edit(*change)
     assert gate(*FILES) or change[0] in not_judged(gate.report)
 
 
 @pytest.mark.parametrize(("files", "change"), edits("harmless"))
-def test_a_harmless_edit_passes(gate, files, change):  # noqa: F811
+def test_a_harmless_edit_passes(gate, files, change):
     commit(files)
     edit(*change)
     assert gate(*FILES) == []
@@ -39,7 +40,7 @@ def test_a_harmless_edit_passes(gate, files, change):  # noqa: F811
 
 
 @pytest.mark.parametrize("name", ["terraform-maps", "helm-helpers"])
-def test_the_cache_keeps_the_inputs(gate, name, monkeypatch, tmp_path):  # noqa: F811
+def test_the_cache_keeps_the_inputs(gate, name, monkeypatch, tmp_path):
     monkeypatch.delenv("ARCHLINT_NO_CACHE")
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     commit(SYSTEMS[name]["files"])
@@ -51,7 +52,7 @@ def test_the_cache_keeps_the_inputs(gate, name, monkeypatch, tmp_path):  # noqa:
         assert not_judged(gate.report) == [change[0]]
 
 
-def test_adding_resources_with_unknown_safeguards_is_compared(gate):  # noqa: F811
+def test_adding_resources_with_unknown_safeguards_is_compared(gate):
     files = SYSTEMS["terraform-maps"]["files"]
     commit(files | {"main.tf": files["main.tf"].partition('resource "aws_elasticache')[0]})
     write(files)
@@ -60,7 +61,7 @@ def test_adding_resources_with_unknown_safeguards_is_compared(gate):  # noqa: F8
 
 
 @pytest.mark.parametrize(("environment", "status"), [("production", "unused"), ("staging", "other-environment")])
-def test_the_base_of_an_overlay_that_flux_does_not_apply(gate, environment, status):  # noqa: F811
+def test_the_base_of_an_overlay_that_flux_does_not_apply(gate, environment, status):
     files = SYSTEMS["gitops"]["files"]
     flux = files["clusters/production/apps.yaml"].partition("---")[0]
     commit(
@@ -79,7 +80,7 @@ def test_the_base_of_an_overlay_that_flux_does_not_apply(gate, environment, stat
 
 
 @pytest.mark.parametrize(("name", "unread"), [("database.yaml", []), ("other.yaml", ["template.yaml"])])
-def test_a_stack_with_an_unknown_url_prefix_is_only_listed_without_its_template(gate, name, unread):  # noqa: F811
+def test_a_stack_with_an_unknown_url_prefix_is_only_listed_without_its_template(gate, name, unread):
     write(SYSTEMS["cloudformation-nested"]["files"])
     edit("template.yaml", "database.yaml", "!Sub ${Prefix}/" + name)
     commit({})

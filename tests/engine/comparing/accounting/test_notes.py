@@ -9,12 +9,11 @@ import pytest
 
 from archlint.importers.drafting.draft import Draft
 from archlint.notes import Note
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.deciding.test_reasons import server
-from tests.engine.comparing.test_gate import FILES, commit, write
+from tests.support.gate.reasons import server
+from tests.support.gate.repository import commit, write
+from tests.support.gate.running import FILES
 
-pytestmark = pytest.mark.tier("ci")
-repository = test_gate.repository
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 GATE = ("check", "--new-since", "HEAD", "--select", "OPS093")
 DATED = (

@@ -6,11 +6,12 @@ import jsonschema
 import pytest
 
 from archlint.report.findings.schema import report_schema
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import CHART, DATABASE, FILES, commit, edit, write
+from tests.support.deployments.kubernetes import SCALER, SIX, STATEFUL, WORKLOAD
+from tests.support.gate.repository import commit, edit, write
+from tests.support.gate.running import FILES
+from tests.support.gate.shop import CHART, DATABASE, SOUND
 
-repository = test_gate.repository
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 GATE = ("check", "--new-since", "HEAD", "--fail-on", "warning")
 HEAD = "archlint: 1\nsystem: {name: shop}\n"
@@ -119,29 +120,10 @@ services:
   db:
     image: postgres:17
 """
-WORKLOAD = """\
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: web}
-spec:
-  selector: {matchLabels: {app: web}}
-  template:
-    metadata: {labels: {app: web}}
-    spec: {containers: [{name: web, image: "shop/web:1"}]}
-"""
-SCALER = """\
----
-apiVersion: autoscaling/v2
-kind: HorizontalPodAutoscaler
-metadata: {name: web}
-spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, minReplicas: 6, maxReplicas: 30}
-"""
-SIX = WORKLOAD + "  replicas: 6\n"
 ONE = WORKLOAD + "  replicas: 1\n"
 WITH_AOF = COMPOSE.replace("redis-server", "redis-server --appendonly yes")
 EVICTING = COMPOSE.replace("redis-server", "redis-server --maxmemory-policy allkeys-lru")
 SYNCHRONOUS = "    command: postgres -c synchronous_standby_names='ANY 1 (*)'\n"
-STATEFUL = WORKLOAD.replace("Deployment", "StatefulSet").replace("shop/web:1", "postgres:17")
 MOUNT = ", volumeMounts: [{name: data, mountPath: /var/lib/postgresql/data}]}]}"
 CLAIM = "  volumeClaimTemplates: [{metadata: {name: data}, spec: {resources: {requests: {storage: 9Gi}}}}]\n"
 QUEUE = 'resource "aws_sqs_queue" "jobs" {\n  name = "jobs"\n  fifo_queue = false\n}\n'
@@ -213,7 +195,7 @@ def test_a_caution_is_visible_and_does_not_block(archlint, name):
 
 
 def test_a_blocked_change_shows_its_cautions_too(archlint):
-    commit({"compose.yaml": COMPOSE, "main.tf": test_gate.SOUND})
+    commit({"compose.yaml": COMPOSE, "main.tf": SOUND})
     write({"compose.yaml": WITH_AOF, "main.tf": DATABASE.replace("m6g.large", "m6g.xlarge")})
     result = archlint(*GATE, *FILES)
     assert result.code == 1

@@ -5,14 +5,13 @@ from pathlib import Path
 
 import pytest
 
-from tests.engine.acceptance.test_reach import LIVE, PLAIN, below
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import CHART, DATABASE, FILES, SOUND, codes, commit, edit, write
+from tests.support.gate.repository import below, commit, edit, write
+from tests.support.gate.running import FILES, codes
+from tests.support.gate.shop import CHART, DATABASE, SOUND
+from tests.support.manifests import LIVE, PLAIN
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-repository = test_gate.repository
-gate = test_gate.gate
 
 SELECT = ("--select", "LAW120,OPS010,CHG001,MAN")
 HOOK = ("--allow-new-ignores", *SELECT)

@@ -2,14 +2,13 @@
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.spread import cases
-from tests.engine.comparing.spread.cases import manifest
-from tests.engine.comparing.test_gate import codes, commit, edit
+from tests.support.gate import spread as cases
+from tests.support.gate.repository import commit, edit
+from tests.support.gate.running import codes
+from tests.support.gate.spread import manifest
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-gate, repository = test_gate.gate, test_gate.repository
 
 FILE = "archlint.yaml"
 IGNORE = "  # archlint: ignore[LAW121] only staff use it\n"

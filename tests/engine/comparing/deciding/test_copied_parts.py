@@ -2,13 +2,11 @@
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.deciding.test_new_findings import UMBRELLA, subchart
-from tests.engine.comparing.test_gate import FILES, commit, edit, write
+from tests.support.deployments.helm_charts import UMBRELLA, subchart
+from tests.support.gate.repository import commit, edit, write
+from tests.support.gate.running import FILES
 
-pytestmark = pytest.mark.tier("ci")
-
-gate, repository = test_gate.gate, test_gate.repository
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 
 def test_declaring_a_new_subchart_does_not_make_it_a_copy(gate):

@@ -9,16 +9,16 @@ from pathlib import Path
 
 import pytest
 
-from tests.checks.changes.test_lost_links import cluster, project, service, workload
-from tests.checks.changes.test_weakened_safeguards import change
-from tests.engine.comparing.test_gate import FILES, GATE, codes, commit, gate, repository, write  # noqa: F401
-from tests.engine.comparing.test_gate_properties import SYSTEMS, read
-from tests.importers.sources.cloud.test_capped_values import CASES as CAPPED_VALUES
-from tests.importers.sources.cloud.test_capped_values import with_value
+from tests.support.deployments.capped_values import CASES as CAPPED_VALUES
+from tests.support.deployments.capped_values import with_value
+from tests.support.deployments.links import cluster, project, service, workload
+from tests.support.deployments.systems import SYSTEMS, read
+from tests.support.gate.repository import commit, write
+from tests.support.gate.running import FILES, GATE, codes
+from tests.support.gate.safeguards import change
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-# ruff: noqa: F811
 BLOCK = r"(?m)^( +)[\w-]+:\n(?=(?:\1 .*\n)*?\1 {1,4}%s)(?:\1 .*\n|\n)+"
 RETIREMENTS = {
     "object": (r"(?m)^apiVersion: .*\nkind: (Deployment|StatefulSet|DaemonSet|CronJob|Ingress)\n(?:(?!---).*\n)*", ""),

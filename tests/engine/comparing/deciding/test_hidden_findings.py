@@ -2,12 +2,12 @@
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import LIVE, codes, commit, replicas, write
+from tests.support.gate.repository import commit, write
+from tests.support.gate.running import codes
+from tests.support.gate.shop import LIVE, replicas
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-gate, repository = test_gate.gate, test_gate.repository
 
 FILE = "archlint.yaml"
 

@@ -2,13 +2,12 @@
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.deciding.test_reasons import fixed
-from tests.engine.comparing.test_gate import FILES, commit, edit
+from tests.support.gate.reasons import fixed
+from tests.support.gate.repository import commit, edit
+from tests.support.gate.running import FILES
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-gate, repository = test_gate.gate, test_gate.repository
 
 TASK = """\
 variable "grace" {}

@@ -6,29 +6,13 @@ import re
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import commit, edit
-from tests.engine.teams import teams
+from tests.support.gate.consumers import CONSUME, LOADED, PUBLISH, SHOP, WORKER
+from tests.support.gate.repository import commit, edit
+from tests.support.teams import STOCK
 
-gate, repository, company = test_gate.gate, test_gate.repository, teams.company
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 FILE = "archlint.yaml"
-PUBLISH = ", publishes: [{to: queues/parcels, via: outbox}]"
-CONSUME = ", consumes: [{from: queues/parcels, dedupe: natural}]"
-WORKER = f"  packer: {{replicas: 2{CONSUME}}}\n"
-SHOP = f"""\
-archlint: 1
-system: {{name: shop}}
-flows:
-  order: {{entry: web, peak: 10/s}}
-services:
-  web: {{replicas: 3{PUBLISH}}}
-{WORKER}\
-brokers:
-  queues: {{technology: sqs, topics: {{parcels: {{}}, spare: {{}}}}}}
-"""
-LOADED = SHOP.replace(PUBLISH, "").replace("parcels: {}", "parcels: {load: 5/s}")
 FANNED_OUT = SHOP.replace("to: queues/parcels", "to: news/orders").replace(
     ", spare: {}}", "}, depends_on: [news/orders]"
 )
@@ -72,7 +56,7 @@ def test_the_stop_can_be_accepted_as_its_fix_says(gate):
 
 @pytest.mark.parametrize("has_other_consumer", [False, True])
 def test_the_publishers_and_consumers_of_other_teams_count(company, has_other_consumer):
-    stock = teams.STOCK.replace("    latency:", "    consumes: [billing/bus/orders]\n    latency:")
+    stock = STOCK.replace("    latency:", "    consumes: [billing/bus/orders]\n    latency:")
     company.set_up(files={"stock/archlint.yaml": stock} if has_other_consumer else {})
     company.edit("billing/archlint.yaml", "    consumes: [{from: bus/orders}]\n", "")
     messages = [finding["message"] for finding in company.gate("billing")]

@@ -2,13 +2,12 @@
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.deciding.test_lost_consumers import LOADED, WORKER
-from tests.engine.comparing.test_gate import codes, commit, write
+from tests.support.gate.consumers import LOADED, WORKER
+from tests.support.gate.repository import commit, write
+from tests.support.gate.running import codes
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-gate, repository = test_gate.gate, test_gate.repository
 
 FILE = "archlint.yaml"
 

@@ -2,12 +2,11 @@
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import FILES, application, change, codes, workload
+from tests.support.gate.running import FILES, change, codes
+from tests.support.gate.shop import application, workload
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-gate, repository = test_gate.gate, test_gate.repository
 
 SECRET = "apiVersion: v1\nkind: Secret\nmetadata: {name: %s}\n"
 WEB = {"k8s/web.yaml": workload("web").replace("image:", "envFrom: [{secretRef: {name: login}}], image:")}

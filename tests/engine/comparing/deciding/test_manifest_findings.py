@@ -9,9 +9,11 @@ from pathlib import Path
 import jsonschema
 import pytest
 
-from tests.engine.comparing.test_gate import codes, commit, edit, gate, git, repository, write  # noqa: F401
+from tests.support.gate.repository import commit, edit, git, write
+from tests.support.gate.running import codes
 
-# ruff: noqa: F811
+pytestmark = pytest.mark.usefixtures("repository")
+
 SHOP = """\
 archlint: 1
 system: {name: shop}

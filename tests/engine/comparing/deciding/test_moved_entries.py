@@ -4,12 +4,11 @@ from pathlib import Path
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.spread.test_spread import WORKLOAD
-from tests.engine.comparing.test_gate import FILES, codes, commit, edit, write
+from tests.support.gate.repository import commit, edit, write
+from tests.support.gate.running import FILES, codes
+from tests.support.gate.spread import WORKLOAD
 
-gate, repository = test_gate.gate, test_gate.repository
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 INGRESS = "apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: www}\nspec:\n  rules:\n"
 RULE = "    - http: {paths: [{path: /%s, pathType: Prefix, backend: {service: {name: %s, port: {number: 80}}}}]}\n"

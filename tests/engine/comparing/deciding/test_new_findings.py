@@ -7,11 +7,14 @@ from pathlib import Path
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.deciding.test_reasons import CALLER, SCALER, fixed, server
-from tests.engine.comparing.test_gate import DATABASE, FILES, GATE, SOUND, change, codes, commit, write
+from tests.support.deployments.helm_charts import UMBRELLA, subchart
+from tests.support.gate.reasons import CALLER, SCALER, fixed, server
+from tests.support.gate.repository import commit, write
+from tests.support.gate.running import FILES, GATE, change, codes
+from tests.support.gate.shop import DATABASE, SOUND
 
-gate, repository = test_gate.gate, test_gate.repository
+pytestmark = pytest.mark.usefixtures("repository")
+
 
 RESTARTS = "restart: always"
 CALLS_A = "environment: {API_URL: 'http://a:80'}"
@@ -36,11 +39,6 @@ MOUNTS = """\
          """
 CONFIGURED = REDIS.replace("      containers:\n        -", MOUNTS)
 MAP = "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: cache}\ndata: {redis.conf: maxmemory 4gb}\n"
-UMBRELLA = {
-    "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies:\n"
-    "- {name: mail, version: 1.0.0, repository: 'https://charts.example'}\n",
-    "shop/templates/web.yaml": server("web"),
-}
 QUEUE = 'resource "aws_sqs_queue" "failed" {}\n'
 SCHEDULE = 'resource "aws_scheduler_schedule" "nightly" {\n  target {\n    %s\n  }\n}\n'
 ARN = "arn = aws_sqs_queue.failed.arn"
@@ -57,12 +55,6 @@ def built(name: str, folder: str) -> dict[str, str]:
 
 def root(*blocks: str) -> dict[str, str]:
     return {"main.tf": "".join(blocks)}
-
-
-def subchart(name: str) -> dict[str, str]:
-    folder = f"shop/charts/{name}"
-    chart = f"{{apiVersion: v2, name: {name}, version: 1.0.0}}\n"
-    return {f"{folder}/Chart.yaml": chart, f"{folder}/templates/all.yaml": server(name)}
 
 
 def servers(*names: str) -> dict[str, str]:

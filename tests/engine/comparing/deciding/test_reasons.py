@@ -8,73 +8,12 @@ from pathlib import Path
 import pytest
 
 from archlint.engine.comparing.deciding.reasons import REASONS
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import (
-    DATABASE,
-    FILES,
-    LIVE,
-    SOUND,
-    change,
-    codes,
-    commit,
-    edit,
-    edits_of,
-    replicas,
-    write,
-)
+from tests.support.gate.reasons import CALLER, COMPOSE, POOLS, SCALER, fixed, pools, server
+from tests.support.gate.repository import commit, edit, write
+from tests.support.gate.running import FILES, change, codes, edits_of
+from tests.support.gate.shop import DATABASE, LIVE, SOUND, replicas
 
-gate, repository = test_gate.gate, test_gate.repository
-
-SERVER = """\
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: NAME}
-spec:
-  replicas: COUNT
-  selector: {matchLabels: {app: NAME}}
-  template:
-    metadata: {labels: {app: NAME}}
-    spec:
-      containers:
-        - name: main
-          image: IMAGE
-          resources: {requests: {cpu: 1, memory: 1Gi}}
----
-apiVersion: v1
-kind: Service
-metadata: {name: NAME}
-spec: {type: LoadBalancer, selector: {app: NAME}, ports: [{port: 80}]}
-"""
-SCALER = """\
-apiVersion: autoscaling/v2
-kind: HorizontalPodAutoscaler
-metadata: {name: web}
-spec:
-  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
-  minReplicas: 2
-  maxReplicas: %d
-"""
-POOLS = """\
-archlint: 1
-from: auto
-system: {name: shop}
-services:
-  web:
-    calls: [{to: orders, access: write, pool: {size: %d}}]
-"""
-
-
-def server(name: str, count: int = 1, image: str = "") -> str:
-    return SERVER.replace("NAME", name).replace("COUNT", str(count)).replace("IMAGE", image or f"shop/{name}:1")
-
-
-def pools(size: int) -> dict[str, str]:
-    """Ten replicas, and a database that takes 901 connections."""
-    return {"web.yaml": server("web", 10), "main.tf": SOUND, "archlint.yaml": POOLS % size}
-
-
-def fixed(gate) -> list[str]:
-    return codes(gate.report["since"]["fixed"])
+pytestmark = pytest.mark.usefixtures("repository")
 
 
 def test_the_manual_lists_the_reasons_in_their_order():
@@ -186,7 +125,6 @@ def test_a_root_that_moves_out_of_sight_deletes_nothing(gate):
     assert codes(gate(*FILES)) == ["CHG090"]
 
 
-COMPOSE = "services:\n  web: {image: web, ports: ['80']}\n  orders:\n    image: postgres:17\n    command: postgres %s\n"
 POSTGRES = server("web") + "---\n" + server("orders", image="postgres:17\n          args: [sh, -c, 'postgres %s']")
 
 
@@ -269,21 +207,6 @@ def test_values_that_get_encrypted_break_no_chart(gate):
     Path("chart/values-prod.yaml").unlink()
     write({"chart/prod/values-prod.yaml": "\0GITCRYPT\0"})
     assert [finding["message"] for finding in gate(*FILES) if finding["severity"] == "error"] == []
-
-
-CALLER = """\
-resource "aws_lambda_function" "web" {
-  function_name = "web"
-  timeout       = 10
-  environment {
-    variables = { DATABASE_HOST = aws_db_instance.orders.address }
-  }
-}
-resource "aws_lambda_function_url" "web" {
-  function_name = aws_lambda_function.web.function_name
-  authorization_type = "NONE"
-}
-"""
 
 
 @pytest.mark.tier("ci")

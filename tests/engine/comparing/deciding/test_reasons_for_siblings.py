@@ -2,13 +2,11 @@
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.deciding.test_reasons import server
-from tests.engine.comparing.test_gate import FILES, codes, commit, write
+from tests.support.gate.reasons import server
+from tests.support.gate.repository import commit, write
+from tests.support.gate.running import FILES, codes
 
-pytestmark = pytest.mark.tier("ci")
-
-gate, repository = test_gate.gate, test_gate.repository
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 
 @pytest.mark.parametrize(("image", "blocking"), [("shop/app:1", []), ("memcached:1", ["LIM190"])])

@@ -3,11 +3,10 @@
 import pytest
 
 from archlint.engine.comparing.edits import reverting
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import codes, commit, edit
+from tests.support.gate.repository import commit, edit
+from tests.support.gate.running import codes
 
-gate, repository = test_gate.gate, test_gate.repository
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 # Without a zone, 'api' serves 4 x 230 = 920 of 1000/s. Its pools hold 6 x 10 connections, and those of 'export'
 # 8 x 20: 220 of 150. The hottest key brings 100/s to a consumer that handles 80/s.

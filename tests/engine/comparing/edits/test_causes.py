@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from tests.engine.comparing.deciding.test_documented_risks import CHANGES, GATE, LIVE, PUBLIC_WEB, RATES, files
-from tests.engine.comparing.test_gate import commit, edit, repository, write  # noqa: F401
+from tests.support.gate.documented_risks import CHANGES, GATE, LIVE, PUBLIC_WEB, RATES, files
+from tests.support.gate.repository import commit, edit, write
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 PROBE = "          readinessProbe: {tcpSocket: {port: 80}}\n"
 

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.matching.test_optional import pairs
-from tests.engine.comparing.matching.test_takeovers import BOOKS, LIBRARY, SAME_RISKS, SAVE, SUCCESSOR, change
-from tests.engine.comparing.test_gate import codes, commit
+from tests.support.gate.repository import commit
+from tests.support.gate.running import codes
+from tests.support.gate.takeovers import BOOKS, LIBRARY, SAME_RISKS, SAVE, SUCCESSOR, change, pairs
 
-gate, repository = test_gate.gate, test_gate.repository
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 
 @pytest.mark.parametrize(

@@ -2,10 +2,11 @@
 
 import pytest
 
-from tests.engine.comparing.test_gate import CHART, FILES, commit, edit, gate, repository  # noqa: F401
+from tests.support.gate.repository import commit, edit
+from tests.support.gate.running import FILES
+from tests.support.gate.shop import CHART
 
-# ruff: noqa: F811
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 SHOP = """archlint: 1
 system: {name: shop, slo: 99.9%}

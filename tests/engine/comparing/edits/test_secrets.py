@@ -6,9 +6,11 @@ import json
 
 import pytest
 
-from tests.engine.comparing.test_gate import FILES, READS_KEY, SOUND, commit, repository, write  # noqa: F401
+from tests.support.gate.repository import commit, write
+from tests.support.gate.running import FILES
+from tests.support.gate.shop import READS_KEY, SOUND
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 PIN = "77110701"
 HEAD = "apiVersion: v1\nkind: Secret\nmetadata: {name: login}\n"

@@ -4,11 +4,10 @@ import json
 
 import pytest
 
-from tests.engine.comparing.test_gate import commit, edit, gate, not_judged, repository  # noqa: F401
+from tests.support.gate.repository import commit, edit
+from tests.support.gate.running import not_judged
 
-pytestmark = pytest.mark.tier("ci")
-
-# ruff: noqa: F811
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 
 def chain(length):

@@ -4,21 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.matching.test_takeovers import (
-    BACKUP,
-    BOOKS,
-    CASHIER,
-    LIBRARY,
-    SAVE,
-    SUCCESSOR,
-    change,
-    named,
-)
-from tests.engine.comparing.test_gate import codes
+from tests.support.gate.running import codes
+from tests.support.gate.takeovers import BACKUP, BOOKS, CASHIER, LIBRARY, SAVE, SUCCESSOR, change, named, pairs
 
-gate, repository = test_gate.gate, test_gate.repository
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 CALL = "calls: [{to: tax, access: read, timeout: 300ms}]"
 TAX = "tax: {replicas: 3, zones: [a, b, c]}"
@@ -44,11 +33,6 @@ FORMS = {
     "depends_on": (SHOP.replace(CALL, "depends_on: [tax]"), ("[poems]", "[{on: poems, required: false}]")),
     "shared dependency": (SHOP.replace("c]}", "c], calls: [rates]}") + "  rates: {replicas: 3}\n", OPTIONAL),
 }
-
-
-def pairs(gate) -> list[tuple[str, str, str]]:
-    edits = gate.report["since"]["edits"]
-    return [(edit["kind"], edit["before"], edit["after"]) for edit in edits if edit["kind"] in ("renamed", "replaced")]
 
 
 @pytest.mark.parametrize("form", FORMS)

@@ -2,13 +2,10 @@
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.spread.cases import REDELIVERY, STRIPE, UNSAFE, WRITE, Case, call, parts, service
-from tests.engine.comparing.spread.test_spread import apply
-from tests.engine.comparing.test_gate import codes
+from tests.support.gate.running import codes
+from tests.support.gate.spread import REDELIVERY, STRIPE, UNSAFE, WRITE, Case, apply, call, parts, service
 
-gate, repository = test_gate.gate, test_gate.repository
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 LOG = REDELIVERY | {"brokers.bus": "technology: kafka, topics: {jobs: {partitions: 6}}"}
 

@@ -6,60 +6,22 @@ import pytest
 
 from archlint.knowledge.behaviours import BEHAVIOURS
 from archlint.knowledge.parsing import rows_of
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import codes, commit, write
+from tests.support.gate.repository import write
+from tests.support.gate.running import codes
+from tests.support.gate.takeovers import (
+    BACKUP,
+    BOOKS,
+    CASHIER,
+    LIBRARY,
+    PAY,
+    SAME_RISKS,
+    SAVE,
+    SUCCESSOR,
+    change,
+    named,
+)
 
-gate, repository = test_gate.gate, test_gate.repository
-pytestmark = pytest.mark.tier("ci")
-
-BACKUP = ", backup: {every: 1d, retention: 14d}"
-SAVE = "{to: books, access: write, timeout: 1s, in: [lend]}"
-PAY = "{to: fines, access: write, timeout: 2s, retries: 1, idempotency: none}"
-BOOKS = f"  books: {{technology: postgresql, nodes: 1{BACKUP}}}\n"
-LIBRARY = f"""\
-archlint: 1
-system: {{name: library}}
-flows:
-  lend: {{entry: desk, peak: 5/s, slo: 99.9%}}
-  look: {{entry: desk, peak: 5/s, slo: 99.9%}}
-services:
-  desk:
-    replicas: 3
-    calls: [{SAVE}, {PAY}]
-datastores:
-{BOOKS}\
-externals:
-  fines: {{technology: stripe}}
-"""
-SUCCESSOR = [("books", "shelf"), ("postgresql", "mysql")]
-CASHIER = [
-    (PAY, "{to: cashier, timeout: 9s}"),
-    ("datastores:", f"  cashier: {{replicas: 3, calls: [{PAY}]}}\ndatastores:"),
-]
-
-
-def change(*replacements: tuple[str, str], before: str = LIBRARY) -> None:
-    commit({"archlint.yaml": before})
-    for old, new in replacements:
-        assert old in before
-        before = before.replace(old, new)
-    write({"archlint.yaml": before})
-
-
-def named(gate) -> list[str]:
-    return [edit["path"] for edit in gate.report["since"]["edits"] if edit["effect"]]
-
-
-SAME_RISKS = {
-    "a successor": SUCCESSOR,
-    "a provider": [("fines", "bank"), ("stripe", "adyen")],
-    "a provider next to the old": [
-        ("to: fines", "to: bank"),
-        ("externals:", "externals:\n  bank: {technology: adyen}"),
-    ],
-    "a caller": CASHIER,
-    "a caller and a provider": [*CASHIER, ("fines", "bank"), ("stripe", "adyen")],
-}
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 
 @pytest.mark.parametrize("name", SAME_RISKS)

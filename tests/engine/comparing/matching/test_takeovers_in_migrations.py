@@ -6,11 +6,9 @@ from typing import NamedTuple
 
 import pytest
 
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import commit, write
+from tests.support.gate.repository import commit, write
 
-gate, repository = test_gate.gate, test_gate.repository
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
 BACKUP = ", backup: {every: 1d, retention: 14d}"
 CLUSTER = "nodes: 2, zones: [a, b], replication: sync, failover: {automatic: true, time: 1m}"

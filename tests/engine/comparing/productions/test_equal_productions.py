@@ -9,16 +9,12 @@ import pytest
 
 from archlint.importers.spelling import without_name
 from archlint.importers.survey import Survey
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.productions import test_unaffected_productions
-from tests.engine.comparing.productions.test_productions import APPLICATION, BASE, DISRUPTION_BUDGET, STACK, WEB
-from tests.engine.comparing.productions.test_unaffected_productions import HOOK
-from tests.engine.comparing.test_gate import CHART, commit, edit, git, write
+from tests.support.gate.productions import APPLICATION, BASE, DISRUPTION_BUDGET, HOOK, STACK, WEB
+from tests.support.gate.repository import commit, edit, git, write
+from tests.support.gate.shop import CHART
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-repository = test_gate.repository
-hook = test_unaffected_productions.hook
 
 NAMES = ("prod-ap", "prod-eu", "prod-sa", "prod-us")
 FURTHER = list(NAMES[1:])

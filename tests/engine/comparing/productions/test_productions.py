@@ -11,33 +11,15 @@ import pytest
 from archlint.engine.live import comparable
 from archlint.files.activity import Activity
 from archlint.importers.expanders.helm.rendering import Rendering
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import (
-    CHART,
-    DATABASE,
-    FILES,
-    LIVE,
-    SOUND,
-    codes,
-    commit,
-    edit,
-    git,
-    not_judged,
-    write,
-)
+from tests.support.gate.productions import APPLICATION, BASE, DISRUPTION_BUDGET, STACK, WEB
+from tests.support.gate.repository import commit, edit, git, write
+from tests.support.gate.running import FILES, codes, not_judged
+from tests.support.gate.shop import CHART, DATABASE, LIVE, SOUND, replicas
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-repository = test_gate.repository
-gate = test_gate.gate
 
-SERVICE = CHART["chart/templates/service.yaml"]
-WEB = (
-    CHART["chart/templates/web.yaml"].replace("{{ .Values.replicaCount }}", "6").replace("{{ .Values.image }}", "web:1")
-)
-WEB += f"---\n{SERVICE}"
 OVERLAY = "resources: [../../base]\nreplicas:\n- name: web\n  count: 6\n"
-BASE = {"base/kustomization.yaml": "resources: [web.yaml]\n", "base/web.yaml": WEB}
 ROOT = {"main.tf": 'variable "days" {}\n' + SOUND.replace("14", "var.days")}
 REGIONS = {"envs/prod-eu/main.tf": SOUND, "envs/prod-us/main.tf": SOUND}
 VALUES = {f"chart/values-prod-{region}.yaml": "replicaCount: 6\n" for region in ("eu", "us")}
@@ -49,25 +31,7 @@ releases:
 - {name: shop, chart: ./chart, values: ["values/{{ .Environment.Name }}.yaml"]}
 """
 }
-APPLICATION = """\
----
-apiVersion: argoproj.io/v1alpha1
-kind: Application
-metadata: {name: shop-NAME}
-spec:
-  destination: {name: NAME, namespace: shop}
-  source: {repoURL: "https://example.org/shop.git", path: chart, helm: {valueFiles: [NAME.yaml]}}
-"""
 ARGO = {"apps.yaml": "".join(APPLICATION.replace("NAME", name) for name in ("prod-eu", "prod-us"))}
-STACK = {
-    "template.yaml": """\
-Parameters: {Days: {Type: Number}}
-Resources:
-  Orders:
-    Type: AWS::RDS::DBInstance
-    Properties: {Engine: postgres, MultiAZ: true, BackupRetentionPeriod: !Ref Days}
-"""
-}
 ONE_REPLICA = (": 6", ": 1", "LAW120")
 NO_BACKUP = ("14", "0", "OPS010")
 
@@ -192,14 +156,6 @@ def test_a_comment_behind_a_value_of_an_unread_chart_needs_no_verdict(gate):
     assert (gate(*FILES), not_judged(gate.report)) == ([], [])
     edit("chart/values-prod.yaml", "3}", "2}")
     assert (gate(*FILES), not_judged(gate.report)) == ([], ["chart/values-prod.yaml"])
-
-
-DISRUPTION_BUDGET = """\
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata: {name: web}
-spec: {minAvailable: COUNT, selector: {matchLabels: {app: web}}}
-"""
 
 
 def test_an_edit_that_is_equal_in_two_productions_may_harm_only_the_second(gate):
@@ -497,7 +453,7 @@ def test_where_nothing_is_read_the_report_names_roles(archlint):
 
 def test_a_link_to_secrets_that_are_not_checked_out_hides_no_other_value(archlint):
     releases = "releases:\n- {name: shop, chart: ./chart, secrets: [keys.yaml]}\n"
-    write(test_gate.replicas(1) | {"helmfile.yaml": releases})
+    write(replicas(1) | {"helmfile.yaml": releases})
     Path("keys.yaml").symlink_to("private/keys.yaml")
     assert "LAW120" in archlint("check", *FILES).out
 

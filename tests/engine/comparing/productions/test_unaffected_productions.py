@@ -8,15 +8,13 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.live import comparable
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.test_gate import CHART, FILES, SOUND, commit, edit, git, write
+from tests.support.gate.productions import HOOK
+from tests.support.gate.repository import commit, edit, git, write
+from tests.support.gate.shop import CHART, SOUND
 
-pytestmark = pytest.mark.tier("ci")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 
-repository = test_gate.repository
 
-HOOK = ("check", *FILES, "--new-since", "HEAD", "--fail-on", "warning", "--no-cache")
 APPLICATION = """\
 {{- if has "NAME" .Values.applications }}
 apiVersion: argoproj.io/v1alpha1
@@ -48,26 +46,6 @@ WITH_ARGO = STANDALONE | {
     **{f"root/templates/{name}.yaml": APPLICATION.replace("NAME", name) for name in ("web", "mail", "jobs")},
     **{f"root/values-{site}.yaml": f"site: {site}\napplications: [{names}]\n" for site, names in DEPLOYED.items()},
 }
-
-
-@pytest.fixture
-def hook(archlint, monkeypatch):
-    """Gives the exit code, and the further productions that were drafted. `hook.result` has the output."""
-    drafted = set()
-    original = comparable.import_sources
-
-    def noting(asked, **options):
-        drafted.add(options["choice"].production)
-        return original(asked, **options)
-
-    monkeypatch.setattr(comparable, "import_sources", noting)
-
-    def run(*options: str) -> tuple[int, list[str]]:
-        drafted.clear()
-        run.result = archlint(*HOOK, *options)
-        return run.result.code, sorted(drafted - {""})
-
-    return run
 
 
 BOTH = ["prod-eu", "prod-us"]

@@ -6,22 +6,17 @@ from pathlib import Path
 import pytest
 
 from archlint.engine.comparing.edits import reverting
-from tests.counting import counted_calls
-from tests.engine.comparing import test_gate
-from tests.engine.comparing.spread import cases
-from tests.engine.comparing.spread.cases import BLOCKED, HARMLESS, LISTED, manifest
-from tests.engine.comparing.test_gate import codes, commit, edit, write
+from tests.support.counting import counted_calls
+from tests.support.gate import spread as cases
+from tests.support.gate.repository import commit, edit, write
+from tests.support.gate.running import codes
+from tests.support.gate.spread import BLOCKED, FILE, HARMLESS, LISTED, WORKLOAD, apply, manifest
 
-gate, repository = test_gate.gate, test_gate.repository
+pytestmark = pytest.mark.usefixtures("repository")
 
-FILE = "archlint.yaml"
+
 GATE = ("check", "--new-since", "HEAD", "--fail-on", "warning", "--allow-new-ignores")
 ONE_OF_EACH_RISK = list(BLOCKED)[:4]
-
-
-def apply(case):
-    commit({FILE: manifest(case.existing)})
-    write({FILE: manifest(case.existing, case.change)})
 
 
 def findings_in(report, key, code):
@@ -143,27 +138,6 @@ system: {name: clinic}
 flows:
   book: {entry: web, slo: 99.9%}
   plan: {entry: rota, slo: 99.9%}
-"""
-WORKLOAD = """\
-apiVersion: apps/v1
-kind: Deployment
-metadata: {{name: {name}}}
-spec:
-  replicas: {replicas}
-  selector: {{matchLabels: {{app: {name}}}}}
-  template:
-    metadata: {{labels: {{app: {name}}}}}
-    spec:
-      containers:
-        - name: main
-          image: clinic/{name}:1
-          env:
-            - {{name: LOG_LEVEL, value: info}}
----
-apiVersion: v1
-kind: Service
-metadata: {{name: {name}}}
-spec: {{type: LoadBalancer, selector: {{app: {name}}}, ports: [{{port: 80}}]}}
 """
 LIVE_FILES = {
     FILE: LIVE,

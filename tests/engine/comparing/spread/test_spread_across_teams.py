@@ -3,7 +3,7 @@
 import pytest
 
 from archlint.engine import session
-from tests.engine.teams.teams import Company
+from tests.support.teams import Company
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -9,12 +9,10 @@ import pytest
 
 from archlint.engine import judging
 from archlint.engine.teams import reading
-from tests.engine.teams import teams
-from tests.engine.teams.teams import BILLING, SHOP, STOCK, codes
+from tests.support.teams import BILLING, SHOP, STOCK, codes
 
 pytestmark = pytest.mark.tier("ci")
 
-company = teams.company
 
 PUBLISH = "    publishes: [{to: billing/bus/orders, rate: 100/s, size: 2kB}]\n"
 ACCEPTED = "share: 100%  # archlint: ignore[LAW130] payments adds replicas"

@@ -14,7 +14,7 @@ from archlint.importers.expanders.helm.release import Release
 from archlint.importers.reading.expanded import placed
 from archlint.production.charts import RELEASE
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT
-from tests.importers.helm_charts import CHART, WEB, Rendered, config_map, place
+from tests.support.deployments.helm_charts import CHART, WEB, Rendered, config_map, place
 
 CHARTS = Path(__file__).parents[4] / "fixtures" / "charts"
 POD = WEB + "  template:\n    spec:\n      containers:\n        - name: web\n"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from archlint.importers.expanders.helm.interpreter import Interpreter
-from tests.importers.helm_charts import CHART, Rendered, config_map
+from tests.support.deployments.helm_charts import CHART, Rendered, config_map
 
 SHOW = '{{ include "show" . }}'
 HELPERS = """\

@@ -11,7 +11,7 @@ import pytest
 
 from archlint.importers.expanders.helm import archives, budget
 from archlint.production.parts import UNKNOWN
-from tests.importers.helm_charts import CHART, WEB, Rendered, config_map, place, write
+from tests.support.deployments.helm_charts import CHART, WEB, Rendered, config_map, place, write
 
 GOOD = {"Chart.yaml": CHART, "values.yaml": "replicaCount: 2\npassword: hunter2\n", "templates/web.yaml": WEB}
 

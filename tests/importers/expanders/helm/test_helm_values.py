@@ -8,7 +8,7 @@ from archlint.cli.main import main
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.known_signs import CHARTS
 from archlint.production.parts import UNKNOWN
-from tests.importers.helm_charts import CHART, WEB, Rendered, place, write
+from tests.support.deployments.helm_charts import CHART, WEB, Rendered, place, write
 
 BITNAMI = "oci://example.invalid/bitnamicharts"
 

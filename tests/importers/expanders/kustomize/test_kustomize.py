@@ -11,7 +11,7 @@ from archlint.importers.expanders.kustomize.resources import matches_pattern
 from archlint.importers.selection.files import Files
 from archlint.importers.selection.record import Inventory
 from archlint.importers.selection.repository import Repository
-from tests.importers.helm_charts import write
+from tests.support.deployments.helm_charts import write
 
 FIXTURE = Path(__file__).parents[4] / "fixtures/imports/kustomize"
 FILES = {path.relative_to(FIXTURE).as_posix(): path.read_text() for path in FIXTURE.rglob("*") if path.is_file()}

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from archlint.importers.importing import Asked, Imported, import_sources
-from tests.counting import counted_calls
+from tests.support.counting import counted_calls
 
 FIXTURES = Path(__file__).parents[4] / "fixtures" / "imports" / "cloudformation"
 SECTIONS = ("services", "datastores", "caches", "brokers", "networks", "jobs")

@@ -4,14 +4,14 @@ import json
 import re
 from collections.abc import Iterator
 from functools import cache
-from pathlib import Path
 from random import Random
 from typing import NamedTuple
 
 from archlint.manifest.text.short_forms import spelled_out
 from archlint.manifest.validation import compiled
+from tests.support.paths import ROOT
 
-SCHEMA = Path(__file__).parents[1] / "schemas" / "manifest.schema.json"
+SCHEMA = ROOT / "schemas" / "manifest.schema.json"
 WORDS = ("none", "unlimited", "unbounded")
 
 

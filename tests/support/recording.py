@@ -8,9 +8,9 @@ import gzip
 import json
 import re
 from functools import cache
-from pathlib import Path
 
-ROOT = Path(__file__).parents[1]
+from tests.support.paths import ROOT
+
 NOT_RUN = re.compile(
     # Meshes and collectors; Kubernetes and AWS; libraries of Java and gRPC; other stores and brokers
     "(istio|response|envoy|nginx_ingress|traces|calls|duration|kube|container|aws|probe|push|process"

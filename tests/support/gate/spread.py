@@ -2,6 +2,8 @@
 
 from typing import NamedTuple
 
+from tests.support.gate.repository import commit, write
+
 STORE = "technology: postgresql, nodes: 2, replication: sync, failover: {automatic: true, time: 30s}"
 BACKUP = "backup: {every: 1d, retention: 14d}"
 RETRIES = "retries: {attempts: 3, backoff: exponential, base: 100ms, jitter: full}"
@@ -293,3 +295,34 @@ HARMLESS = {
     ),
     "provider declares its harm": Case("PRM070", RETRIED_CRM, {"externals.crm": "sla: 99.99%, duplicates: harmful"}),
 }
+
+
+FILE = "archlint.yaml"
+
+
+def apply(case):
+    commit({FILE: manifest(case.existing)})
+    write({FILE: manifest(case.existing, case.change)})
+
+
+WORKLOAD = """\
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{name: {name}}}
+spec:
+  replicas: {replicas}
+  selector: {{matchLabels: {{app: {name}}}}}
+  template:
+    metadata: {{labels: {{app: {name}}}}}
+    spec:
+      containers:
+        - name: main
+          image: clinic/{name}:1
+          env:
+            - {{name: LOG_LEVEL, value: info}}
+---
+apiVersion: v1
+kind: Service
+metadata: {{name: {name}}}
+spec: {{type: LoadBalancer, selector: {{app: {name}}}, ports: [{{port: 80}}]}}
+"""

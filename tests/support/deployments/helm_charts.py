@@ -8,6 +8,7 @@ from archlint.importers.expanders.helm.releases import Charts
 from archlint.importers.selection.files import Files
 from archlint.importers.selection.record import Choice, Inventory
 from archlint.importers.selection.repository import Repository
+from tests.support.gate.reasons import server
 
 CHART = "apiVersion: v2\nname: shop\nversion: 1.0.0\n"
 WEB = """apiVersion: apps/v1
@@ -56,3 +57,16 @@ def config_map(body: str) -> str:
 
 def place(part) -> str:
     return str(part.origin).rpartition("/")[2]
+
+
+UMBRELLA = {
+    "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies:\n"
+    "- {name: mail, version: 1.0.0, repository: 'https://charts.example'}\n",
+    "shop/templates/web.yaml": server("web"),
+}
+
+
+def subchart(name: str) -> dict[str, str]:
+    folder = f"shop/charts/{name}"
+    chart = f"{{apiVersion: v2, name: {name}, version: 1.0.0}}\n"
+    return {f"{folder}/Chart.yaml": chart, f"{folder}/templates/all.yaml": server(name)}

@@ -1,5 +1,7 @@
 """What the default screen of a report asks."""
 
+import re
+
 from archlint.records import replace
 from archlint.report.findings.question_choice import choose_questions
 
@@ -17,3 +19,8 @@ def raised_questions(report):
 def is_asked(question, report):
     """Return whether the screen would ask this question, if it were the only one."""
     return bool(first_questions(replace(report, questions=[replace(question, turn=(0, 0))])))
+
+
+def quoted_values(explanation):
+    """Return what is in backticks, except for the name of another field to set."""
+    return [value for verb, value in re.findall("(set )?`([^`]*)`", explanation) if not verb]

@@ -5,13 +5,13 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from functools import cache
-from pathlib import Path
 from typing import Any, NamedTuple
 
 from archlint.manifest.text.short_forms import long_form_at
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
+from tests.support.paths import ROOT
 
-SCHEMA = json.loads((Path(__file__).parents[3] / "schemas" / "manifest.schema.json").read_text("utf-8"))
+SCHEMA = json.loads((ROOT / "schemas" / "manifest.schema.json").read_text("utf-8"))
 Route = tuple[str | int, ...]
 
 SPECS = {
