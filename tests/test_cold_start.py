@@ -46,7 +46,12 @@ def imports(folder: Path, manifest: str, format: str = "text") -> set[str]:
     """Return the modules that a new process imports to check the manifest."""
     file = folder / "archlint.yaml"
     file.write_text(manifest, "utf-8")
-    arguments = ["check", str(file), "--format", format, "--today", "2026-11-20"]
+    modules = imports_of_command(folder, ["check", str(file), "--format", format, "--today", "2026-11-20"])
+    assert any(module.startswith("archlint.checks.laws") for module in modules)
+    return modules
+
+
+def imports_of_command(folder: Path, arguments: list[str]) -> set[str]:
     script = (
         "import sys\n"
         "before = set(sys.modules)\n"
@@ -57,7 +62,6 @@ def imports(folder: Path, manifest: str, format: str = "text") -> set[str]:
     run = subprocess.run([sys.executable, "-c", script], cwd=folder, capture_output=True, text=True)
     code, *modules = run.stderr.split()
     assert code in ("0", "1"), run.stderr
-    assert any(module.startswith("archlint.checks.laws") for module in modules)
     return set(modules)
 
 
@@ -146,3 +150,30 @@ def test_the_index_has_what_the_checks_say() -> None:
     defined = registry_of(*modules).checks
     assert tuple(map(index_row, defined)) == index.CHECKS, "run `make schemas`"
     assert {check.module for check in defined} == set(index.MODULES), "run `make schemas`"
+
+
+@pytest.mark.parametrize("command", ["check", "headroom"])
+def test_setting_a_new_field_imports_no_pydantic(tmp_path: Path, command: str) -> None:
+    (tmp_path / "archlint.yaml").write_text(MANIFEST, "utf-8")
+    field = "--set=services.checkout.capacity.per_replica=50/s"
+    setting = "--set=datastores.ledger.settings.max_connections=200"
+    assert "pydantic" not in imports_of_command(tmp_path, [command, field, setting])
+
+
+WITH_DEFAULT_QUOTA = """\
+archlint: 1
+system: {name: shop}
+services:
+  web: {replicas: 6, capacity: {per_replica: 500/s}, calls: [{to: stripe, access: write}]}
+externals:
+  stripe: {technology: stripe}
+flows:
+  buy: {entry: web, peak: 120/s}
+"""
+
+
+def test_headroom_tries_its_advice_on_an_unset_field_without_pydantic(tmp_path: Path) -> None:
+    (tmp_path / "archlint.yaml").write_text(WITH_DEFAULT_QUOTA, "utf-8")
+    modules = imports_of_command(tmp_path, ["headroom"])
+    assert "pydantic" not in modules
+    assert "archlint.manifest.fast_path.plans" in modules, "no unset field was tried"

@@ -253,14 +253,15 @@ def _path_of_new_field(path: Path, missing: Sequence[RouteStep], data: Any) -> P
 
     Raises RouteError for a new component, and for a field that the language does not have.
     """
-    from archlint.manifest import shapes
-    from archlint.manifest.corrections.messages import unknown_step
+    from archlint.manifest.fast_path.plans import has_fields, plan_at
 
     for part in missing:
         key = part.name
-        if key is None or (path and not shapes.model_at(path) and not shapes.may_hold_values(path)):
+        if key is None or (path and not has_fields(plan_at(path))):
             raise RouteError(_missing_part_message(path, part, data))
-        if not shapes.at((*path, key)):
+        if not plan_at((*path, key)):
+            from archlint.manifest.corrections.messages import unknown_step  # imports pydantic, which is slow
+
             raise RouteError(unknown_step(path, key))
         path = (*path, key)
     return path

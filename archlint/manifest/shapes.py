@@ -1,6 +1,6 @@
 """Finds the types that the models allow at a path, from a section down to one field.
 
-Only problems, `--set` and the schema use it; a manifest without any of them never imports this module.
+Only problems and the schema use it; a run on a valid manifest never imports this module.
 """
 
 from __future__ import annotations
@@ -86,11 +86,6 @@ def at(path: Path) -> tuple[Arm, ...]:
 def model_at(path: Path) -> type[BaseModel] | None:
     """Return the model of the mapping at `path`; None for a mapping of names or a single value."""
     return next((arm.model for arm in at(path) if arm.model), None)
-
-
-def may_hold_values(path: Path) -> bool:
-    """Return whether `path` takes a mapping of values with free keys: settings, limits, zones with counts."""
-    return any(get_origin(arm.type) is dict and not arm.names_components for arm in at(path))
 
 
 def is_item(path: Path) -> bool:
