@@ -2,7 +2,7 @@
 
 From the models: schemas/, archlint/manifest/fast_path/compiled.py and docs/reference/fields/;
 from the guides: their copies in docs/; from the technologies: the tables of names; from fixtures/incidents/: the table
-of public outages; from the checks: their index.
+of public outages; from the checks: their index; from the expanders: their words, for the cache.
 """
 
 from __future__ import annotations
@@ -77,4 +77,5 @@ if __name__ == "__main__":
         write_index(ROOT / "checks" / "index.py")
         write_tables(KNOWLEDGE)
         write_incidents(TABLE, ROOT / "fixtures" / "incidents")
+        runpy.run_path(str(ROOT / "tools" / "expander_words.py"))["write"]()
         runpy.run_path(str(ROOT / "tools" / "manual.py"))["write"]()

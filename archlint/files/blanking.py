@@ -6,9 +6,12 @@ computes, such as the output of `b64enc`, has no position: such an entry is not 
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Sequence
 from functools import cache, partial
+from hashlib import shake_128
+from struct import unpack
 
 MARK = "\t"
 """The delimiter around a position. JSON on one line contains no tab."""
@@ -19,12 +22,8 @@ _PHRASE = re.compile(r"""\\+u[0-9a-f]{4}|\\+.?|([^\s"'\\]+)""")
 _WORD = re.compile(r"%[0-9A-F]{2}|[^\W_]+")
 _HARMLESS = re.compile(r".{1,4}|[0-9]+|[0-9a-f]{16}|[0-9a-f]{64}")
 """Computed words that may be cached: a suffix, a number, a resource id, and the checksum that restarts a pod."""
-EXPANDER_WORDS = """
-again chart decides deployed deploys describe default false fields guess items manifest module nothing template
-Terraform terraform Terragrunt unknown unread unused value whether x0unknown0x archlint fetched
-depend doesn objects renders support
-"""
-"""Words that the expanders often write. A word that is missing here only costs time."""
+EXPANDER_WORDS_FILE = os.path.join(os.path.dirname(__file__), "expander_words.txt")
+"""The words of archlint's own messages, templates and stand-in modules. `make schemas` collects them."""
 
 
 class ComputedWordError(Exception):
@@ -36,6 +35,27 @@ def words_of(text: str) -> list[str]:
     without_repeats = " ".join(dict.fromkeys(text.split()))
     phrases = list(dict.fromkeys(_PHRASE.findall(without_repeats)))
     return [*phrases, *dict.fromkeys(_WORD.findall(" ".join(phrases)))]
+
+
+def possible_credentials(text: str) -> list[str]:
+    """Return the words of a text that can only be cached by their position."""
+    return [word for word in _WORD.findall(text) if not _HARMLESS.fullmatch(word)]
+
+
+def with_expander_words(file_words: Sequence[str]) -> list[str]:
+    """Return archlint's own words, in an order that depends on the files' words, followed by the files' words."""
+    # Our list is public. In a fixed order, a position would reveal a decoded password such as "postgres".
+    own_words = _expander_words()
+    seed = shake_128(" ".join(file_words).encode(errors="surrogatepass"))
+    ranks = unpack(f"<{len(own_words)}I", seed.digest(4 * len(own_words)))
+    rank_by_word = dict(zip(own_words, ranks, strict=True))
+    return [*sorted(own_words, key=rank_by_word.__getitem__), *file_words]
+
+
+@cache
+def _expander_words() -> tuple[str, ...]:
+    with open(EXPANDER_WORDS_FILE, encoding="utf-8") as file:
+        return tuple(file.read().split())
 
 
 def blank(json_text: str, words: Sequence[str]) -> str:

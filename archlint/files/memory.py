@@ -8,7 +8,7 @@ from functools import cache
 from itertools import chain
 from typing import Any
 
-from archlint.files.blanking import EXPANDER_WORDS, MARK, ComputedWordError, blank, fill_in, words_of
+from archlint.files.blanking import MARK, ComputedWordError, blank, fill_in, with_expander_words, words_of
 from archlint.files.log import debug
 from archlint.files.reads import Read, Recording, without_absent_names
 from archlint.files.store import Store, digest
@@ -102,7 +102,7 @@ class Memory:
 
     def _words(self, texts: Iterable[str]) -> list[str]:
         """Return the words of the expanders and of the texts. Their order gives the positions in a blanked entry."""
-        return list(chain.from_iterable(map(self._words_of, (EXPANDER_WORDS, *texts))))
+        return with_expander_words(list(chain.from_iterable(map(self._words_of, texts))))
 
 
 def _paths_and_texts(files: Iterable[Read], tree: Recording) -> Iterator[str]:
