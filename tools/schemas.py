@@ -19,6 +19,7 @@ from archlint.engine.configuration import schema as configuration
 from archlint.engine.registration import registry_of
 from archlint.engine.rule_files import schema as rules
 from archlint.engine.running.deferral import INDEX, index_row
+from archlint.knowledge.errors import CatalogueError
 from archlint.knowledge.incidents import TABLE, write_incidents
 from archlint.knowledge.libraries.schema import libraries_schema
 from archlint.knowledge.planning.schema import prices_schema
@@ -70,7 +71,7 @@ def write_index(file: Path) -> None:
     file.write_text(f"{head}\nCHECKS: tuple[tuple[object, ...], ...] = (\n{listed})\n", "utf-8")
 
 
-if __name__ == "__main__":
+def main() -> None:
     write_all(Path(sys.argv[1]) if len(sys.argv) > 1 else SCHEMAS)
     if len(sys.argv) == 1:
         write_compiled(COMPILED)
@@ -79,3 +80,10 @@ if __name__ == "__main__":
         write_incidents(TABLE, ROOT / "fixtures" / "incidents")
         runpy.run_path(str(ROOT / "tools" / "expander_words.py"))["write"]()
         runpy.run_path(str(ROOT / "tools" / "manual.py"))["write"]()
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except CatalogueError as error:
+        sys.exit(f"error: {error}")

@@ -123,3 +123,13 @@ def test_the_tests_of_technologies_pass_with_it(copy):
     tests = ("tests/knowledge/test_technologies.py", "tests/knowledge/test_technology_fixtures.py")
     passed = run(copy, "-m", "pytest", "-q", "-p", "no:cacheprovider", *tests, "-k", "tidepool or name or fixtures_are")
     assert "failed" not in passed
+
+
+def test_make_schemas_reports_an_unknown_unit_with_its_place(copy):
+    file = copy / "archlint" / "knowledge" / "technologies" / "abacus.yaml"
+    file.write_text("slug: abacus\nname: A\nkinds: [datastore]\nsettings: [{key: k, unit: parsecs}]\n", "utf-8")
+    try:
+        with pytest.raises(AssertionError, match=r"^error: .*abacus.yaml:4:27: "):
+            run(copy, "tools/schemas.py")
+    finally:
+        file.unlink()
