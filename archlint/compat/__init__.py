@@ -1,9 +1,8 @@
-"""Keeps released names and forms working for plug-ins. archlint's own checks do not use them.
+"""Keeps released names and formats working for plugins. The built-in checks don't use this package.
 
-`moved.py` says where each old module, name and member is now; each run imports it, to install the import hooks below.
-`plain_remedies.py` reads a remedy that is only text; the engine and the report import it when they meet one.
-`plain_answers.py` does the same for the answer to a plugin's question.
-The other modules hold released functions that archlint no longer needs. Only a plug-in makes Python import them.
+`moved.py` maps old modules, names and class members to their replacements. The import hooks below read it.
+The `plain_*` modules parse the fixes, messages and questions that a plugin gives as plain text.
+The other modules hold released functions that archlint no longer needs. They are only imported by plugins.
 """
 
 from __future__ import annotations
@@ -15,7 +14,7 @@ from importlib.machinery import ModuleSpec
 from types import ModuleType
 from typing import Any
 
-from archlint.compat.moved import FORMER_PACKAGES, MEMBERS, MOVED, RENAMED
+from archlint.compat.moved import FORMER_PACKAGES, MEMBERS, MOVED, MOVED_PACKAGES, RENAMED
 
 _WITH_OLD_NAMES = ("archlint.analysis", "archlint.checks", "archlint.system")
 
@@ -34,7 +33,16 @@ class _Finder:
         """Return a spec if `name` is the old path of a module or a package, or else None."""
         if name in FORMER_PACKAGES:
             return ModuleSpec(name, None, is_package=True)
-        return ModuleSpec(name, cls) if name in MOVED else None
+        if name in MOVED:
+            return ModuleSpec(name, cls)
+        if not name.startswith("archlint.") or (new_path := _new_path(name)) == name:
+            return None
+        from importlib.util import find_spec
+
+        new_spec = find_spec(new_path)
+        if new_spec is None:
+            return None
+        return ModuleSpec(name, cls, is_package=new_spec.submodule_search_locations is not None)
 
     @staticmethod
     def create_module(_: ModuleSpec) -> None: ...
@@ -43,12 +51,25 @@ class _Finder:
     def exec_module(module: ModuleType) -> None:
         """Make an old module path an alias of today's module, or a copy of it with its old names added."""
         path = module.__name__
-        current = import_module(MOVED[path])
-        if path in RENAMED:
+        current = import_module(_new_path(path))
+        if "__path__" in vars(module):
+            # An alias would share the package's search path, so Python would load each submodule a second time.
+            vars(module).update({name: getattr(current, name) for name in getattr(current, "__all__", ())})
+        elif path in RENAMED:
             # A copy, because today's module may use an old name for something else.
             vars(module).update(vars(current), **{old: _import_object(new) for old, new in RENAMED[path].items()})
         else:
             sys.modules[path] = current
+
+
+def _new_path(path: str) -> str:
+    """Return the path that a module or package has moved to, or `path` if it hasn't moved."""
+    if listed := MOVED.get(path) or MOVED_PACKAGES.get(path):
+        return listed
+    for old in sorted(MOVED_PACKAGES, key=len, reverse=True):
+        if path.startswith(f"{old}."):
+            return MOVED_PACKAGES[old] + path.removeprefix(old)
+    return path
 
 
 class _Package(ModuleType):

@@ -218,6 +218,9 @@ MOVED: dict[str, str] = {
 }
 """An old path of a module, and the module that has its names. That may have moved again."""
 
+MOVED_PACKAGES: dict[str, str] = {}
+"""The old and new path of each renamed package. Its modules keep their names, unless `MOVED` lists them."""
+
 FORMER_PACKAGES = ("archlint.analysis.failures", "archlint.analysis.outages")
 """Packages that are gone. `MOVED` has their modules."""
 
