@@ -46,14 +46,14 @@ from typing import Any
 
 import yaml
 
-from archlint.engine.comparing.one_production import compare
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, ManifestError
 from archlint.engine.findings.results import Report, ReportedFinding
-from archlint.engine.known_checks.documentation import SECTIONS, page_of
-from archlint.engine.known_checks.registry import Registry
-from archlint.engine.known_checks.selection import ALL, Layer, selected
+from archlint.engine.gate.one_production import compare
 from archlint.engine.registration import load_registry
+from archlint.engine.registry.documentation import SECTIONS, page_of
+from archlint.engine.registry.registry import Registry
+from archlint.engine.registry.selection import ALL, Layer, selected
 from archlint.engine.session import Request, check_side, check_sources
 from archlint.files.discovery import Source
 from archlint.files.overlay import File, Folder, Node, Overlay

@@ -13,7 +13,7 @@ from hypothesis.internal.conjecture import providers
 from hypothesis.internal.entropy import deterministic_PRNG
 
 import archlint
-from archlint.engine.known_checks import plugins
+from archlint.engine.registry import plugins
 from archlint.engine.running import visiting
 from archlint.files import keys
 from archlint.knowledge import catalogue

@@ -34,7 +34,7 @@ NEEDLESS = (
     "jsonschema", "networkx", "pydantic", "pydantic_core", "rich", "subprocess", "tempfile", "tomllib",
     "archlint.analysis.costs.flows", "archlint.knowledge.planning.building", "archlint.knowledge.planning.sizes",
     "logging", "archlint.engine.live.drafting", "archlint.importers.importing", "archlint.production.model",
-    "archlint.engine.teams.reading", "archlint.engine.teams.accounting", "archlint.manifest.layers",
+    "archlint.engine.teams.reading", "archlint.engine.teams.coverage", "archlint.manifest.layers",
     "decimal", "archlint.manifest.scaling", "archlint.manifest.text.slips", "archlint.manifest.text.writing",
 )  # fmt: skip
 FOR_SOME_FINDINGS = ("difflib", "archlint.manifest.text.writing")

@@ -11,8 +11,8 @@ from types import ModuleType
 import pytest
 
 from archlint.analysis.analyses import Analyses
-from archlint.engine.known_checks.registry import Registry
 from archlint.engine.registration import registry_of
+from archlint.engine.registry.registry import Registry
 from archlint.plugin import (
     ERROR,
     INFO,

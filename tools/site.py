@@ -16,8 +16,8 @@ import yaml
 
 from archlint.cli.topics import explain_topic
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.known_checks.registry import Registry
 from archlint.engine.registration import load_registry
+from archlint.engine.registry.registry import Registry
 from archlint.knowledge.blocks.block import LAYERS
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.incidents import incidents

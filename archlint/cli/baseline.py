@@ -34,11 +34,11 @@ from archlint.files.shell import shell_words
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
-    from archlint.engine.acceptance.absence import Search
-    from archlint.engine.acceptance.baseline import Baseline
-    from archlint.engine.acceptance.baseline_update import Comparison, Update
     from archlint.engine.findings.results import Report
     from archlint.engine.session import Request
+    from archlint.engine.suppression.baseline import Baseline
+    from archlint.engine.suppression.baseline_update import Comparison, Update
+    from archlint.engine.suppression.stale_entries import Search
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -97,7 +97,7 @@ def write(context: click.Context, /, reason: str | None, **given: Any) -> int:
     Exit codes: 0 written, 1 written but a manifest has errors, 2 usage error, 3 not written because a check couldn't
     run.
     """
-    from archlint.engine.acceptance.baseline_update import written
+    from archlint.engine.suppression.baseline_update import written
 
     return _update_baseline("written", _run(context, given, must_exist=False), partial(written, reason=reason))
 
@@ -107,7 +107,7 @@ def write(context: click.Context, /, reason: str | None, **given: Any) -> int:
 @click.pass_context
 def prune(context: click.Context, /, **given: Any) -> int:
     """Remove fixed findings from the baseline, leaving other entries unchanged."""
-    from archlint.engine.acceptance.baseline_update import pruned
+    from archlint.engine.suppression.baseline_update import pruned
 
     return _update_baseline("pruned", _run(context, given), pruned)
 
@@ -139,14 +139,14 @@ class _Run:
     sources: str
 
     def compared(self) -> Comparison:
-        from archlint.engine.acceptance.baseline_update import compare
+        from archlint.engine.suppression.baseline_update import compare
 
         return compare(self.baseline, self.report, self.search)
 
 
 def _read_baseline(file: str, must_exist: bool) -> Baseline:
-    from archlint.engine.acceptance.baseline_file import read_baseline
     from archlint.engine.registration import load_registry
+    from archlint.engine.suppression.baseline_file import read_baseline
 
     return read_baseline(file, load_registry(deferred=True), must_exist)
 
@@ -162,7 +162,7 @@ def _run(context: click.Context, options: dict[str, Any], must_exist: bool = Tru
 
     # The entries of a system that a sparse checkout leaves out are not stale.
     settings = RunSettings(context, tracked_tree(os.environ))
-    from archlint.engine.acceptance.baseline import DEFAULT_FILE
+    from archlint.engine.suppression.baseline import DEFAULT_FILE
 
     file = settings.baseline() or DEFAULT_FILE
     if file == STANDARD_INPUT:
@@ -180,9 +180,9 @@ def _run(context: click.Context, options: dict[str, Any], must_exist: bool = Tru
 
 def _search_of(request: Request, settings: RunSettings) -> Search:
     """Return how the request looks for findings."""
-    from archlint.engine.acceptance.absence import Search
     from archlint.engine.registration import load_registry
     from archlint.engine.session import settings_finder
+    from archlint.engine.suppression.stale_entries import Search
 
     settings_of = settings_finder(request, load_registry(rules=request.rules, source=request.tree, deferred=True))
     return Search(
@@ -275,7 +275,7 @@ def _update_baseline(action: str, run: _Run, change: Callable[[Comparison], Upda
 
     Nothing is written if a check or a plug-in failed, because its entries would be lost.
     """
-    from archlint.engine.acceptance.baseline_file import render_baseline
+    from archlint.engine.suppression.baseline_file import render_baseline
     from archlint.report.findings.comparison import as_change
 
     if run.report.faults:

@@ -101,7 +101,7 @@ class _CatalogLists:
         return [{"id": kind, "count": len(items(self))} for kind, items in _ITEMS.items()]
 
     def check_items(self) -> list[Item]:
-        from archlint.engine.known_checks.registry import MANIFEST_ERRORS
+        from archlint.engine.registry.registry import MANIFEST_ERRORS
         from archlint.report.pages.listing import check_items
 
         return check_items(self._checks, MANIFEST_ERRORS.values(), self._catalogue.laws())

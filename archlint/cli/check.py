@@ -352,7 +352,7 @@ def _fixable_errors(request: Request, report: Report) -> int:
 def _pass_unrelated_change(request: Request) -> Report | None:
     if request.revision is None:
         return None
-    from archlint.engine.comparing.unrelated_change import report_of_unrelated_change
+    from archlint.engine.gate.unrelated_change import report_of_unrelated_change
 
     return report_of_unrelated_change(request)
 

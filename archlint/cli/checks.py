@@ -9,7 +9,7 @@ from archlint.cli.output import to_stderr
 from archlint.engine import exit_codes
 
 if TYPE_CHECKING:
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
 
 
 def known_checks(rules: Sequence[str] = ()) -> tuple[Registry, int]:

@@ -48,8 +48,8 @@ def command(
 
     Exit codes: 0 exported, 1 the manifest has errors, 2 usage error or unreadable deployment files.
     """
-    from archlint.engine.known_checks.read_settings import settings_of_plugins
     from archlint.engine.registration import load_registry
+    from archlint.engine.registry.read_settings import settings_of_plugins
     from archlint.engine.request import Request
     from archlint.engine.teams.exporting import export_text
 

@@ -88,7 +88,7 @@ def _show_version(context: click.Context, option: click.Parameter, is_requested:
     """Print the versions of archlint and its plug-ins, without importing any plug-in, and exit."""
     if not is_requested or context.resilient_parsing:
         return
-    from archlint.engine.known_checks.plugins import find_entry_points
+    from archlint.engine.registry.plugins import find_entry_points
     from archlint.version import BUILT_IN
 
     plugin_labels = dict.fromkeys(entry.label for entry in find_entry_points() if entry.distribution != BUILT_IN)

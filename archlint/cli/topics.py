@@ -10,7 +10,7 @@ from archlint.files.shell import shell_words
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
     from archlint.knowledge.catalogue import Catalogue
     from archlint.report.pages.explanation import Explanation
 
@@ -145,7 +145,7 @@ def unknown_technology(name: str, catalogue: Catalogue) -> str:
 
 def _check_page(topic: str, registry: Registry) -> Explanation | None:
     """Return the page of the check, rule or manifest error that a code or name means, or None."""
-    from archlint.engine.known_checks.registry import MANIFEST_ERRORS
+    from archlint.engine.registry.registry import MANIFEST_ERRORS
     from archlint.knowledge.catalogue import Catalogue
     from archlint.knowledge.incidents import incidents
     from archlint.report.pages.explanation import explanation_of, explanation_of_error
@@ -252,7 +252,7 @@ def _unknown_topic_message(topic: str, catalogue: Catalogue, registry: Registry)
 
 def _topic_names(catalogue: Catalogue, registry: Registry) -> Iterator[str]:
     """Yield the names and aliases of all topics."""
-    from archlint.engine.known_checks.registry import MANIFEST_ERRORS
+    from archlint.engine.registry.registry import MANIFEST_ERRORS
     from archlint.knowledge.blocks.block import LAYERS
     from archlint.knowledge.guides.reading import GUIDES, recipes
     from archlint.knowledge.problems.building import problems

@@ -215,10 +215,36 @@ MOVED: dict[str, str] = {
     "archlint.checks.transport_findings": "archlint.checks.limits.technologies.transport_findings",
     "archlint.checks.transport_limits": "archlint.checks.limits.technologies.transport_limits",
     "archlint.checks.zone_loss": "archlint.checks.laws.failures.zone_loss",
+    "archlint.engine.acceptance.absence": "archlint.engine.suppression.stale_entries",
+    "archlint.engine.acceptance.accepted": "archlint.engine.suppression.worsened_findings",
+    "archlint.engine.acceptance.dates": "archlint.engine.suppression.ignore_dates",
+    "archlint.engine.acceptance.raised": "archlint.engine.suppression.raised_severities",
+    "archlint.engine.acceptance.suppression": "archlint.engine.suppression.marking",
+    "archlint.engine.asking.questions": "archlint.engine.questions.ranking",
+    "archlint.engine.comparing.accepting.hints": "archlint.engine.gate.suppression.suggested_ignores",
+    "archlint.engine.comparing.accounting.policy": "archlint.engine.gate.file_coverage.configuration_changes",
+    "archlint.engine.comparing.accounting.switched_off": "archlint.engine.gate.file_coverage.disabled_checks",
+    "archlint.engine.comparing.deciding.acceptances": "archlint.engine.gate.deciding.existing_suppressions",
+    "archlint.engine.comparing.edits.judging": "archlint.engine.gate.edits.classification",
+    "archlint.engine.comparing.gate": "archlint.engine.gate.run",
+    "archlint.engine.comparing.productions.judging": "archlint.engine.gate.productions.comparison",
+    "archlint.engine.judging": "archlint.engine.system_checks",
+    "archlint.engine.live.ignoring": "archlint.engine.live.ignore_comments",
+    "archlint.engine.live.remedies": "archlint.engine.live.fixes",
+    "archlint.engine.reporting.offers": "archlint.engine.reporting.unused_components",
+    "archlint.engine.teams.accounting": "archlint.engine.teams.coverage",
+    "archlint.engine.teams.own_acceptances": "archlint.engine.teams.own_suppressions",
 }
 """An old path of a module, and the module that has its names. That may have moved again."""
 
-MOVED_PACKAGES: dict[str, str] = {}
+MOVED_PACKAGES: dict[str, str] = {
+    "archlint.engine.acceptance": "archlint.engine.suppression",
+    "archlint.engine.asking": "archlint.engine.questions",
+    "archlint.engine.comparing": "archlint.engine.gate",
+    "archlint.engine.comparing.accepting": "archlint.engine.gate.suppression",
+    "archlint.engine.comparing.accounting": "archlint.engine.gate.file_coverage",
+    "archlint.engine.known_checks": "archlint.engine.registry",
+}
 """The old and new path of each renamed package. Its modules keep their names, unless `MOVED` lists them."""
 
 FORMER_PACKAGES = ("archlint.analysis.failures", "archlint.analysis.outages")

@@ -9,11 +9,11 @@ from archlint.editing.copies import without_copies
 from archlint.editing.edits import Edit, span_of, with_edits
 from archlint.editing.pasting import record_answers
 from archlint.editing.typos import proofread, without_typos
-from archlint.engine.acceptance.ignores import manifest_line
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.request import Request
+from archlint.engine.suppression.ignores import manifest_line
 from archlint.engine.texts import load_sources
 from archlint.files.discovery import Source
 from archlint.files.live_manifests import is_live

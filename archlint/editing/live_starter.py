@@ -13,8 +13,8 @@ from archlint.analysis.technology import does, is_log, runs, runs_itself, techno
 from archlint.analysis.values import Unknown
 from archlint.editing.main_entry import ranked_entries, reached_from, server_behind
 from archlint.editing.platform_parts import platform_parts
-from archlint.engine.asking.scope import QuestionScope
 from archlint.engine.live.doubts import outside_production
+from archlint.engine.questions.scope import QuestionScope
 from archlint.importers.drafting.technologies import is_for_operators
 from archlint.importers.importing import Imported
 from archlint.importers.selection.record import StatedCall

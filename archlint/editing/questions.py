@@ -6,13 +6,13 @@ import datetime
 import re
 from collections.abc import Iterable
 
-from archlint.engine.acceptance.admission import admit_all
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.linting import check_linked, load_catalogue
 from archlint.engine.registration import load_registry
 from archlint.engine.request import settings_finder
 from archlint.engine.running.profiles import is_beyond_sources
 from archlint.engine.session import Request, run
+from archlint.engine.suppression.admission import admit_all
 from archlint.engine.trials import link_files
 from archlint.manifest.layers import Layers
 from archlint.manifest.loading import load_document

@@ -12,7 +12,7 @@ The engine only accesses checks through the registry. It looks at the traits of 
   checked once per revision, and raise no questions.
 - Findings on a draft are fingerprinted by address (`live/identity.py`), because a drafted name depends on
   its neighbours. Ignore comments in deployment files apply after a finding has moved to its line
-  (`live/ignoring.py`).
+  (`live/ignore_comments.py`).
 - Findings that depend on a database driver's default become one info finding per check and system.
 - A datastore that no call reaches is checked as its own entry (`SloScope.may_be_needed`).
 - MAN001 to MAN006 can't be suppressed.

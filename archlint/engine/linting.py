@@ -7,21 +7,21 @@ from functools import cache, partial
 from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
-from archlint.engine.acceptance.admission import Admits, admit_all
-from archlint.engine.asking.questions import Questions
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.results import Report
 from archlint.engine.findings.scope import group_by_system
-from archlint.engine.judging import SystemChecker
-from archlint.engine.known_checks.registry import Registry
 from archlint.engine.live.drafts import Drafts
+from archlint.engine.questions.ranking import Questions
+from archlint.engine.registry.registry import Registry
 from archlint.engine.reporting.building import build_report
-from archlint.engine.reporting.offers import with_offers_as_info
 from archlint.engine.reporting.possible_fixes import with_possible_fixes
 from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, without_limits
+from archlint.engine.reporting.unused_components import with_offers_as_info
 from archlint.engine.request import Request
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS, may_accept_findings
+from archlint.engine.suppression.admission import Admits, admit_all
+from archlint.engine.system_checks import SystemChecker
 from archlint.engine.texts import load_sources, validate_extension_blocks
 from archlint.engine.trials import Linked, TrialScope, analyses_without_figures, link_alone, link_files
 from archlint.files.discovery import Source
@@ -35,9 +35,9 @@ from archlint.records import replace
 from archlint.system.elements import Element, System
 
 if TYPE_CHECKING:
-    from archlint.engine.asking.gaps import Gaps
-    from archlint.engine.asking.trials import AnswerTrials
     from archlint.engine.live.stages import LiveSystem
+    from archlint.engine.questions.gaps import Gaps
+    from archlint.engine.questions.trials import AnswerTrials
     from archlint.manifest.text.reader import Document
 
 _TAIL_LENGTH = 2_000
@@ -125,8 +125,8 @@ def check_linked(
     report = linked.drafts.add_coverage(report, request.allow_empty)
     with stage("accept"):  # last: only now is it known which ignores and waivers of manifests are unused
         if any(map(may_accept_findings, systems)):
-            from archlint.engine.acceptance.manifest import apply_ignores_and_waivers
-            from archlint.engine.acceptance.targets import Targets
+            from archlint.engine.suppression.manifest import apply_ignores_and_waivers
+            from archlint.engine.suppression.targets import Targets
 
             targets = Targets(registry, analyses.knowledge, settings_of)
             report = apply_ignores_and_waivers(report, checked, targets, checker.run, admits)
@@ -205,7 +205,7 @@ def _gap_finder(outcomes: Outcomes, linked: Linked, settings_of: SettingsOf) -> 
     doubtful = [raised for raised in outcomes.raised if raised.deciding_guess]
 
     def gaps_of(name: str) -> Gaps:
-        from archlint.engine.asking.gaps import GapFinder
+        from archlint.engine.questions.gaps import GapFinder
 
         system = analyses.systems[name]
         unused = [element for element in uncalled if element.system is system]
@@ -214,12 +214,12 @@ def _gap_finder(outcomes: Outcomes, linked: Linked, settings_of: SettingsOf) -> 
         not_production = draft.not_production if draft else set()
         gaps = GapFinder(system, unknown().get(system, {}), analyses, checks, unused, not_production).gaps()
         if asked := [raised for raised in outcomes.asked if raised.finding.at.system is system]:
-            from archlint.engine.asking.of_plugins import questions_of_plugins
+            from archlint.engine.questions.of_plugins import questions_of_plugins
 
             gaps = replace(gaps, of_plugins=tuple(questions_of_plugins(asked)))
         if not doubtful:
             return gaps
-        from archlint.engine.asking.guesses import question_on_guess
+        from archlint.engine.questions.guesses import question_on_guess
 
         return replace(gaps, guess=question_on_guess(system, doubtful))
 
@@ -230,7 +230,7 @@ def answer_trials(
     report: Report, document_of: Callable[[str], Document], catalogue: Catalogue, settings_of: SettingsOf
 ) -> AnswerTrials:
     """Return the object that tries out answers to the questions of the report."""
-    from archlint.engine.asking.trials import AnswerTrials
+    from archlint.engine.questions.trials import AnswerTrials
 
     link = partial(link_alone, catalogue=catalogue, today=report.today, known={})
     return AnswerTrials(document_of, link, settings_of, report.with_subsumed)

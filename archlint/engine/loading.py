@@ -7,13 +7,13 @@ from collections.abc import Iterable
 from archlint.analysis.analyses import Analyses
 from archlint.engine.configuration.settings import CommandLine, SettingsFinder, fits_registry
 from archlint.engine.findings.results import Report
-from archlint.engine.known_checks.registry import Registry
 from archlint.engine.linting import load_and_link
 from archlint.engine.registration import load_registry
+from archlint.engine.registry.registry import Registry
 from archlint.engine.reporting.building import build_report
 from archlint.engine.request import Request, settings_finder
 from archlint.engine.running.outcomes import Outcomes
-from archlint.engine.teams.accounting import with_others_named, without_findings_in_copies
+from archlint.engine.teams.coverage import with_others_named, without_findings_in_copies
 from archlint.engine.teams.reading import read_with_others
 from archlint.engine.texts import read_sources
 from archlint.records import dataclass

@@ -8,14 +8,14 @@ from types import ModuleType
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.engine.findings.results import Fault
-from archlint.engine.known_checks.plugins import (
+from archlint.engine.registry.plugins import (
     EntryPoint,
     PluginError,
     configuration_of,
     find_entry_points,
     load_modules,
 )
-from archlint.engine.known_checks.registry import Registry
+from archlint.engine.registry.registry import Registry
 from archlint.engine.running.deferral import deferred_checks
 from archlint.extension import Extension
 from archlint.files.files import Files

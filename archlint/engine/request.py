@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.configuration.settings import CommandLine, SettingsFinder, verify_required_plugins
 from archlint.engine.findings.other_systems import NO_OTHERS, Others
-from archlint.engine.known_checks.selection import Layer, split_selectors
+from archlint.engine.registry.selection import Layer, split_selectors
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
 from archlint.files.discovery import STANDARD_INPUT, Source, searched_paths
 from archlint.files.tree import DISK, Tree
@@ -17,7 +17,7 @@ from archlint.records import dataclass, field, replace
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.search import Configurations
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
     from archlint.files.gitignore import Rules
     from archlint.files.inventory import ProductionPair
     from archlint.files.revision import Revision

@@ -7,7 +7,6 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
-from archlint.engine.acceptance.admission import Admits, admit_all
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.exit_codes import exit_code
 from archlint.engine.findings.other_systems import ACCEPTED, NO_OTHERS
@@ -16,6 +15,7 @@ from archlint.engine.linting import check_linked, check_sources, load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.reporting.causes import shared_value_cause
 from archlint.engine.request import Request, settings_finder
+from archlint.engine.suppression.admission import Admits, admit_all
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources
 from archlint.engine.trials import Linked
@@ -29,12 +29,12 @@ from archlint.notes import Note
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.acceptance.baseline import Baseline
-    from archlint.engine.comparing.edits.edited_sides import SideChecker
-    from archlint.engine.comparing.loading.sides import Side
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.findings.results import Report
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.gate.edits.edited_sides import SideChecker
+    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.registry.registry import Registry
+    from archlint.engine.suppression.baseline import Baseline
     from archlint.files.discovery import Source
 
 __all__ = ["Request", "check_sources", "exit_code", "names_of", "run", "settings_finder"]
@@ -72,7 +72,7 @@ def run(request: Request, registry: Registry | None = None) -> Report:
 def _with_hints_for_shared_values(report: Report) -> Report:
     if not any(map(shared_value_cause, report.findings)):
         return report
-    from archlint.engine.comparing.accepting.audit_hints import with_ignores_for_all
+    from archlint.engine.gate.suppression.audit_hints import with_ignores_for_all
 
     return with_ignores_for_all(report)
 
@@ -139,7 +139,7 @@ def _read_baselines(sources: Sequence[Source], request: Request, registry: Regis
     """Return the baselines of the projects if the request asks for them, then that of the run."""
     if request.baseline is None and not request.takes_project_baselines:
         return []
-    from archlint.engine.acceptance.baseline_file import read_baseline
+    from archlint.engine.suppression.baseline_file import read_baseline
 
     manifests_by_file: dict[str, set[str]] = {}
     if request.takes_project_baselines and request.configurations is not None:
@@ -166,19 +166,19 @@ def _check_or_compare(
     baselines = _read_baselines(own, request, registry, request.revision or request.tree)
     judge_for = partial(_judge_for, settings_of, registry)
     if request.revision is not None:
-        from archlint.engine.comparing.gate import check_change
+        from archlint.engine.gate.run import check_change
 
         try_fixes = partial(with_tried_fixes, registry=registry)
         report = check_change(sources, request, judge_for, settings_of, baselines, try_fixes)
         if report.summary.error or report.summary.warning:
-            from archlint.engine.comparing.accepting.hints import with_hints
+            from archlint.engine.gate.suppression.suggested_ignores import with_hints
 
             report = with_hints(report)  # last: only now is it known which findings name which others
         return _with_accepted_risks(report, sources, request, None)
     report = _audit(sources, request, settings_of, registry, baselines)
     if request.others is NO_OTHERS:
         return report
-    from archlint.engine.teams.accounting import with_others_named
+    from archlint.engine.teams.coverage import with_others_named
 
     return with_others_named(report, request.others)
 
@@ -263,7 +263,7 @@ def check_side(
     settings_of: SettingsOf, registry: Registry, sources: Sequence[Source], request: Request, admits: Admits
 ) -> Side:
     """Check one side of a comparison, and return its report, sources and drafts."""
-    from archlint.engine.comparing.loading.sides import Side
+    from archlint.engine.gate.loading.sides import Side
 
     report, linked = _check_whole_or_in_parts(sources, request, settings_of, registry, admits)
     if linked is None:
@@ -273,7 +273,7 @@ def check_side(
 
 def both_sides(request: Request) -> tuple[tuple[Request, Sequence[Source]], tuple[Request, Sequence[Source]]]:
     """Return the request and the manifests of the old side and of the new side of a run with `new_since`."""
-    from archlint.engine.comparing.one_production import older_side_input
+    from archlint.engine.gate.one_production import older_side_input
 
     request = _resolve_revision(request)
     assert request.revision is not None
@@ -286,9 +286,9 @@ def _apply_baselines(baselines: Sequence[Baseline], report: Report, request: Req
     """Return the report with the findings of the baselines suppressed, unless they have become worse."""
     if not baselines:
         return report
-    from archlint.engine.acceptance.baseline_match import BaselineMatch
-    from archlint.engine.acceptance.suppression import suppressed
     from archlint.engine.findings.scope import includes_folder
+    from archlint.engine.suppression.baseline_match import BaselineMatch
+    from archlint.engine.suppression.marking import suppressed
 
     matching = [
         BaselineMatch(baseline, report, request.tree, includes_folder(request.places, os.path.dirname(baseline.file)))

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.other_systems import DRAFTED
 from archlint.engine.findings.results import Fault
-from archlint.engine.known_checks.registry import Registry
 from archlint.engine.live.drafts import Drafts
+from archlint.engine.registry.registry import Registry
 from archlint.engine.request import Request
 from archlint.files.discovery import (
     STANDARD_INPUT,
@@ -184,6 +184,6 @@ def validate_extension_blocks(files: list[Loaded], registry: Registry) -> tuple[
     """Return the files with the schema problems of their `x-` blocks, and a fault for each unusable schema."""
     if not registry.extensions or not any(loaded.document.extensions for loaded in files):
         return files, ()
-    from archlint.engine.known_checks.extensions import validate_blocks
+    from archlint.engine.registry.extensions import validate_blocks
 
     return validate_blocks(files, registry)

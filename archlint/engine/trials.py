@@ -1,7 +1,7 @@
 """The one way to try a change: `Trials.try_change` checks a copy with edits, and says what is new, worse and gone.
 
 Fixes, the advice of answers, and the rollbacks of the gate use it. Two callers come before there is a report, and use
-its parts: a question needs the analyses of the copy (asking/trials.py), and a second reading links nothing again
+its parts: a question needs the analyses of the copy (questions/trials.py), and a second reading links nothing again
 (running/readings.py).
 """
 
@@ -15,10 +15,10 @@ from typing import TYPE_CHECKING, Generic, TypeVar
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.filling import read_settings
-from archlint.engine.judging import SystemChecker, all_checks
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.reporting.building import Checked
 from archlint.engine.running.worse import Effect
+from archlint.engine.system_checks import SystemChecker, all_checks
 from archlint.manifest.loading import Loaded, load_document
 from archlint.records import dataclass, field, replace
 from archlint.system.workspace import Workspace, link
@@ -26,7 +26,7 @@ from archlint.system.workspace import Workspace, link
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.findings.results import Fault, ReportedFinding
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
     from archlint.engine.request import Request
     from archlint.engine.running.outcomes import Outcomes
     from archlint.knowledge.catalogue import Catalogue

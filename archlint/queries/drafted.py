@@ -6,7 +6,7 @@ import datetime
 from collections.abc import Sequence
 
 from archlint.engine.findings.results import Report, ReportedFinding
-from archlint.engine.live.ignoring import comments_in
+from archlint.engine.live.ignore_comments import comments_in
 from archlint.engine.request import STAND_IN_MANIFEST, FromFiles, Imports, with_files
 from archlint.engine.session import Request, run
 from archlint.files.discovery import Source

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from itertools import groupby
 from typing import TYPE_CHECKING
 
-from archlint.engine.acceptance.accepted import exposure_text
 from archlint.engine.running.worse import has_worsened
+from archlint.engine.suppression.worsened_findings import exposure_text
 from archlint.phrases import counted
 from archlint.report.closing import unread_system_lines
 from archlint.report.style import visible, wrapped

@@ -7,8 +7,8 @@ import pytest
 from archlint.checks.grading import Grade, always, grade
 from archlint.checks.laws.failures.single_points import severities as single_points
 from archlint.checks.limits.partitions import severities as partitions
-from archlint.engine.known_checks.documentation import page_of
 from archlint.engine.registration import load_registry
+from archlint.engine.registry.documentation import page_of
 from archlint.plugin import ERROR, INFO, WARNING
 
 TABLES = {

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.known_checks.registry import Registry
+from archlint.engine.registry.registry import Registry
 from archlint.plugin import WARNING, Check, Finding, Iterator, Options, Service, check
 from tests.support.deployments.samples import MODEL
 

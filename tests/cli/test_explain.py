@@ -11,7 +11,7 @@ import pytest
 from archlint.cli import checks
 from archlint.engine import exit_codes
 from archlint.engine.findings.results import Fault
-from archlint.engine.known_checks.registry import Registry
+from archlint.engine.registry.registry import Registry
 from archlint.plugin import Check
 
 if TYPE_CHECKING:

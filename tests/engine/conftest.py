@@ -13,8 +13,8 @@ from types import ModuleType
 
 import pytest
 
-from archlint.engine.known_checks.registry import Registry
 from archlint.engine.registration import registry_of
+from archlint.engine.registry.registry import Registry
 
 IMPORTS = """\
 from __future__ import annotations

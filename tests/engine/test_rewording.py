@@ -13,7 +13,7 @@ import pytest
 
 from archlint.engine.exit_codes import exit_code
 from archlint.engine.findings.results import Report, ReportedFinding
-from archlint.engine.live import instructions, remedies
+from archlint.engine.live import fixes, instructions
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.running.visiting import Visit
@@ -84,7 +84,7 @@ def rewording(reword: Reword) -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(Visit, "_wrap_finding", wrap_reworded)
         patch.setattr(instructions, "rows_of", partial(reworded_rows, reword))
-        patch.setattr(remedies, "format_fixes", cache(instructions.format_fixes.__wrapped__))
+        patch.setattr(fixes, "format_fixes", cache(instructions.format_fixes.__wrapped__))
         yield
 
 

@@ -19,7 +19,7 @@ from archlint.files.errors import UsageError
 from archlint.plugin import Severity
 
 if TYPE_CHECKING:
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
     from tests.engine.conftest import MakeRegistry
 
 pytestmark = pytest.mark.tier("ci")

@@ -12,11 +12,11 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.acceptance.baseline_file import read_baseline, render_baseline
-from archlint.engine.acceptance.baseline_update import compare, written
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.session import run
+from archlint.engine.suppression.baseline_file import read_baseline, render_baseline
+from archlint.engine.suppression.baseline_update import compare, written
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import inspect
 
-from archlint.engine.known_checks.plugins import EntryPoint
-from archlint.engine.known_checks.registry import Registry
 from archlint.engine.registration import load_registry
+from archlint.engine.registry.plugins import EntryPoint
+from archlint.engine.registry.registry import Registry
 from archlint.speedups import record_classes
 
 

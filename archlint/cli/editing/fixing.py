@@ -14,14 +14,14 @@ from archlint.editing.fixes import fixed
 from archlint.editing.pasting import record_answers, with_answers, without_printed_comments
 from archlint.editing.typos import count_fixable_errors
 from archlint.engine import exit_codes
-from archlint.engine.comparing.accepting.spent_ignores import without_spent_ignores
 from archlint.engine.findings.results import Report
-from archlint.engine.known_checks.registry import Registry
+from archlint.engine.gate.suppression.spent_ignores import without_spent_ignores
 from archlint.engine.linting import check_sources, load_and_link
 from archlint.engine.registration import load_registry
+from archlint.engine.registry.registry import Registry
 from archlint.engine.request import Request, settings_finder
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
-from archlint.engine.teams.accounting import without_findings_in_copies
+from archlint.engine.teams.coverage import without_findings_in_copies
 from archlint.engine.teams.reading import read_with_others
 from archlint.engine.texts import read_sources
 from archlint.files.discovery import Source, display_name

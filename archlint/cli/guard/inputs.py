@@ -35,7 +35,7 @@ def is_input(file: str, parameters: Mapping[str, Any]) -> bool:
         return True
     if not os.path.isfile(file):
         return _is_among(file, _files_in_parameters(parameters))
-    from archlint.engine.acceptance.baseline import DEFAULT_FILE
+    from archlint.engine.suppression.baseline import DEFAULT_FILE
 
     return (
         DEFAULT_FILE in names

@@ -7,16 +7,16 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING
 
-from archlint.engine.asking.gaps import Gaps
-from archlint.engine.asking.questions import Questions
 from archlint.engine.findings.results import Fault, MissingFields, NotEvaluated, Report, ReportedFinding, Summary
 from archlint.engine.findings.scope import Scope, group_by_system, subject_route
 from archlint.engine.findings.sites import Site
-from archlint.engine.judging import all_checks
+from archlint.engine.questions.gaps import Gaps
+from archlint.engine.questions.ranking import Questions
 from archlint.engine.reporting.building import quotable_text, system_name_in
 from archlint.engine.reporting.causes import recount_findings
 from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, without_limits
 from archlint.engine.running.missing_fields import missing_fields
+from archlint.engine.system_checks import all_checks
 from archlint.manifest.text.decoding import decode
 from archlint.notes import Note
 from archlint.records import dataclass
@@ -25,8 +25,8 @@ if TYPE_CHECKING:
     import datetime
 
     from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.judging import SystemChecker
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
+    from archlint.engine.system_checks import SystemChecker
     from archlint.engine.trials import Linked
     from archlint.files.discovery import Source
 

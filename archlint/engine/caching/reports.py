@@ -6,10 +6,8 @@ import os
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.acceptance.admission import Admits, Standing
 from archlint.engine.caching.encoding import from_json_data, to_json_data
 from archlint.engine.caching.keys import options_key, settings_keys
-from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.findings.results import (
     MissingFields,
     NotEvaluated,
@@ -21,12 +19,14 @@ from archlint.engine.findings.results import (
 )
 from archlint.engine.findings.scope import Scope
 from archlint.engine.findings.sites import Site
-from archlint.engine.judging import all_checks
+from archlint.engine.gate.loading.sides import Side
 from archlint.engine.live.drafting import draft_key
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.live.errors import JoinError
 from archlint.engine.memory import memory_for
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
+from archlint.engine.suppression.admission import Admits, Standing
+from archlint.engine.system_checks import all_checks
 from archlint.engine.texts import load_sources
 from archlint.files.inventory import Contents
 from archlint.files.keys import exclusion_key
@@ -43,8 +43,8 @@ from archlint.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import Settings, SettingsOf
-    from archlint.engine.known_checks.registry import Registry
     from archlint.engine.live.joining import Joined
+    from archlint.engine.registry.registry import Registry
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
 
@@ -249,7 +249,7 @@ class ReportCache:
             return None
         if revision is None:
             return self._rebuild_report(cached, self._sources)
-        from archlint.engine.comparing.one_production import older_side_input
+        from archlint.engine.gate.one_production import older_side_input
 
         request, sources = older_side_input(revision, self._sources, self._request)
         # If the revision does not have a drafted file, as when git ignores it, the comparison must run and report that.

@@ -8,7 +8,6 @@ from functools import cached_property
 from itertools import accumulate, chain
 from typing import TYPE_CHECKING, Any
 
-from archlint.engine.asking.questions import Questions
 from archlint.engine.caching import workers
 from archlint.engine.caching.encoding import from_json_data, to_json_data
 from archlint.engine.caching.keys import run_key, settings_keys
@@ -16,6 +15,7 @@ from archlint.engine.caching.neighbourhoods import Neighbourhood, find_neighbour
 from archlint.engine.caching.outlines import Outline, outline_of
 from archlint.engine.caching.parts import ReportPart, join_parts, parts_of
 from archlint.engine.linting import answer_trials, check_linked, check_sources, load_catalogue
+from archlint.engine.questions.ranking import Questions
 from archlint.engine.texts import read_document
 from archlint.engine.trials import link_files
 from archlint.files.log import debug
@@ -24,11 +24,11 @@ from archlint.manifest.loading import Loaded, load_document
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.acceptance.admission import Admits, Standing
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.findings.results import Report
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
     from archlint.engine.request import Request
+    from archlint.engine.suppression.admission import Admits, Standing
     from archlint.files.discovery import Source
     from archlint.knowledge.catalogue import Catalogue
     from archlint.manifest.text.reader import Document

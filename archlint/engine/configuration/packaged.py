@@ -6,7 +6,7 @@ import os
 
 from archlint.engine.configuration.file import ConfigurationFile, Mistake, read
 from archlint.engine.configuration.requirements import RequirementError, missing_plugins, parse_requirement
-from archlint.engine.known_checks.plugins import CONFIGURATION, configuration_of, find_entry_points
+from archlint.engine.registry.plugins import CONFIGURATION, configuration_of, find_entry_points
 from archlint.files.errors import UsageError
 from archlint.files.files import Files
 from archlint.files.paths import with_slashes

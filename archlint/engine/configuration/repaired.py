@@ -10,8 +10,8 @@ from typing import Any
 
 from archlint.engine.configuration.file import ConfigurationFile
 from archlint.engine.configuration.keys import mistakes
-from archlint.engine.known_checks.registry import Registry
-from archlint.engine.known_checks.selection import selector_problem
+from archlint.engine.registry.registry import Registry
+from archlint.engine.registry.selection import selector_problem
 from archlint.files.files import Files
 from archlint.manifest.text.decoding import decode_text
 from archlint.records import replace

@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from archlint.engine.configuration.file import Mistake
 from archlint.engine.configuration.search import NO_CONFIGURATION, Configuration, Configurations, Stated
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
-from archlint.engine.known_checks.registry import Registry
-from archlint.engine.known_checks.selection import (
+from archlint.engine.registry.registry import Registry
+from archlint.engine.registry.selection import (
     ALL,
     Layer,
     best_selector_weight,

@@ -7,7 +7,7 @@ from typing import Any
 
 from archlint.engine.configuration.search import Configuration, Stated
 from archlint.engine.configuration.settings import DEFAULT_PROFILE, CommandLine, SettingsFinder, matching_ignores
-from archlint.engine.known_checks.selection import Layer
+from archlint.engine.registry.selection import Layer
 
 Row = tuple[str, Any, str]
 """A key, its value, and where the value came from."""

@@ -22,7 +22,7 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.findings.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding
     from archlint.engine.fixes.second_changes import TryValues
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
     from archlint.system.elements import System

@@ -13,7 +13,7 @@ from archlint.plugin import WARNING, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
     from archlint.engine.request import Request
     from archlint.engine.trials import Linked
     from archlint.files.discovery import Source

@@ -10,13 +10,13 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING, Any
 
-from archlint.engine.acceptance.admission import admit_all
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import AdvisedValue, Report, ReportedFinding
 from archlint.engine.fixes.reach import find_affected
 from archlint.engine.linting import check_linked
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.running.advised_values import ReadValues, UnfitValueError, fields_of, with_fields
+from archlint.engine.suppression.admission import admit_all
 from archlint.engine.trials import Linked, Trials, TrialScope, with_edits
 from archlint.manifest.loading import Loaded
 from archlint.manifest.overrides import AssumedSpans
@@ -29,7 +29,7 @@ from archlint.system.elements import Element, Path, System
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
     from archlint.engine.request import Request
     from archlint.engine.running.trial_budget import TrialBudget
 
@@ -106,7 +106,7 @@ class FixTrials:
 
 def _is_worse(finding: ReportedFinding, before: ReportedFinding) -> bool:
     """Return whether the gate would call the finding worse. It will judge the change that follows the Fix."""
-    from archlint.engine.comparing.matching.risks import is_worse_for_gate
+    from archlint.engine.gate.matching.risks import is_worse_for_gate
 
     return is_worse_for_gate(finding, before)
 

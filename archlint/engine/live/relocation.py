@@ -21,12 +21,12 @@ from archlint.engine.findings.results import (
     ReportedFinding,
     with_sentence,
 )
-from archlint.engine.known_checks.registry import Registry
 from archlint.engine.live.doubts import Doubts, doubt_notes, lower_if_guessed
+from archlint.engine.live.fixes import Remedies, Subject, advice_for_field, describe_key, field_of
 from archlint.engine.live.installers import remote_call_of
 from archlint.engine.live.joining import Joined
 from archlint.engine.live.module_calls import ignorable_at_calls, moved_to_call
-from archlint.engine.live.remedies import Remedies, Subject, advice_for_field, describe_key, field_of
+from archlint.engine.registry.registry import Registry
 from archlint.engine.reporting.alternatives import has_built_in_fixes
 from archlint.engine.reporting.causes import recount_findings, source_line_cause
 from archlint.engine.running.subjects import CHANGE_SUBJECTS

@@ -5,24 +5,24 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 
-from archlint.engine.acceptance.admission import Admits
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Report, ReportedFinding
-from archlint.engine.judging import empty_system, run_file_checks
-from archlint.engine.known_checks.registry import Registry
 from archlint.engine.live.deployed import Deployed
 from archlint.engine.live.drafting import draft_for
 from archlint.engine.live.errors import JoinError
 from archlint.engine.live.identity import add_address_fingerprints
-from archlint.engine.live.ignoring import FileIgnores
+from archlint.engine.live.ignore_comments import FileIgnores
 from archlint.engine.live.joining import Joined
 from archlint.engine.live.relocation import Relocation
 from archlint.engine.live.subjects import SubjectFinder
+from archlint.engine.registry.registry import Registry
 from archlint.engine.reporting.building import add_outcomes, report_file_finding
 from archlint.engine.request import Request
 from archlint.engine.running.file_checks import FileSubject
 from archlint.engine.running.outcomes import Outcomes, Raised
+from archlint.engine.suppression.admission import Admits
+from archlint.engine.system_checks import empty_system, run_file_checks
 from archlint.files.errors import UsageError
 from archlint.manifest.text.public_names import declared_names
 from archlint.production.model import deployed_names

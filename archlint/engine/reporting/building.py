@@ -26,7 +26,7 @@ from archlint.engine.findings.results import (
 )
 from archlint.engine.findings.scope import Scope, Unevaluated
 from archlint.engine.findings.sites import Site
-from archlint.engine.known_checks.registry import MANIFEST_ERRORS, ManifestError
+from archlint.engine.registry.registry import MANIFEST_ERRORS, ManifestError
 from archlint.engine.reporting.alternatives import alternatives_of, has_built_in_fixes
 from archlint.engine.reporting.causes import causes_of, recount_findings, source_line_cause
 from archlint.engine.reporting.redaction import (

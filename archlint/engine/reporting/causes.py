@@ -2,7 +2,7 @@
 
 Findings are merged when a report is read, after ignores, waivers and baselines have acted on each one. So each keeps
 its own place and fingerprint, and a repeat is shown again as soon as the finding that named it is gone.
-`acceptance/one_cause.py` says which repeats are accepted with it.
+`suppression/one_cause.py` says which repeats are accepted with it.
 """
 
 from __future__ import annotations

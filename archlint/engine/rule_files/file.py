@@ -6,9 +6,9 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
-from archlint.engine.known_checks.plugins import EntryPoint
-from archlint.engine.known_checks.registry import Registry
-from archlint.engine.known_checks.schema_problems import JsonSchemaValidator
+from archlint.engine.registry.plugins import EntryPoint
+from archlint.engine.registry.registry import Registry
+from archlint.engine.registry.schema_problems import JsonSchemaValidator
 from archlint.engine.rule_files.check import Template, check_of
 from archlint.engine.rule_files.expressions import Expression, ExpressionError, compile_expression
 from archlint.engine.rule_files.fields import ITEM, Plans, names, step, variables

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from archlint.engine.known_checks.documentation import EXAMPLES, SECTIONS
+from archlint.engine.registry.documentation import EXAMPLES, SECTIONS
 from archlint.engine.rule_files.fields import SELECTABLE
 from archlint.manifest.schema import METASCHEMA, Draft
 

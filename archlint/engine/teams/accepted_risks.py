@@ -9,7 +9,7 @@ from archlint.engine.findings.between_systems import owner_of, subject_of
 from archlint.engine.findings.other_systems import ACCEPTED, AcceptedRisk
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.teams.moving import is_their_own_matter
-from archlint.engine.teams.own_acceptances import OwnAcceptances
+from archlint.engine.teams.own_suppressions import OwnAcceptances
 from archlint.engine.texts import load_copy
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.decoding import decode

@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from archlint.engine.acceptance.admission import admit_all
-from archlint.engine.acceptance.suppression import with_findings
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.between_systems import link_towards, subject_of
 from archlint.engine.findings.places import place_of_field
 from archlint.engine.findings.results import Report, ReportedFinding
-from archlint.engine.known_checks.registry import Registry
 from archlint.engine.linting import check_linked
+from archlint.engine.registry.registry import Registry
 from archlint.engine.request import Request
 from archlint.engine.running.worse import is_worse
+from archlint.engine.suppression.admission import admit_all
+from archlint.engine.suppression.marking import with_findings
 from archlint.engine.teams.moving import is_their_own_matter, moved, with_other_teams
-from archlint.engine.teams.own_acceptances import OwnAcceptances, ways_between
+from archlint.engine.teams.own_suppressions import OwnAcceptances, ways_between
 from archlint.engine.trials import Linked, link_files
 from archlint.manifest.loading import Loaded, load
 from archlint.plugin import WARNING

@@ -8,7 +8,6 @@ from collections.abc import Container, Iterable, Iterator
 from operator import attrgetter
 from typing import Any
 
-from archlint.engine.acceptance.reach import Reach
 from archlint.engine.findings.other_systems import (
     ACCEPTED,
     DRAFTED,
@@ -19,6 +18,7 @@ from archlint.engine.findings.other_systems import (
     digests_left_out,
 )
 from archlint.engine.findings.sites import Site
+from archlint.engine.suppression.reach import Reach
 from archlint.engine.teams.accepted_risks import as_stated
 from archlint.engine.teams.exported_settings import settings_that_are_read
 from archlint.knowledge.catalogue import Catalogue

@@ -8,8 +8,8 @@ from contextlib import suppress
 from itertools import accumulate
 
 from archlint.engine.findings.other_systems import NO_OTHERS, Others, OtherSystem, Unread
-from archlint.engine.known_checks.registry import Registry
 from archlint.engine.linting import load_catalogue
+from archlint.engine.registry.registry import Registry
 from archlint.engine.request import Imports, Request
 from archlint.engine.teams.copies import describe_copy, missing_settings, plain_copy, why_invalid
 from archlint.engine.teams.links import Described, first_of_each_name, joined_with, one_of_each_system, renamed_systems
@@ -124,7 +124,7 @@ def _read_linked(
     catalogue = load_catalogue(request)
     of_plugins: dict[str, str] = {}
     if registry is not None and registry.distributions:
-        from archlint.engine.known_checks.read_settings import settings_of_plugins
+        from archlint.engine.registry.read_settings import settings_of_plugins
 
         of_plugins = settings_of_plugins(registry)
     copies = []

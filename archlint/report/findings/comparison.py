@@ -6,11 +6,11 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
-from archlint.engine.acceptance.absence import Unjudged
-from archlint.engine.acceptance.baseline import Baseline, Entry
-from archlint.engine.acceptance.baseline_file import row_of
-from archlint.engine.acceptance.baseline_update import Comparison, Update
 from archlint.engine.findings.results import ReportedFinding
+from archlint.engine.suppression.baseline import Baseline, Entry
+from archlint.engine.suppression.baseline_file import row_of
+from archlint.engine.suppression.baseline_update import Comparison, Update
+from archlint.engine.suppression.stale_entries import Unjudged
 from archlint.files.shell import shell_words
 from archlint.phrases import counted
 from archlint.report.findings.folding import place_of

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from archlint.engine.asking.questions import is_partial
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.questions.ranking import is_partial
 from archlint.knowledge.questions import checks_of_risks
 
 if TYPE_CHECKING:

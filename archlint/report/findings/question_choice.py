@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.asking.questions import rounds_of
+from archlint.engine.questions.ranking import rounds_of
 from archlint.knowledge.questions import shared_questions
 from archlint.plugin import WARNING
 from archlint.records import dataclass

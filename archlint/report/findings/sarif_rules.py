@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any
 
-from archlint.engine.known_checks.documentation import page_of
+from archlint.engine.registry.documentation import page_of
 from archlint.plugin import Check, Severity
 from archlint.records import dataclass
 from archlint.report.pages.explanation import explanation_of, explanation_of_error, render_explanation

@@ -163,7 +163,7 @@ def _without_objective(report: Report) -> str:
     is_live = report.inventory is not None and not report.drafted
     if not is_live or {finding.severity for finding in report.findings} != {INFO}:
         return ""
-    from archlint.engine.asking.questions import rounds_of
+    from archlint.engine.questions.ranking import rounds_of
 
     is_asked = any("slo" in question.path.split(".") for question in next(rounds_of(report.questions), ()))
     return "; no SLO is set (`slo`)" if is_asked else ""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.known_checks.documentation import page_of
+from archlint.engine.registry.documentation import page_of
 from archlint.report.pages.explanation import Explanation
 from archlint.report.pages.listing import block_item
 from archlint.report.pages.prose import bullets, citation, paragraph

@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING, Any
 
 from archlint.analysis.protections.listing import protections_of
 from archlint.analysis.protections.model import Condition, Protection
-from archlint.engine.known_checks.documentation import Page, page_of
+from archlint.engine.registry.documentation import Page, page_of
 from archlint.records import dataclass, replace
 from archlint.report.pages.prose import fitted_lines
 from archlint.report.style import wrapped
 
 if TYPE_CHECKING:
-    from archlint.engine.known_checks.registry import ManifestError
+    from archlint.engine.registry.registry import ManifestError
     from archlint.knowledge.facts import Law
     from archlint.knowledge.incidents import Incident
     from archlint.plugin import Check

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from archlint.report.findings.json_report import json_number
 
 if TYPE_CHECKING:
-    from archlint.engine.known_checks.registry import ManifestError
+    from archlint.engine.registry.registry import ManifestError
     from archlint.knowledge.blocks.block import Block, Partner
     from archlint.knowledge.catalogue import Catalogue
     from archlint.knowledge.facts import Law
@@ -89,7 +89,7 @@ def check_items(checks: Iterable[Check], errors: Iterable[ManifestError], laws: 
 
 
 def _check_item(check: Check, laws: Sequence[Law]) -> Item:
-    from archlint.engine.known_checks.documentation import page_of
+    from archlint.engine.registry.documentation import page_of
 
     return {
         "id": check.code,

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
-from archlint.engine.known_checks.plugins import configuration_of
+from archlint.engine.registry.plugins import configuration_of
 from archlint.phrases import counted
 from archlint.report.closing import fault_line
 from archlint.report.pages.listing import as_json
 from archlint.version import BUILT_IN
 
 if TYPE_CHECKING:
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
 
 Item = dict[str, Any]
 

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
-from archlint.engine.known_checks.documentation import page_of
+from archlint.engine.registry.documentation import page_of
 from archlint.knowledge.problems.building import problems
 from archlint.knowledge.problems.errors import common_errors_in
 from archlint.records import dataclass

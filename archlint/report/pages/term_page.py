@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from archlint.engine.known_checks.documentation import page_of
+from archlint.engine.registry.documentation import page_of
 from archlint.records import replace
 from archlint.report.pages.explanation import Explanation, render_explanation
 from archlint.report.pages.prose import bullets, paragraph

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from archlint.checks.primitives.duplicate_grades import SEVERITIES
-from archlint.engine.known_checks.documentation import page_of
 from archlint.engine.registration import load_registry
+from archlint.engine.registry.documentation import page_of
 from archlint.knowledge.catalogue import Catalogue
 from archlint.testing import lint
 

@@ -15,10 +15,10 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.loss import Loss
 from archlint.analysis.operations.outage_timeline import timeline
 from archlint.engine.configuration.settings import uniform_settings
-from archlint.engine.judging import SystemChecker
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.running.subjects import is_subject
+from archlint.engine.system_checks import SystemChecker
 from archlint.engine.trials import link_files
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.metrics.mapping import built_in_mapping

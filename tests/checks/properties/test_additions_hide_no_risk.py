@@ -23,10 +23,10 @@ import yaml
 
 from archlint.analysis.protections.listing import BY_RISK, protections_of
 from archlint.engine.configuration.settings import uniform_settings
-from archlint.engine.judging import SystemChecker
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.running.outcomes import Raised
+from archlint.engine.system_checks import SystemChecker
 from archlint.engine.trials import link_files
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load_document

@@ -83,7 +83,7 @@ def with_dates(fixture: Fixture, finding: ReportedFinding, alternative: Reported
 
 
 def needs_edits(fixture: Fixture, finding: ReportedFinding) -> bool:
-    # A Fix for a deployment file has that file's keys, and tests/engine/live/test_remedies.py follows it there.
+    # A Fix for a deployment file has that file's keys, and tests/engine/live/test_fixes.py follows it there.
     return finding.harm > 0 and not fixture.has_files
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.engine.known_checks.documentation import page_of
 from archlint.engine.registration import load_registry
+from archlint.engine.registry.documentation import page_of
 from archlint.plugin import ERROR, WARNING, Check
 from archlint.testing import lint
 

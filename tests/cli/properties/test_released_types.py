@@ -13,7 +13,7 @@ import pytest
 pytestmark = pytest.mark.tier("ci")
 
 RECORDED = Path(__file__).with_name("released_types.txt")
-OLD_BASELINES = Path(__file__).parents[2] / "engine" / "acceptance" / "old_baselines"
+OLD_BASELINES = Path(__file__).parents[2] / "engine" / "suppression" / "old_baselines"
 SCHEMAS = Path(__file__).parents[3] / "schemas"
 TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "integer", float: "number"}
 

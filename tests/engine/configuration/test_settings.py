@@ -14,8 +14,8 @@ from archlint.engine.configuration.search import Configurations
 from archlint.engine.configuration.settings import CommandLine, Settings, SettingsFinder
 from archlint.engine.configuration.shown import settings_rows
 from archlint.engine.findings.results import Report
-from archlint.engine.known_checks.registry import Registry
-from archlint.engine.known_checks.selection import Layer, split_selectors
+from archlint.engine.registry.registry import Registry
+from archlint.engine.registry.selection import Layer, split_selectors
 from archlint.engine.session import Request
 from archlint.files.errors import UsageError
 from archlint.plugin import WARNING, Check, Options, Severity

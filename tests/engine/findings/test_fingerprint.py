@@ -11,7 +11,7 @@ from archlint.engine.findings.fingerprint import fingerprint, fingerprints, with
 from archlint.testing import lint
 
 if TYPE_CHECKING:
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
     from tests.engine.conftest import MakeRegistry
 
 CHECKS = """

@@ -8,8 +8,8 @@ import sys
 import pytest
 
 from archlint.engine.fixes.stage import TOO_LARGE
-from archlint.engine.known_checks.registry import Registry
 from archlint.engine.registration import load_registry
+from archlint.engine.registry.registry import Registry
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.plugin import WARNING, Clear, Finding, Iterator, Service, check, edit, either, quoted_edit

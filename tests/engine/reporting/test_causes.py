@@ -5,12 +5,12 @@ import json
 
 import pytest
 
-from archlint.engine.acceptance.baseline import Baseline
-from archlint.engine.acceptance.baseline_match import BaselineMatch
-from archlint.engine.acceptance.baseline_update import compare, written
-from archlint.engine.acceptance.suppression import suppressed
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.session import Request, run
+from archlint.engine.suppression.baseline import Baseline
+from archlint.engine.suppression.baseline_match import BaselineMatch
+from archlint.engine.suppression.baseline_update import compare, written
+from archlint.engine.suppression.marking import suppressed
 from archlint.plugin import WARNING, check
 from archlint.report import RenderOptions, render
 

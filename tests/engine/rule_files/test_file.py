@@ -14,8 +14,8 @@ from jsonschema import Draft7Validator, Draft202012Validator
 
 from archlint.engine import exit_codes
 from archlint.engine.configuration.settings import uniform_settings
-from archlint.engine.known_checks.documentation import page_of
 from archlint.engine.registration import load_registry
+from archlint.engine.registry.documentation import page_of
 from archlint.engine.rule_files.fields import SELECTABLE, variables
 from archlint.engine.rule_files.schema import rules_schema
 from archlint.engine.running.subjects import SUBJECTS
@@ -26,7 +26,7 @@ from archlint.testing import TODAY, cases, lint, verify
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -27,7 +27,7 @@ from tests.support.time_limits import run_with_time_limit
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
     from archlint.system.elements import System
     from tests.engine.conftest import MakeRegistry, Site
 

@@ -19,7 +19,7 @@ from archlint.testing import TODAY, lint
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
-    from archlint.engine.known_checks.registry import Registry
+    from archlint.engine.registry.registry import Registry
     from tests.engine.conftest import MakeRegistry
 
 HEAD = "archlint: 1\nsystem: {name: shop}\n"

@@ -46,6 +46,6 @@ def test_it_needs_the_checks_of_the_three_risks():
 
 @pytest.mark.parametrize("is_cached", [False, True])
 def test_it_needs_every_answer_to_be_tried(is_cached, monkeypatch):
-    monkeypatch.setattr("archlint.engine.asking.questions.FOR_QUESTIONS", 0)
+    monkeypatch.setattr("archlint.engine.questions.ranking.FOR_QUESTIONS", 0)
     report = lint(OPEN, select=None)
     assert CLOSING_LINE not in screen(replace(report, questions=tuple(report.questions)) if is_cached else report)

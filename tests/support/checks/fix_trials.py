@@ -13,21 +13,21 @@ import yaml
 
 from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
-from archlint.engine.acceptance.admission import admit_all
-from archlint.engine.comparing.matching.risks import is_milder_for_one_instance, is_worse_for_gate
-from archlint.engine.comparing.one_production import compare
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import Report, ReportedAlternative, ReportedFinding
 from archlint.engine.fixes.stage import with_tried_fixes
 from archlint.engine.fixes.trials import with_values
-from archlint.engine.known_checks.registry import Registry
+from archlint.engine.gate.matching.risks import is_milder_for_one_instance, is_worse_for_gate
+from archlint.engine.gate.one_production import compare
 from archlint.engine.linting import check_linked, load_and_link
 from archlint.engine.registration import load_registry
+from archlint.engine.registry.registry import Registry
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.request import Request
 from archlint.engine.running.advised_values import UnfitValueError
 from archlint.engine.session import check_side
+from archlint.engine.suppression.admission import admit_all
 from archlint.engine.trials import TrialScope, link_files
 from archlint.files.discovery import Source
 from archlint.manifest.loading import Loaded

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from archlint.engine.asking.questions import Questions
+from archlint.engine.questions.ranking import Questions
 from tests.support.gate.repository import commit, git, write
 
 GATE = ("check", "--new-since", "HEAD", "--fail-on", "warning", "--format", "json")

@@ -1,0 +1,84 @@
+"""Finds the precautions for changed fields and settings of existing components."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.analysis.precautions.state import comparable, current_value, edited_component, table_field, target_of
+from archlint.analysis.precautions.table import UNSET, find_precaution, risky_fields
+from archlint.engine.gate.edits.fields import SETTINGS, ChangedField, overlap
+from archlint.engine.gate.edits.owners import owner_of
+from archlint.engine.gate.loading.values import element_at
+from archlint.engine.gate.loading.versions import canonical_technology
+from archlint.manifest.routes import format_route
+from archlint.records import NamedTuple
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.loading.rewriting import Spot
+    from archlint.fix import Precaution
+    from archlint.system.elements import Component, Element
+
+
+class _Owner(NamedTuple):
+    """The element that holds a field, and the component or topic that the field configures."""
+
+    element: Element
+    component: Component
+
+
+def field_precautions(changes: Sequence[ChangedField]) -> Iterator[tuple[Precaution, ChangedField]]:
+    """Yield each precaution for these changed values, with the value behind it."""
+    by_owner: dict[tuple[_Owner, _Owner], list[ChangedField]] = {}
+    for change in changes:
+        old = _owner_at(change.old_spot)
+        new = _owner_at(change.new_spot)
+        if old and new and canonical_technology(old.component) == canonical_technology(new.component):
+            by_owner.setdefault((old, new), []).append(change)
+    for (old, new), own_changes in by_owner.items():
+        yield from _precautions_of_owner(old, new, own_changes)
+
+
+def _owner_at(spot: Spot | None) -> _Owner | None:
+    if spot is None or spot.version.system is None:
+        return None
+    path = owner_of(spot.path).path
+    consumers = (consume for consume in spot.version.system.consumes if consume.path == path)
+    element = element_at(spot.version, path) or next(consumers, None)
+    component = edited_component(element) if element else None
+    return _Owner(element, component) if element and component else None
+
+
+def _precautions_of_owner(
+    old: _Owner, new: _Owner, changes: Sequence[ChangedField]
+) -> Iterator[tuple[Precaution, ChangedField]]:
+    # A precaution depends on how the component runs before the change.
+    target = target_of(old.component)._replace(name=new.component.short_label)
+    for field in risky_fields(target):
+        for change in _changes_behind(field, changes, new):
+            before, after = _values(field, change, old, new)
+            route = format_route(change.spot.path, change.spot.version.merged)
+            if before != UNSET and (precaution := find_precaution(target, field, before, after, route)):
+                yield precaution, change
+
+
+def _changes_behind(field: str, changes: Sequence[ChangedField], owner: _Owner) -> list[ChangedField]:
+    """Return the changes of the field itself, or else those of settings, which may set it under another name."""
+    direct = []
+    settings = []
+    for change in changes:
+        name = table_field(change.spot.path[len(owner.element.path) :], owner.component)
+        if overlap(tuple(name.split(".")), tuple(field.split("."))):
+            direct.append(change)
+        elif name.startswith(SETTINGS):
+            settings.append(change)
+    # A written line is a better place to report than a deleted one.
+    return sorted(direct or settings, key=lambda change: change.new is None)
+
+
+def _values(field: str, change: ChangedField, old: _Owner, new: _Owner) -> tuple[str, str]:
+    """Return the field's comparable value before and after the change."""
+    is_in_list = any(isinstance(step, int) for step in change.spot.path[len(new.element.path) :])
+    if is_in_list and change.old and change.new:
+        return comparable(field, change.old.value), comparable(field, change.new.value)
+    return current_value(old.element, old.component, field), current_value(new.element, new.component, field)

@@ -1,0 +1,89 @@
+"""Finds the precautions for changed keys of existing Kubernetes objects and cloud resources."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from archlint.analysis.precautions.state import comparable, target_of
+from archlint.analysis.precautions.table import KEY, UNSET, find_precaution, risky_fields
+from archlint.engine.findings.fix_steps import FixStep
+from archlint.engine.findings.places import route_of
+from archlint.engine.live.instructions import current_part, enclosing_part
+from archlint.production.certainty import is_certain
+from archlint.production.objects import Object
+from archlint.production.parts import Fields, Part
+from archlint.records import NamedTuple
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.matching.systems import Pair
+    from archlint.fix import Precaution
+    from archlint.production.identity import Address
+    from archlint.production.parts import Origin
+    from archlint.production.resources import Resource
+    from archlint.system.elements import Component
+
+
+class ChangedKey(NamedTuple):
+    """A key that needs a precaution. If it was removed, `new` is the place of its object or resource."""
+
+    precaution: Precaution
+    old: Origin
+    new: Origin
+    is_removed: bool
+
+
+def key_precautions(pair: Pair) -> Iterator[ChangedKey]:
+    for change in pair.revisions.changes if pair.revisions else ():
+        if change.before is None or change.after is None or change.is_renamed:
+            continue
+        if _body(change.before).value != _body(change.after).value:
+            yield from _changed_keys(change.before, change.after, pair)
+
+
+def _changed_keys(before: Object | Resource, after: Object | Resource, pair: Pair) -> Iterator[ChangedKey]:
+    component = _old_component(before.address, pair)
+    if component is None:
+        return
+    target = target_of(component)
+    for field in risky_fields(target):
+        if not field.startswith(KEY):
+            continue
+        step = FixStep.at(field.removeprefix(KEY))
+        old = current_part(step, _body(before))
+        new = current_part(step, _body(after))
+        if not old or not is_certain(old) or not _is_known(step, _body(after)):
+            continue
+        precaution = find_precaution(target, field, _value(field, old), _value(field, new), route_of(component))
+        if precaution is None:
+            continue
+        if new:
+            yield ChangedKey(precaution, old.origin, new.origin, is_removed=False)
+        else:
+            written = enclosing_part(step, _body(before)).written_key(step.key)
+            yield ChangedKey(precaution, written, after.origin, is_removed=True)
+
+
+def _old_component(address: Address, pair: Pair) -> Component | None:
+    addresses = pair.old_draft.addresses if pair.old_draft else {}
+    name = next((name for name, known in addresses.items() if known == address), None)
+    return pair.old.system.components.get(name) if name and pair.old and pair.old.system else None
+
+
+def _body(deployed: Object | Resource) -> Part:
+    return deployed.part if isinstance(deployed, Object) else deployed.body.part
+
+
+def _is_known(step: FixStep, body: Part) -> bool:
+    """Return whether the key has a known value, or is known to be absent."""
+    holder = enclosing_part(step, body)
+    if holder[step.key]:
+        return is_certain(holder[step.key])
+    return isinstance(holder.value, Fields) and not holder.value.is_open
+
+
+def _value(field: str, part: Part) -> str:
+    if not part:
+        return UNSET
+    value = part.value if part.is_list else part.text()
+    return comparable(field, value)

@@ -1,0 +1,91 @@
+"""Lists the cautions of a change, without those whose edit a finding already explains."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from archlint.analysis.precautions.table import may_have_row
+from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.results import Caution, ReportedFinding
+from archlint.engine.gate.edits.fields import SETTINGS, ChangedField, overlap
+from archlint.engine.gate.edits.owners import owner_of
+from archlint.knowledge.keys import plain
+from archlint.plugin import Trait
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.deciding.change import JudgedChange
+    from archlint.engine.gate.matching.systems import Pair
+
+
+def cautions_of(change: JudgedChange) -> tuple[Caution, ...]:
+    """Return a caution for each risky edit of an existing component, in file order."""
+    cautions: list[Caution] = []
+    for pair in change.sides.edits.pairs:
+        if pair.old is not None and pair.new is not None:
+            cautions += _unexplained([*_on_fields(pair, change), *_on_keys(pair, change)], pair, change)
+    return tuple(sorted(cautions, key=lambda caution: (caution.file, caution.line)))
+
+
+def _on_fields(pair: Pair, change: JudgedChange) -> Iterator[Caution]:
+    edits = [edit.change for edit in change.sides.edits.of(pair) if not edit.former_owner]
+    candidates = [edit for edit in edits if any(map(may_have_row, owner_of(edit.spot.path).keys[:1]))]
+    if not candidates:
+        return
+    from archlint.engine.gate.cautions.fields import field_precautions
+
+    for precaution, field in field_precautions([leaf for edit in candidates for leaf in edit.leaves()]):
+        caution = Caution(precaution, *change.edit_list.line_of(field))
+        if pair.revisions and (change.edits(pair.name).was_hidden(field) or _is_now_hidden(field, caution, change)):
+            continue
+        yield caution
+
+
+def _is_now_hidden(field: ChangedField, caution: Caution, change: JudgedChange) -> bool:
+    """Return whether a setting is no longer imported although its line still sets it, as with a variable."""
+    if field.new is not None or SETTINGS not in field.route:
+        return False
+    lines = change.file(caution.file).new[caution.line - 1 : caution.line]
+    return any(plain(field.route[-1]) in plain(line.partition("#")[0]) for line in lines)
+
+
+def _on_keys(pair: Pair, change: JudgedChange) -> Iterator[Caution]:
+    if pair.revisions is None or not pair.revisions.changes:
+        return
+    from archlint.engine.gate.cautions.keys import key_precautions
+
+    for key in key_precautions(pair):
+        deleted_at = change.file(key.old.file.name).deleted.get(key.old.place.line) if key.is_removed else None
+        if deleted_at:
+            yield Caution(key.precaution, key.old.file.name, deleted_at)
+        else:
+            yield Caution(key.precaution, key.new.file.name, key.new.place.line)
+
+
+def _unexplained(cautions: list[Caution], pair: Pair, change: JudgedChange) -> list[Caution]:
+    """Return the first caution with each text, unless a finding on the change explains one of its edits."""
+    by_text: dict[str, list[Caution]] = {}
+    for caution in cautions:
+        by_text.setdefault(caution.precaution.text, []).append(caution)
+    findings = [
+        finding
+        for finding in change.after.report.findings
+        if finding.system == pair.name and finding.code in change.codes_of_changes
+    ]
+    return [
+        same[0]
+        for same in by_text.values()
+        if not any(_explains(finding, caution) for finding in findings for caution in same)
+    ]
+
+
+def _explains(finding: ReportedFinding, caution: Caution) -> bool:
+    edited = route_steps(caution.precaution.path)
+    reported = route_steps(finding.path)
+    if finding.address is None:
+        return overlap(reported, edited)
+    if (finding.file, finding.place.line) == (caution.file, caution.line):
+        return True
+    # A finding on a deployed resource names no field. A replacement or a rejected update covers all its edits.
+    covers_resource = Trait.LOSES_DATA in finding.traits or Trait.REJECTED_UPDATE in finding.traits
+    return covers_resource and overlap(reported, edited)

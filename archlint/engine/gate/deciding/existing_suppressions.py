@@ -1,0 +1,187 @@
+"""Follows the older ignores and waivers through a change that widens them, moves them, or leaves them unused."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.results import EvidenceRow
+from archlint.engine.gate.matching.risks import is_worse_for_gate
+from archlint.engine.suppression.admission import is_filled_in
+from archlint.manifest.text.credentials import without_credentials
+from archlint.plugin import INFO, Trait
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import Report, ReportedFinding
+    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.gate.matching.findings import Matching
+
+
+def narrow_shared_acceptances(comparison: Comparison) -> None:
+    """Show the new findings that are accepted only by an ignore or a waiver for another production or place."""
+    report = comparison.after.report
+    if any(finding.suppressed for finding in report.findings):
+        comparison.set_findings(_narrowed_if_new(finding, comparison) for finding in report.findings)
+    if any(finding.suppressed for finding in report.subsumed):
+        subsumed = tuple(_narrowed_if_new(finding, comparison) for finding in report.subsumed)
+        comparison.after.report = replace(comparison.after.report, subsumed=subsumed)
+
+
+def _narrowed_if_new(finding: ReportedFinding, comparison: Comparison) -> ReportedFinding:
+    narrowed = _without_shared_acceptance(_without_older_ignore(finding, comparison), comparison)
+    return narrowed if narrowed is not finding and comparison.is_new(narrowed) else finding
+
+
+def _without_older_ignore(finding: ReportedFinding, change: Comparison) -> ReportedFinding:
+    """Return the finding unsuppressed if the change adds it as a further place to what an older ignore accepts."""
+    accepted = finding.suppressed
+    if accepted is None or accepted.by != "inline" or accepted.is_new:
+        return finding
+    old = change.matching_as_written.old.get(finding.fingerprint)
+    if old is not None and old.suppressed is not None:
+        return finding
+    if accepted.is_extended:
+        return _shown_again(finding, "ignored", change)
+    if not _joins_a_line(finding, change):
+        return finding
+    # A second ignore on that line has the identity of the first, so only its text shows that it is new.
+    if reason := _new_reason_at(finding, change):
+        return replace(finding, suppressed=replace(accepted, reason=reason, is_new=True))
+    return _shown_again(finding, "ignored", change)
+
+
+def _joins_a_line(finding: ReportedFinding, change: Comparison) -> bool:
+    """Return whether the finding's line in a manifest had this risk for another item, as in a list in brackets."""
+    if finding.excerpt is not None:
+        return False
+    risk = finding.selector, finding.key, finding.file, finding.place.line
+    return any(
+        (other.selector, other.key, other.file, other.place.line) == risk
+        and other.path != finding.path
+        and other.fingerprint in change.matching_as_written.old
+        for other in change.after.report.findings
+    )
+
+
+def _new_reason_at(finding: ReportedFinding, change: Comparison) -> str:
+    """Return the reason of an ignore that the change may add, and adds, at the finding's line; else ""."""
+    from archlint.engine.suppression.ignore_syntax import written_ignores
+
+    for ignore in written_ignores(change.file(finding.file).new) if change.request.allow_new_ignores else ():
+        is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding)
+        if is_here and _adds_reason(change, finding.file, ignore.reason):
+            return without_credentials(ignore.reason)
+    return ""
+
+
+def _shown_again(finding: ReportedFinding, label: str, change: Comparison, advice: str = "") -> ReportedFinding:
+    """Return the finding unsuppressed, with an evidence row on how far its ignore or waiver reaches."""
+    base = change.revision.revision
+    row = EvidenceRow(label, f"only for what had this risk at {base}", "", f"only where the risk existed at {base}")
+    evidence = (*finding.evidence, row)
+    return replace(finding, suppressed=None, evidence=evidence, hint=f"{finding.hint} {advice}".strip())
+
+
+def _without_shared_acceptance(finding: ReportedFinding, change: Comparison) -> ReportedFinding:
+    """Return the finding unsuppressed if it is new here, and was accepted without naming this place."""
+    accepted = finding.suppressed
+    if accepted is None or not accepted.shared_in or finding.fingerprint in change.matching_as_written.old:
+        return finding
+    production = change.after.report.scope.sites[finding.system].production
+    if accepted.by == "waiver":
+        if accepted.is_new:
+            return finding
+        label = "waived"
+        advice = f"To suppress it here too, add '{production or 'production'}' to the waiver's `productions`."
+    else:
+        if change.request.allow_new_ignores and _adds_reason(change, accepted.shared_in, accepted.reason):
+            return replace(finding, suppressed=replace(accepted, is_new=True))
+        label = "ignored"
+        advice = f"The ignore in {accepted.shared_in} doesn't extend to new findings."
+    return _shown_again(finding, label, change, advice)
+
+
+def _adds_reason(change: Comparison, name: str, reason: str | None) -> bool:
+    """Return whether the change writes an ignore with this reason into the file."""
+    if reason is None or not is_filled_in(reason):
+        return False
+    file = change.file(name)
+    old, new = (sum("archlint:" in line and reason in line for line in lines) for lines in (file.old, file.new))
+    return new > old
+
+
+def follow_older_acceptances(comparison: Comparison) -> None:
+    """Count an ignore that only moves as old. One that the change leaves unused is information, as is a waiver."""
+    matching = comparison.matching_as_written
+    if comparison.after.report.newly_accepted:
+        comparison.set_findings(_as_accepted_before(finding, matching) for finding in comparison.after.report.findings)
+    _keep_displaced_acceptances(comparison)
+    comparison.after.report = _with_unused_as_info(comparison.after.report, comparison.before.report, matching)
+
+
+def _keep_displaced_acceptances(comparison: Comparison) -> None:
+    """Keep a zone or host accepted if its finding moves to another component, away from its ignore or waiver."""
+    findings = comparison.after.report.findings
+    matching = comparison.matching_as_written
+    unused = {(finding.system, accepted_name(finding)) for finding in _newly_unused(findings, matching)}
+
+    def with_old_acceptance(finding: ReportedFinding) -> ReportedFinding:
+        old = _accepted_at_other_component(finding, matching)
+        if old is None or finding.suppressed or is_worse_for_gate(finding, old):
+            return finding
+        is_still_written = any((finding.system, name) in unused for name in old.names)
+        return replace(finding, suppressed=old.suppressed) if is_still_written else finding
+
+    if unused:
+        comparison.set_findings(map(with_old_acceptance, findings))
+
+
+def _accepted_at_other_component(finding: ReportedFinding, matching: Matching) -> ReportedFinding | None:
+    """Return the accepted older finding on the same failure domain, if it was reported at another component."""
+    old = matching.old.get(finding.fingerprint) if Trait.FAILURE_DOMAIN in finding.traits else None
+    return old if old is not None and old.suppressed is not None and old.component != finding.component else None
+
+
+def _newly_unused(findings: Iterable[ReportedFinding], matching: Matching) -> list[ReportedFinding]:
+    """Return the findings on ignores and waivers that the change leaves unused."""
+    unused = (finding for finding in findings if Trait.UNUSED_ACCEPTANCE in finding.traits)
+    return [finding for finding in unused if finding.fingerprint not in matching.old]
+
+
+def _as_accepted_before(finding: ReportedFinding, matching: Matching) -> ReportedFinding:
+    """Return the finding without `is_new` on an ignore that accepts it as before, only on another line."""
+    old = matching.old.get(finding.fingerprint)
+    if finding.suppressed is None or old is None or is_worse_for_gate(finding, old):
+        return finding
+    # A new ignore for a further place decides nothing on the places that were accepted before.
+    is_for_other_place = finding.suppressed.is_extended and old.suppressed is not None
+    is_same = is_for_other_place or replace(finding.suppressed, is_new=False) == old.suppressed
+    return replace(finding, suppressed=old.suppressed) if is_same and finding.suppressed.by == "inline" else finding
+
+
+def _with_unused_as_info(report: Report, older: Report, matching: Matching) -> Report:
+    """Return the report with each newly unused ignore or waiver as information, if the change ends its finding."""
+    unused = _newly_unused(report.findings, matching)
+    if not unused:
+        return report
+    displaced = filter(None, (_accepted_at_other_component(finding, matching) for finding in report.findings))
+    names = {name for old in (*_no_longer_accepted(older, matching), *displaced) for name in (*old.names, old.key)}
+    lowered = {id(finding) for finding in unused if accepted_name(finding) in names}
+    findings = (replace(finding, severity=INFO) if id(finding) in lowered else finding for finding in report.findings)
+    return replace(report, findings=tuple(findings))
+
+
+def _no_longer_accepted(older: Report, matching: Matching) -> Iterator[ReportedFinding]:
+    """Yield the accepted findings that are gone, or whose subject has another name or manifest now."""
+    accepted = (old for old in older.findings if old.suppressed and old.suppressed.by in ("inline", "waiver"))
+    for old in (*accepted, *older.subsumed):
+        place = old.system, route_steps(old.path)
+        if matching.is_gone(old) or matching.has_moved(old) or matching.pairing.moved(*place) != place:
+            yield old
+
+
+def accepted_name(unused: ReportedFinding) -> str:
+    """Return the check or limit that an ignore or a waiver names: its finding has it as key, or in its route."""
+    return unused.key or route_steps(unused.path)[-1].partition("#")[0]

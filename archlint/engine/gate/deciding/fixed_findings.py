@@ -1,0 +1,251 @@
+"""Decides which old findings a change has fixed: the subject still works, its check ran again, and the risk is gone."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from functools import cache, cached_property
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import THERE
+from archlint.engine.gate.deciding.hidden_values import newly_hidden_fields
+from archlint.engine.gate.deciding.retired_work import Retirement
+from archlint.engine.gate.edits.fields import ChangedField, overlap
+from archlint.engine.gate.matching.findings import Matching
+from archlint.engine.gate.matching.risks import risk_of
+from archlint.engine.running.runner import EVALUATION
+from archlint.engine.suppression.undecided import UnevaluatedPlaces
+from archlint.plugin import Trait
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import Report, ReportedFinding
+    from archlint.engine.gate.deciding.lost_parts import LostParts
+    from archlint.engine.gate.edits.causes import Edits
+    from archlint.engine.gate.edits.edited_sides import Sides
+
+
+class Repairs:
+    """Tells the findings that are fixed from those that are only gone."""
+
+    def __init__(
+        self,
+        sides: Sides,
+        matching: Matching,
+        edits: Callable[[str], Edits],
+        parts: Callable[[str], LostParts],
+        weakened_in_manifests: Callable[[], set[tuple[str, str]]],
+    ) -> None:
+        self._sides = sides
+        self._matching = matching
+        self._edits = edits
+        self._parts = parts
+        # Before repeated weakenings are dropped from the report.
+        weakened_in_files = _weakened_components(self._sides.after.report.findings)
+        self._weakened = cache(lambda: weakened_in_files | weakened_in_manifests())
+        self._retirement = cache(lambda system: Retirement(self._matching.pair(system), self._edits(system).fields))
+
+    def is_fixed(self, old: ReportedFinding) -> bool:
+        """Return whether an old finding is cleared, and not only because its work was deleted or switched off."""
+        if not self.is_cleared(old) or self._matching.has_joined_other_outage(old):
+            return False
+        if old.code in MANIFEST_ERRORS:
+            # The older files with the newer manifest may have errors that no commit had.
+            return any(old.fingerprint == real.fingerprint for real in self._sides.before.report.findings)
+        return not (self._is_gone_with_retired_work(old) or self._rests_on_older_guess(old))
+
+    def _rests_on_older_guess(self, old: ReportedFinding) -> bool:
+        """Return whether the older revision has the finding only by its own guess of where flows start."""
+        side = self._sides.before_with_new_entries
+        return side is not None and all(old.fingerprint != other.fingerprint for other in side.report.findings)
+
+    def is_cleared(self, old: ReportedFinding) -> bool:
+        """Return whether an old finding is gone, its check ran again, and no weaker safeguard may be the reason."""
+        # A finding on how much is known goes when one more value is stated, even a bad one.
+        if not self._matching.is_gone(old) or old.code in self._sides.before.report.codes_visiting(EVALUATION):
+            return False
+        if old.code in MANIFEST_ERRORS:
+            return old.file in self._sides.after.report.sources
+        pair = self._matching.pair_of(old)
+        if not self._was_checked_again(old, pair.name):
+            return False
+        return not self._may_follow_from_weakening(old)
+
+    def _was_checked_again(self, old: ReportedFinding, system: str) -> bool:
+        """Return whether the finding's check could evaluate as much in the newer revision as in the older."""
+        report = self._sides.after.report
+        if system not in report.scope.systems or old.fingerprint in self._gone_with_removed_demands:
+            return False
+        if any(fault.name == old.code for fault in report.faults):
+            return False
+        if old.fingerprint in self.gone_with_deleted_or_eased:
+            return False
+        if any((other.system, other.component) == (old.system, old.component) for other in self.no_longer_judged):
+            return False
+        # A sum over all components, such as the cost, falls when one of them loses its figure.
+        if old.path.startswith("system.") and any(name == system for _, name, _ in report.scope.undecided([old.code])):
+            return False
+        has_new_errors = len(report.source_errors) > len(self._sides.before.report.source_errors)
+        return not (has_new_errors or self._parts(system).sees_less)
+
+    def _may_follow_from_weakening(self, old: ReportedFinding) -> bool:
+        """Return whether an old finding may be gone only because the change weakens a safeguard."""
+        pair = self._matching.pair_of(old)
+        weakened = {name for system, name in self._weakened() if system == pair.name}
+        if not weakened:
+            return False
+        component = pair.renamed(old.component)
+        if not weakened.isdisjoint((component, "")):
+            return True
+        # A finding also goes when its check compares the component with a neighbour that is now as weak.
+        is_edited = any(route[1:2] == (component,) for route in self._edits(pair.name).fields)
+        return not (is_edited or self._is_repaired_outside(weakened, old))
+
+    def _is_repaired_outside(self, components: set[str], old: ReportedFinding) -> bool:
+        """Return whether the finding comes back if all edits are rolled back, except those of these components."""
+        pair = self._matching.pair_of(old)
+        edits = self._edits(pair.name)
+        kept = {(COMPONENT, name.partition("/")[0]) for name in components}
+        others = [field for route, field in edits.fields.items() if route[:2] not in kept]
+        return bool(others and edits.reverting.has_risk_without(others, old.code, risk_of(old, pair)))
+
+    def _is_gone_with_retired_work(self, old: ReportedFinding) -> bool:
+        """Return whether an old finding is gone only because the change deletes work or switches it off."""
+        pair = self._matching.pair_of(old)
+        retirement = self._retirement(pair.name)
+        if retirement.takes_subject_of(old):
+            return True
+        if not retirement.components:
+            return False
+        # The findings of neighbours go too: a store has enough connections once its client is deleted.
+        component = pair.renamed(old.component).partition("/")[0]
+        is_repaired = self._edits(pair.name).writes_field_of(component, apart_from=retirement.components)
+        return not is_repaired
+
+    @cached_property
+    def _gone_with_removed_demands(self) -> set[str]:
+        """Return the fingerprints of old findings that would remain if the manifest kept the removed facts."""
+        if self._sides.after_with_old_demands is None:
+            return set()
+        matching = Matching(self._sides.before_with_new_facts, self._sides.after_with_old_demands)
+        return {finding.fingerprint for finding in matching.old.values()}
+
+    @cached_property
+    def gone_with_deleted_or_eased(self) -> dict[str, ReportedFinding]:
+        """Return the old findings that are gone only with a deleted or eased value, by fingerprint.
+
+        Each is given as the newer revision has it with the old values.
+        """
+        with_old_values = self._sides.after_with_old_values
+        if with_old_values is None or not self._matching.gone:
+            return {}
+        matching = Matching(self._sides.before_with_new_facts, with_old_values)
+        newer = with_old_values.report.with_subsumed
+        kept = {old.fingerprint: finding for finding in newer if (old := matching.old.get(finding.fingerprint))}
+        # If the old values do not fit the new manifest, nothing shows that a finding is gone without them.
+        untried = self._sides.after.report.scope.systems - with_old_values.report.scope.systems
+        return {
+            old.fingerprint: kept.get(old.fingerprint, old)
+            for old in self._matching.gone
+            if old.fingerprint in kept or self._matching.pair_of(old).name in untried
+        }
+
+    @cached_property
+    def no_longer_judged(self) -> list[ReportedFinding]:
+        """Return the old findings that are gone only because their check now misses a value."""
+        return list(_no_longer_judged(self._matching, self._sides.after.report, self._edits))
+
+
+def _weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, str]]:
+    """Return the system and name of each component whose safeguards the change weakens or cuts.
+
+    No finding on them counts as fixed: one replica needs no spread, but that is no repair. The name is empty for the
+    values of a chart or module, which may be for any component.
+    """
+    weakenings = (finding for finding in findings if Trait.WEAKENING in finding.traits)
+    return {(finding.system, finding.component) for finding in weakenings if Trait.LOWERED_LIMIT not in finding.traits}
+
+
+def _no_longer_judged(matching: Matching, report: Report, edits: Callable[[str], Edits]) -> Iterator[ReportedFinding]:
+    """Yield the old findings that are gone only because the change removes a value that their check needs."""
+
+    # A check of many limits nearly always misses some value. That counts only if the change has taken one away.
+    @cache
+    def unevaluated_places(code: str) -> UnevaluatedPlaces:
+        return UnevaluatedPlaces((system, route) for _, system, route in report.scope.undecided([code]))
+
+    @cache
+    def lost_values(system: str) -> list[Route]:
+        fields = edits(system).fields
+        rejected = _rejected_settings(matching, system)
+        return [route for route in _lost_values(fields) if route not in rejected or fields[route].new]
+
+    @cache
+    def hidden_values(system: str) -> list[Route]:
+        return newly_hidden_fields(matching.pair(system), edits(system).fields)
+
+    for finding in matching.gone:
+        pair = matching.pair_of(finding)
+        route = pair.moved(route_steps(finding.path))
+        if finding.limit_kind == "hard" and _is_hidden(route, hidden_values(pair.name), edits(pair.name).fields):
+            yield finding
+            continue
+        if not unevaluated_places(finding.code).touches(pair.name, finding.path):
+            continue
+        needs = _missing_fields_at(report, finding)
+        misses_own_field = any(route[-len(need) :] == need for need in needs)
+        is_of_object = finding.address is not None  # its check misses only values that decide, and no draft has them
+        if (
+            is_of_object
+            or misses_own_field
+            or any(_may_affect_check(lost, route, needs) for lost in lost_values(pair.name))
+        ):
+            yield finding
+
+
+def _is_hidden(route: Route, hidden: list[Route], changed: Mapping[Route, ChangedField]) -> bool:
+    """Return whether the field's value is now hidden. A field that isn't edited may follow from a hidden setting."""
+    if route in changed:
+        return route in hidden
+    return any(other[:2] == route[:2] for other in hidden)
+
+
+def _rejected_settings(matching: Matching, system: str) -> set[Route]:
+    """Return the routes of the settings that were above a hard limit.
+
+    A draft may leave out such a setting once it is within the limit, so its absence is no lost value.
+    """
+    gone = (old for old in matching.gone if old.limit_kind == "hard" and matching.pair_of(old).name == system)
+    routes = (matching.pair_of(old).moved(route_steps(old.path)) for old in gone)
+    return {route for route in routes if route[-2:-1] == ("settings",)}
+
+
+def _missing_fields_at(report: Report, finding: ReportedFinding) -> set[Route]:
+    """Return the fields that the finding's check misses at the finding's place."""
+    needs: set[Route] = set()
+    for group in report.not_evaluated:
+        if group.code == finding.code:
+            subjects = UnevaluatedPlaces(("", "" if route == "system" else route) for route in group.components)
+            if subjects.touches("", finding.path):
+                needs |= {tuple(need.split(".")) for need in group.needs}
+    return needs
+
+
+def _may_affect_check(lost: Route, finding_route: Route, needs: set[Route]) -> bool:
+    """Return whether a lost field is of the finding's component, is of a flow, or has a name that the check misses.
+
+    A flow counts because its load reaches far.
+    """
+    return (
+        lost[:2] == finding_route[:2] or lost[0] == "flows" or any(step in lost[2:] for need in needs for step in need)
+    )
+
+
+def _lost_values(fields: Mapping[Route, ChangedField]) -> list[Route]:
+    """Return the routes of the fields that lose their value in the change.
+
+    A removed call or component does not count, nor does `replicas` that becomes `replicas.min`.
+    """
+    stated = [route for route, field in fields.items() if field.new and field.new.is_known]
+    lost = (route for route, field in fields.items() if field.old and (field.old.text != THERE or route[0] == "flows"))
+    return [route for route in lost if not any(overlap(route, other) for other in stated)]

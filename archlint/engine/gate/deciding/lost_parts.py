@@ -1,0 +1,276 @@
+"""Finds the parts of production that a change hides from archlint: they are now unread, or set aside."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cached_property
+from posixpath import basename
+from typing import TYPE_CHECKING
+
+from archlint.files.discovery import shown_path
+from archlint.files.inventory import Contents, Entry
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import Edit
+    from archlint.engine.gate.edits.lines import ChangedFile
+    from archlint.engine.gate.matching.systems import Pair
+    from archlint.production.identity import Address
+
+_HARMLESS_ROLES = ("deploys", "describes", "unread", "unused")
+"""Roles of a part that is still read, is listed as unread, or that nothing deploys any more."""
+_MOVED_SHARE = 0.8
+"""The share of its lines that a file keeps when it moves."""
+
+
+class LostParts:
+    """The parts of one system that only one revision can read. `changed` are the names of all changed files."""
+
+    def __init__(self, pair: Pair, file: Callable[[str], ChangedFile], changed: Sequence[str]) -> None:
+        self._pair = pair
+        self._file = file
+        self._changed = changed
+        self._before, self._after = (
+            (draft.inventory if draft and pair.revisions else None) or Contents()
+            for draft in (pair.old_draft, pair.new_draft)
+        )
+
+    @cached_property
+    def lost(self) -> list[Entry]:
+        """Return the parts that are now unread or set aside, and may hold something that was read before.
+
+        A part that only adds to production hides nothing.
+        """
+        unread = [
+            entry
+            for entry in _unread_only_in(self._after, self._before)
+            if entry.is_refused or self._may_hold_vanished(entry)
+        ]
+        if not self.vanished or self._loses_only_plain_objects:
+            return unread
+        read_before, read = ({entry.path for entry in side.of("deploys")} for side in (self._before, self._after))
+        aside = [
+            entry
+            for entry in self._newly_aside
+            if entry.path in read_before - read and self._is_unexpectedly_aside(entry)
+        ]
+        aside += [entry for entry in self._moved_aside() if not self._was_named_for(entry)]
+        return [*unread, *map(_with_reason, aside)] or self._aside_in_place()
+
+    @cached_property
+    def regained(self) -> list[Entry]:
+        """Return the parts that were unread in the older revision only."""
+        return _unread_only_in(self._before, self._after)
+
+    def follows_from_lost(self, edit: Edit) -> bool:
+        """Return whether a value differs because a part is no longer read, and not because its line was edited."""
+        file = self._file(edit.file)
+        if enclosing := _parts_around(edit.file, self.lost):
+            return edit.line not in file.replaced or any(part.is_refused for part in enclosing)
+        return not file.is_changed(edit.line)
+
+    def follows_from_regained(self, edit: Edit) -> bool:
+        """Return whether the edited value was the same before, but in a part that was not read."""
+        file = self._file(edit.file)
+        enclosing = _parts_around(edit.file, self.regained)
+        if any(part.is_refused for part in enclosing):
+            return not file.has_new_content(edit.line)
+        was_broken = any(part.is_refused for part in self.regained)  # defaults then took the place of its values
+        if not was_broken and (edit.before or all(map(self._is_retired, self.regained))):
+            return False
+        return edit.line not in file.replaced if enclosing else not file.is_changed(edit.line)
+
+    def _is_retired(self, unread: Entry) -> bool:
+        """Return whether the change only deletes lines of an unread part's file. That reveals nothing."""
+        file = self._file(unread.path)
+        return bool(file.deleted) and not file.replaced
+
+    def has_moved_aside(self, name: str) -> bool:
+        """Return whether a deleted file has an exact copy in a part that is no longer read."""
+        file = self._file(name)
+        inside = (other for other in self._changed for part in self.lost if f"{other}/".startswith(f"{part.path}/"))
+        return bool(file.old) and not file.new and any(self._file(other).new == file.old for other in inside)
+
+    @cached_property
+    def sees_less(self) -> bool:
+        """Return whether a part is lost, or another environment is no longer mistaken for production."""
+        return bool(self.lost) or not all(map(self._is_unexpectedly_aside, self._newly_aside))
+
+    @cached_property
+    def vanished(self) -> dict[str, Address]:
+        """Return the components that only the old side has, by name; without any, such objects and resources."""
+        return self._vanished_components or {str(address): address for address in self._vanished_files}
+
+    @cached_property
+    def _vanished_components(self) -> dict[str, Address]:
+        """Return the addresses of the components that only the old side has, by name."""
+        old, new = self._pair.old_draft, self._pair.new_draft
+        if old is None or new is None:
+            return {}
+        return {
+            name: address for name, address in old.addresses.items() if self._pair.renamed(name) not in new.addresses
+        }
+
+    @cached_property
+    def _vanished_files(self) -> dict[Address, str]:
+        """Return the old file of each object and resource that only the old side has, by address."""
+        changes = self._pair.revisions.changes if self._pair.revisions else ()
+        vanished = (change.before for change in changes if change.before and not change.after)
+        return {subject.address: subject.origin.file.name for subject in vanished}
+
+    def _may_hold_vanished(self, unread: Entry) -> bool:
+        """Return whether a new unread part may now hold something that was read before and has vanished.
+
+        It does not if the change deletes that on purpose and adds an unrelated part.
+        """
+        from archlint.production.certainty import Guess
+
+        if self._loses_what_is_needed:
+            return True
+        guesses = self._pair.old_draft.production.guesses() if self._pair.old_draft else {}
+        addresses = [address for address in self.vanished.values() if guesses.get(address) is not Guess.UNREAD]
+        file = self._file(unread.path)
+        if file.deleted or not file.replaced:
+            return bool(addresses)
+        written = "\n".join(file.new[line - 1] for line in file.replaced)
+        is_retired = all(self._is_deleted(address) for address in addresses if address.format)
+        names = (name for address in addresses for name in (address.name, address.scope) if name)
+        return not is_retired or any(_count_word(name, written) for name in names)
+
+    @cached_property
+    def _loses_what_is_needed(self) -> bool:
+        """Return whether a volume claim or a StatefulSet vanishes, or a name that is still in use.
+
+        The checks for these report nothing, because a new unread part may hold them.
+        """
+        from archlint.production.references import broken_references
+
+        has_claims = any(address.type in ("PersistentVolumeClaim", "StatefulSet") for address in self._vanished_files)
+        return has_claims or bool(self._pair.revisions and any(broken_references(self._pair.revisions)))
+
+    @cached_property
+    def _loses_only_plain_objects(self) -> bool:
+        """Return whether only harmless Kubernetes objects vanish, such as an unused ConfigMap. That hides no risk."""
+        from archlint.production.identity import KUBERNETES
+
+        is_plain = not self._vanished_components and all(
+            address.format == KUBERNETES for address in self._vanished_files
+        )
+        return is_plain and not self._loses_what_is_needed
+
+    def _is_deleted(self, address: Address) -> bool:
+        """Return whether the object or resource has vanished, and lines of its file were deleted."""
+        return address in self._vanished_files and bool(self._file(self._vanished_files[address]).deleted)
+
+    @cached_property
+    def _newly_aside(self) -> list[Entry]:
+        """Return the entries that only the newer inventory sets aside; none if nothing has vanished."""
+        known = {(entry.path, entry.role, entry.environment) for entry in self._before.entries}
+        aside = (entry for entry in self._after.entries if entry.role not in _HARMLESS_ROLES)
+        return [entry for entry in aside if (entry.path, entry.role, entry.environment) not in known and self.vanished]
+
+    def _is_unexpectedly_aside(self, aside: Entry) -> bool:
+        """Return whether a part is set aside although it did not name its other environment before.
+
+        It is False for `wiki-dev`, which is set aside only once `wiki` exists.
+        """
+        name = aside.environment
+        if not name or name in self._before.environments:
+            return True
+        if self._was_named_for(aside):
+            return False
+        if _count_word(name, aside.path):
+            return all(entry.path != aside.path for entry in self._before.entries) and not self._file(aside.path).old
+        return self._is_named_more(aside) or not _count_word(name, "\n".join(self._file(aside.path).old))
+
+    def _was_named_for(self, aside: Entry) -> bool:
+        """Return whether everything that vanishes has the name of the entry's environment in its name."""
+        name = aside.environment
+        return (
+            bool(name)
+            and name not in self._before.environments
+            and all(_count_word(name, vanished_name) for vanished_name in self.vanished)
+        )
+
+    def _is_named_more(self, aside: Entry) -> bool:
+        """Return whether the entry's file mentions its environment more often than before."""
+        file = self._file(aside.path)
+        return _count_word(aside.environment, "\n".join(file.new)) > _count_word(aside.environment, "\n".join(file.old))
+
+    def _moved_aside(self) -> Iterator[Entry]:
+        """Yield the parts of other environments, examples and tests into which files of production have moved.
+
+        A file does not count if production has a copy too, as when a base is copied into each overlay.
+        """
+        files = map(self._file, dict.fromkeys(self._vanished_files.values()))
+        read = self._pair.new_draft.drawn_from if self._pair.new_draft else ()
+        names = {shown_path(path) for path in read}.intersection(self._changed)
+        still_read = [file for file in map(self._file, names) if not file.old]
+        deleted = [file for file in files if file.old and not file.new and not _has_moved(file, still_read)]
+        for entry in self._after.entries if deleted else ():
+            inside = (self._file(name) for name in self._changed if f"{name}/".startswith(f"{entry.path}/"))
+            added = [file for file in inside if not file.old] if entry.role not in _HARMLESS_ROLES else []
+            if any(_has_moved(file, added) for file in deleted):
+                yield entry
+
+    def _aside_in_place(self) -> list[Entry]:
+        """Return entries for the files that are still read, but whose components are now set aside or in a `count`."""
+        revisions = self._pair.revisions
+        assert revisions is not None
+        files = self._vanished_files
+        vanished_files = {address: files[address] for address in self._vanished_components.values() if address in files}
+        unseen = {subject.address for subject in revisions.deleted if revisions.is_out_of_sight(subject)}
+        hidden = [
+            file
+            for address, file in vanished_files.items()
+            if address in unseen and revisions.after.hides(revisions.moved(address))
+        ]
+        fresh = [
+            entry
+            for entry in self._newly_aside
+            if entry.environment and (hidden or entry.path in vanished_files.values())
+        ]
+        named = (entry for entry in self._after.entries if entry.environment and entry.path in vanished_files.values())
+        if unexpected := [*filter(self._is_unexpectedly_aside, fresh), *filter(self._is_named_more, named)]:
+            return list(map(_with_reason, unexpected))
+        unknown = () if fresh else dict.fromkeys(hidden)
+        return [Entry(name, "unread", reason="archlint can't tell what it deploys") for name in unknown]
+
+
+def _parts_around(file: str, parts: Iterable[Entry]) -> list[Entry]:
+    """Return the parts that are the file itself, or a folder above it."""
+    return [part for part in parts if f"{file}/".startswith(f"{part.path}/".removeprefix("./"))]
+
+
+def _has_moved(deleted: ChangedFile, others: Iterable[ChangedFile]) -> bool:
+    """Return whether one of the other files has at least 80% of the deleted file's lines."""
+    lines = set(deleted.old)
+    return any(len(lines.intersection(file.new)) >= _MOVED_SHARE * len(lines) for file in others)
+
+
+def _with_reason(aside: Entry) -> Entry:
+    """Return a set-aside entry with a reason and advice for the user."""
+    description = f"the '{aside.environment}' environment" if aside.environment else aside.role.replace("-", " ")
+    advice = "if it is production, name it accordingly or first list it under `roles` in the configuration"
+    return replace(aside, reason=f"it is skipped as {description}", advice=advice)
+
+
+def _count_word(name: str, text: str) -> int:
+    """Return how often the name appears as a word in the text, in any case, also as `Dev` in `OrdersDevDb`."""
+    return len(re.findall(rf"(?:(?<![A-Za-z0-9])|(?=[A-Z]))(?i:{re.escape(name)})(?![a-z])", text))
+
+
+def _unread_only_in(side: Contents, other: Contents) -> list[Entry]:
+    """Return the unread parts of `side` that `other` does not have, not even in another file."""
+    known = {(entry.path, entry.form, entry.is_refused) for entry in other.of("unread")}
+    stayed = {(entry.path, entry.reason) for entry in side.entries}
+    moved = {_key_without_path(entry) for entry in other.of("unread") if (entry.path, entry.reason) not in stayed}
+    unread = (entry for entry in side.of("unread") if (entry.path, entry.form, entry.is_refused) not in known)
+    return [entry for entry in unread if _key_without_path(entry) not in moved]
+
+
+def _key_without_path(entry: Entry) -> tuple[str, str]:
+    """Return a key that finds an unread part again after a move: its reason, and the name of a broken file."""
+    # The name is added because two files may be broken in the same way.
+    return entry.reason, basename(entry.path) if entry.is_refused else ""

@@ -1,0 +1,164 @@
+"""Judges the edits of manifests: weaker and deleted safeguards, and what a change hides by saying less."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import fingerprint, route_steps
+from archlint.engine.findings.priority import by_urgency
+from archlint.engine.findings.results import Edit
+from archlint.engine.gate.deciding.hidden_findings import findings_on, line_origin
+from archlint.engine.gate.edits.fields import rollback_of
+from archlint.engine.gate.edits.lines import common_prefix_length
+from archlint.engine.gate.loading.values import as_text
+from archlint.engine.gate.matching.findings import Matching
+from archlint.engine.reporting.causes import distinct_findings
+from archlint.plugin import WARNING
+from archlint.production.blind_spots import LessStated, OriginsLine
+from archlint.production.changes import Revisions
+from archlint.production.edited_fields import EditedField
+from archlint.production.model import Production
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.listed_edits import ListedEdit
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.gate.edits.stated_edits import JudgedEdit
+    from archlint.engine.gate.loading.sides import Side
+
+_Group = tuple["ListedEdit", list["JudgedEdit"]]
+
+
+class ManifestFindings:
+    """Runs the checks of changes on the stated edits of a comparison."""
+
+    def __init__(self, comparison: Comparison) -> None:
+        self._comparison = comparison
+        self._edits = comparison.sides.edits
+
+    def findings(self, reported: Container[str]) -> list[ReportedFinding]:
+        """Return the findings. `reported` are the manifests of which a finding says already that they hide a risk."""
+        return [*self._on_edited_fields(), *self._on_hidden_risks(reported)]
+
+    def _on_edited_fields(self) -> Iterator[ReportedFinding]:
+        judged = [edit for edit in self._edits.stated if edit.has_effect("weakened", "cut", "replaced")]
+        groups = self._comparison.edit_list.grouped(edit for edit in judged if not self._comparison.is_advised(edit))
+        shown = self._shown_by_worst_values(groups)
+        for listed, edits in groups:
+            if listed.effect != "weakened" or listed.effect_name or listed in shown:
+                subject = self._subject(listed, edits[0], shown.get(listed, ""))
+                yield from self._run_checks_on(listed, edits[0], subject, Revisions(Production(), Production()))
+
+    def _subject(self, listed: ListedEdit, edit: JudgedEdit, shown: str) -> EditedField:
+        assert edit.effect is not None
+        worst = ", ".join(f"`{'.'.join((listed.field, *keys))}: {as_text(data)}`" for keys, data in edit.effect.worst)
+        return EditedField(
+            at=line_origin(self._comparison, listed.file, listed.line),
+            effect=edit.effect.kind,
+            name=edit.effect.name,
+            field=listed.field,
+            owner=listed.owners,
+            text=listed.text,
+            before=listed.before or "",
+            is_deleted=listed.after is None,
+            worst=worst,
+            shown=shown,
+        )
+
+    def _shown_by_worst_values(self, groups: Sequence[_Group]) -> dict[ListedEdit, str]:
+        """Return the message of the worst new finding that each deleted safeguard would give with its worst value.
+
+        Only those are tried that are no warning by their name.
+        """
+        tried = [group for group in groups if group[0].after is None and not group[0].effect_name]
+        deleted_or_eased = {edit.change for edit in self._edits.deleted_or_eased}
+        edits = [edit for _, members in tried for edit in members if edit.change in deleted_or_eased]
+        sides = self._comparison.sides
+        with_worst_values = sides.after_with(self._edits.old_values(worst=edits)) if edits else None
+        if with_worst_values is None or sides.after_with_old_values is None:
+            return {}
+        with_old_values = Matching(sides.after_with_old_values, with_worst_values)
+        shown: dict[ListedEdit, str] = {}
+        for finding in self._new_only_in(with_worst_values):
+            if not with_old_values.existed_before(finding):
+                nearest = max(tried, key=lambda group: max(_nearness(edit, finding) for edit in group[1]))
+                shown.setdefault(nearest[0], finding.message)
+        return shown
+
+    def _on_hidden_risks(self, reported: Container[str]) -> Iterator[ReportedFinding]:
+        """Yield a finding for each edit that hides a risk which the same change adds."""
+        comparison = self._comparison
+        messages: dict[ListedEdit, list[str]] = {}
+        hiding: dict[ListedEdit, list[JudgedEdit]] = {}
+        with_old_values = comparison.sides.after_with_old_values
+        for finding in self._new_only_in(with_old_values) if with_old_values else ():
+            edits = comparison.edits_that_remove_finding(finding)
+            listed, _ = comparison.edit_list.grouped(edits)[0]
+            messages.setdefault(listed, []).append(finding.message)
+            hiding.setdefault(listed, []).extend(edits)
+        for listed, origins in self._origin_lines(hiding) if hiding else ():
+            if listed.file not in reported:
+                at = line_origin(comparison, listed.file, listed.line)
+                subject = LessStated(at, tuple(messages[listed]), listed.text, origins)
+                yield from self._run_checks_on(listed, hiding[listed][0], subject)
+
+    def _origin_lines(
+        self, hiding: Mapping[ListedEdit, Sequence[JudgedEdit]]
+    ) -> Iterator[tuple[ListedEdit, tuple[OriginsLine, ...]]]:
+        """Yield each reported edit with the `origins` lines that unblock it, if it can be a measurement."""
+        from archlint.engine.gate.edits.origin_lines import OriginLines, measurable_values
+
+        blamed = {edit.change: edit for edits in hiding.values() for edit in edits}
+        measurable = filter(measurable_values, self._edits.deleted_or_eased)
+        others = [edit for edit in measurable if edit.change not in blamed]
+        # Values can hide a risk together although none does alone. They would block the next run.
+        if not self._hide_a_risk(others):
+            others = []
+        lines = OriginLines(measurable_values(*blamed.values(), *others), self._comparison.request.today)
+        for listed, edits in hiding.items():
+            values = measurable_values(*edits, *others) if measurable_values(edits[0]) else []
+            yield listed, lines.for_values(values, listed.file)
+
+    def _hide_a_risk(self, edits: Sequence[JudgedEdit]) -> bool:
+        reverted = self._comparison.sides.after_with([rollback_of(edit.change, edit.pair) for edit in edits])
+        return reverted is not None and bool(self._new_only_in(reverted))
+
+    def _new_only_in(self, trial: Side) -> list[ReportedFinding]:
+        """Return the new warnings and errors of a trial that the change itself neither shows nor has accepted."""
+        comparison = self._comparison
+        as_written = Matching(trial, comparison.after)
+        seen = {
+            old.fingerprint
+            for finding in comparison.after.report.findings
+            if (old := as_written.old.get(finding.fingerprint))
+            if finding.suppressed or (finding.severity >= WARNING and comparison.is_new(finding))
+        }
+        new = (finding for finding in comparison.new_in(trial) if finding.harm and finding.severity >= WARNING)
+        return sorted(distinct_findings(finding for finding in new if finding.fingerprint not in seen), key=by_urgency)
+
+    def _run_checks_on(self, listed: ListedEdit, edit: JudgedEdit, *arguments: object) -> Iterator[ReportedFinding]:
+        """Yield the findings on a subject, each at the field of its edit."""
+        version = edit.change.spot.version
+        document = version.document
+        is_in_defaults = listed.other_owners and edit.change.new is None
+        path = ("defaults",) if is_in_defaults else version.written_path(edit.change.spot.path)
+        shown_edit = Edit(listed.file, listed.line, listed.field or listed.owner, listed.before or "")
+        for finding in findings_on(self._comparison, arguments, edit.pair.name, document.name, listed.path):
+            yield replace(
+                finding,
+                file=document.name,
+                place=document.spans.place_of(path, "key"),
+                excerpt=None,
+                path=listed.path,
+                component=edit.component,
+                fingerprint=fingerprint(finding.code, edit.pair.name, listed.path, listed.field),
+                edits=(shown_edit,),
+            )
+
+
+def _nearness(edit: JudgedEdit, finding: ReportedFinding) -> int:
+    """Return how many steps the route of an edit shares with the nearest field that the finding or its Fix names."""
+    routes = (finding.path, *(value.path for value in finding.advised))
+    return max(common_prefix_length(edit.change.route, route_steps(route)) for route in routes)

@@ -1,0 +1,271 @@
+"""Compares the reports of two revisions, to find what a change adds, makes worse and fixes."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cache
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.lazy_rows import LazyRows
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import (
+    Caution,
+    EvidenceRow,
+    Report,
+    ReportedFinding,
+    Since,
+    Suppressed,
+    UnjudgedFinding,
+)
+from archlint.engine.gate.deciding.change import JudgedChange
+from archlint.engine.gate.deciding.reasons import Reason, why_not_new
+from archlint.engine.gate.deciding.waiver_dates import WaiverDates
+from archlint.engine.gate.edits.edited_sides import Sides
+from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.matching.risks import is_worse_for_gate
+from archlint.engine.reporting.causes import distinct_findings
+from archlint.engine.suppression.worsened_findings import Accepted
+from archlint.notes import Note
+from archlint.plugin import ERROR, WARNING
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.configuration.settings import SettingsOf
+    from archlint.engine.gate.spread.newly_affected import Affected
+    from archlint.engine.request import Request
+    from archlint.files.revision import Difference
+
+SUPPRESSOR_NAME = "new-since"
+_MAX_HIDING_EDITS = 2
+
+
+class Comparison(JudgedChange):
+    """Suppresses each finding that is not new for one of the `REASONS`."""
+
+    def __init__(self, revision: Difference, sides: Sides, request: Request, settings_of: SettingsOf) -> None:
+        super().__init__(revision, sides, request, settings_of)
+        self._reasons: dict[str, Reason | None] = {}
+
+    @property
+    def new(self) -> list[ReportedFinding]:
+        """Return the unsuppressed findings that are new, without manifest errors."""
+        findings = self.after.report.unsuppressed
+        return [finding for finding in findings if finding.code not in MANIFEST_ERRORS and not self._reason(finding)]
+
+    def add_parent(self, other: Comparison) -> None:
+        """Mark as not new the findings that are not new for another parent of a merge."""
+        new_for_parent = {finding.fingerprint for finding in other.new}
+        self.in_other_parents |= {finding.fingerprint for finding in self.new} - new_for_parent
+        for fingerprint in self.in_other_parents:
+            self._reasons.pop(fingerprint, None)
+
+    def count_as_new(self, finding: ReportedFinding) -> None:
+        """Let a finding count as new, whatever the older revision has."""
+        self._reasons[finding.fingerprint] = None
+
+    def add_findings(self, findings: Sequence[ReportedFinding]) -> None:
+        """Add findings on what the change hides to the newer report.
+
+        An error among them gives the verdict that unread files cannot give, so it clears the report's gaps.
+        """
+        if findings:
+            self.set_findings(sorted((*self.after.report.findings, *findings), key=lambda finding: finding.order))
+        if any(finding.severity == ERROR for finding in findings):
+            self.after.report = replace(self.after.report, gaps=())
+
+    def set_findings(self, findings: Iterable[ReportedFinding]) -> None:
+        """Replace the findings of the newer report."""
+        self.after.report = replace(self.after.report, findings=tuple(findings))
+
+    def with_former_fingerprints(self, report: Report) -> Report:
+        """Return the report with the old fingerprint of each finding on a renamed thing, so that a baseline has it."""
+        matching = self.matching_as_written
+        if not matching.pairing.has_renames:
+            return report
+        findings = []
+        for finding in report.findings:
+            old = matching.old.get(finding.fingerprint)
+            findings.append(replace(finding, earlier=(*finding.earlier, old.fingerprint)) if old else finding)
+        return replace(report, findings=tuple(findings))
+
+    def new_in(self, trial: Side) -> list[ReportedFinding]:
+        """Return the findings that would be new if the newer revision were this trial."""
+        comparison = Comparison(self.revision, self.sides.with_other_after(trial), self.request, self.settings_of)
+        # A trial has lost the comments of its manifests, so the older revision says what these accept.
+        older = comparison.matching_as_written.old
+        return [new for new in comparison.new if not (new.fingerprint in older and older[new.fingerprint].suppressed)]
+
+    def is_new(self, finding: ReportedFinding) -> bool:
+        return self._reason(finding) is None
+
+    def is_documented(self, finding: ReportedFinding) -> bool:
+        """Return whether the finding passes because the change only documents it."""
+        reason = self._reason(finding)
+        return reason is not None and reason.is_documented
+
+    def suppress(self, finding: ReportedFinding) -> Suppressed | None:
+        """Return a suppression with the reason why the finding is not new, or None if it is new."""
+        reason = self._reason(finding)
+        if reason is None:
+            return None
+        return Suppressed(SUPPRESSOR_NAME, reason.sentence.format(revision=self.revision.name))
+
+    def _reason(self, finding: ReportedFinding) -> Reason | None:
+        """Return why the finding is not new, or None if it is new. The answer is cached."""
+        if finding.fingerprint not in self._reasons:
+            self._reasons[finding.fingerprint] = why_not_new(finding, self)
+        return self._reasons[finding.fingerprint]
+
+    def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
+        """Yield evidence rows with the finding's exposure and severity at the older revision, if they have risen."""
+        if before := self.matching.old.get(finding.fingerprint):
+            name = self.revision.revision
+            yield from Accepted.of(before).rows(finding, f"exposure at {name}", f"severity at {name}")
+
+    def add_edits_and_summary(self, report: Report, cautions: tuple[Caution, ...]) -> Report:
+        """Return the report with the edits of each new finding, and with `since`: what is worse, fixed or revealed.
+
+        The findings that are not new must already be suppressed.
+        """
+        findings = tuple(self._with_way_back(self.with_edits(finding)) for finding in report.findings)
+        findings = tuple(self._with_origin_advice(self._with_new_harm(finding)) for finding in findings)
+        not_new = (finding for finding in findings if finding.suppressed and finding.suppressed.by == SUPPRESSOR_NAME)
+        revealed = tuple(finding for finding in not_new if (reason := self._reason(finding)) and reason.is_listed)
+        waivers = WaiverDates(self)
+        fixed = (finding for finding in self._fixed_findings(revealed) if not waivers.is_about_prolonged(finding))
+        since = Since(
+            self.revision.revision,
+            worse=frozenset(self.matching.old.keys() & {finding.fingerprint for finding in report.unsuppressed}),
+            fixed=distinct_findings(fixed),
+            revealed=revealed,
+            documented=frozenset(finding.fingerprint for finding in filter(self.is_documented, revealed)),
+            accepted_worse=tuple(filter(self._is_accepted_and_worse, findings)),
+            no_longer_judged=tuple(self._unjudged_findings()),
+            edits=LazyRows(self.edit_list.all),
+            named_edits=tuple(self.edit_list.named()),
+            is_same=bool(self.revision.commit) and not self.revision.changed and not report.assumptions,
+            has_same_systems=self.before.has_systems_of(self.after),
+            cut_off=frozenset(self._callers_of_lost_hosts()),
+            prolonged_waivers=tuple(waivers.prolonged),
+            expired_waivers=tuple(waivers.expired),
+            cautions=cautions,
+            fails_if_not_judged=self.request.fail_on_not_judged,
+        )
+        # A file that was broken before stops no change.
+        broken = {error.file for error in self.before.report.source_error_records}
+        old = [error for error in report.source_error_records if error.file in broken]
+        errors = tuple(error for error in report.source_error_records if error not in old)
+        # Reports show the others next to their edits.
+        unexplained = (Note(unjudged.text) for unjudged in since.no_longer_judged if not unjudged.edits)
+        notes = (*report.note_records, *old, *unexplained)
+        return replace(report, findings=findings, since=since, source_error_records=errors, note_records=notes)
+
+    def has_new_harm(self, finding: ReportedFinding) -> bool:
+        """Return whether an existing finding harms a flow, write or successor that it spared before."""
+        if finding.fingerprint in self.in_other_parents:
+            return False
+        return bool(self._newly_affected(finding)) or self.matching.has_newly_known_harm(finding)
+
+    def _newly_affected(self, finding: ReportedFinding) -> Sequence[Affected]:
+        # What a measured value only reveals doesn't block, but the reviewer is still told.
+        return self.matching.newly_affected(finding) or self.matching_as_written.newly_affected(finding)
+
+    def _with_new_harm(self, finding: ReportedFinding) -> ReportedFinding:
+        """Return an existing finding with its new harm and the edits behind that, even if it is suppressed."""
+        if not self.has_new_harm(finding):
+            return finding
+        from archlint.engine.gate.spread.remarks import remarks_on
+
+        remarks = remarks_on(self._newly_affected(finding))
+        edits = self.with_edits(replace(finding, suppressed=None)).edits
+        return replace(finding, remarks=(*remarks, *finding.remarks), edits=edits)
+
+    def _unjudged_findings(self) -> Iterator[UnjudgedFinding]:
+        """Yield the old warnings and errors that are gone because their check misses a value, or has an eased one."""
+        hidden = self.repairs.gone_with_deleted_or_eased
+        missing = {old.fingerprint for old in self.repairs.no_longer_judged}
+        gone = (old for old in self.matching.gone if old.fingerprint in missing or old.fingerprint in hidden)
+        for old in distinct_findings(old for old in gone if old.severity >= WARNING):
+            edits = self.edits_that_remove_finding(hidden[old.fingerprint]) if old.fingerprint in hidden else ()
+            if old.harm or not edits:  # a mistake in the manifest itself does go with its line
+                listed = tuple(edit for edit, _ in self.edit_list.grouped(edits))
+                yield UnjudgedFinding(old, listed[:_MAX_HIDING_EDITS], old.fingerprint in missing)
+
+    def _callers_of_lost_hosts(self) -> Iterator[tuple[str, str]]:
+        """Yield the system and name of each component that calls a host which the change removes."""
+        findings = self.after.report.findings
+        systems = {finding.system for finding in findings if finding.address and finding.address.type == "host"}
+        for pair in map(self.matching.pair, systems):
+            yield from ((pair.name, component) for component in pair.callers_of_lost_hosts())
+
+    def with_edits(self, finding: ReportedFinding) -> ReportedFinding:
+        """Return an unsuppressed finding with the edits that it follows from."""
+        if finding.suppressed is not None or finding.code in MANIFEST_ERRORS or finding.edits or finding.elsewhere:
+            return finding
+        edits = self.edits(finding.system).to_show(finding, is_of_change=finding.code in self.codes_of_changes)
+        return replace(finding, edits=edits)
+
+    def _with_way_back(self, finding: ReportedFinding) -> ReportedFinding:
+        """Return the finding with the offer to take its edits back, if there is an older state to return to."""
+        # The Fix of a check of changes, or for another team's system, begins with that offer.
+        if not finding.edits or finding.elsewhere or finding.code in self.codes_of_changes:
+            return finding
+        from archlint.engine.gate.edits.rollback_advice import with_rollback
+
+        is_added = self.matching.pair(finding.system).is_added(finding.component)
+        return finding if is_added else with_rollback(finding)
+
+    def _with_origin_advice(self, finding: ReportedFinding) -> ReportedFinding:
+        if finding.suppressed or finding.severity < WARNING or self.documented_risks is None:
+            return finding
+        return self.documented_risks.with_origin_advice(finding)
+
+    def _is_accepted_and_worse(self, finding: ReportedFinding) -> bool:
+        """Return whether the finding got worse under an older ignore, or in a way that an older waiver doesn't limit.
+
+        The change then passes, so the reviewer must be told.
+        """
+        accepted = finding.suppressed
+        if accepted is None or accepted.by not in ("inline", "waiver") or accepted.is_new:
+            return False
+        if self.has_new_harm(finding):
+            return True
+        if accepted.at is not None:
+            return False
+        before = self.matching.old.get(finding.fingerprint)
+        return before is not None and is_worse_for_gate(finding, before) and self.is_new(finding)
+
+    def _fixed_findings(self, revealed: Sequence[ReportedFinding]) -> Iterator[ReportedFinding]:
+        """Yield the repaired old findings whose risk hasn't only taken another form."""
+        # What leaves the old export of a renamed system comes to its new one.
+        renamed = {name for names in self.request.others.renamed for name in names}
+        gone = (old for old in self.matching.gone if old.system not in renamed and not self.differs_only_by_form(old))
+        if not (repaired := list(filter(self.repairs.is_fixed, gone))):
+            return
+        from archlint.engine.gate.deciding.strain import Strain
+
+        # Suppressing a new finding doesn't repair the old one that it replaces.
+        accepted = (finding for finding in self.after.report.findings if finding.suppressed and self.is_new(finding))
+        listed = (finding for finding in revealed if (reason := self._reason(finding)) and not reason.is_rest_of_fixed)
+        added = [*self.new, *accepted, *listed]
+        added_at = self._by_component(added)
+        # A finding on the change itself says by its traits whether it is a weakening.
+        risks = [finding for finding in added if finding.code not in self.codes_of_changes]
+        strain_in = cache(lambda system: Strain(self.edits(system), risks))
+        for old in repaired:
+            pair = self.matching.pair_of(old)
+            strain = strain_in(pair.name)
+            nearby = (*added_at[pair.name, old.component], *added_at[pair.name, pair.renamed(old.component)])
+            is_replaced = any(new.severity >= old.severity and not strain.separates(new, old) for new in nearby)
+            if not is_replaced and not strain.hides(old, pair):
+                yield old
+
+    def _by_component(self, findings: Iterable[ReportedFinding]) -> defaultdict[tuple[str, str], list[ReportedFinding]]:
+        """Return the findings by system and component, and also by the component's former stand-in."""
+        groups = defaultdict(list)
+        for finding in findings:
+            groups[finding.system, finding.component].append(finding)
+            if stand_in := self.matching.pair(finding.system).decided.get(finding.component):
+                groups[finding.system, stand_in].append(finding)
+        return groups

@@ -1,0 +1,329 @@
+"""Why a finding is not new: the table `REASONS`, at the end of this file.
+
+A report has the sentence of the reason, in JSON as `suppressed.reason`. Its row names the function that decided.
+
+To add a reason, write such a function and give it a row. Add the same row, in the same place, to the table in
+docs/reference/gate-rules.md. tests/engine/gate/deciding/test_reasons.py compares the two, and takes your case.
+`change.matching.pair(finding.system)` has both versions of the system. Read a fact that excuses a finding in the older
+one, or a change can excuse itself.
+
+Two rules need more than one comparison, and so have no row: a new production inherits the findings of the first
+(productions/merging.py), and a change that harms another team is new despite any reason (teams/authors.py).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.between_systems import subject_of, target_in_other_system
+from archlint.engine.findings.fingerprint import COMPONENT, route_steps
+from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice
+from archlint.engine.gate.matching.risks import (
+    has_less_exposure,
+    has_more_room,
+    is_margin_of,
+    is_milder_for_one_instance,
+    is_same_limit,
+)
+from archlint.engine.running.worse import has_worsened
+from archlint.plugin import Trait
+from archlint.records import dataclass
+from archlint.system.elements import Component
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.deciding.change import JudgedChange
+    from archlint.production.changes import Revisions
+    from archlint.production.identity import Address
+    from archlint.production.model import Production
+
+_MIN_SIBLINGS = 2
+
+
+@dataclass(frozen=True, slots=True)
+class Reason:
+    """One reason why a finding is not new. `sentence` is what reports say."""
+
+    sentence: str
+    applies: Callable[[ReportedFinding, JudgedChange], bool]
+    is_listed: bool = True
+    """Whether reports list it as "Not new". Then only more severe findings of its component count as fixed."""
+    is_rest_of_fixed: bool = False
+    """Whether all findings of its component may count as fixed although it is listed."""
+    for_changes: bool = False
+    """Whether it also excuses a finding of the checks of changes."""
+    is_documented: bool = False
+    """Whether the verdict counts the finding, and a reviewer is asked to confirm it."""
+
+
+def _existed_before(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the older revision, as it was written, had the finding and it is no worse now."""
+    return change.matching_as_written.existed_before(finding) and not change.matching.newly_affected(finding)
+
+
+def _only_reaches_more_flows(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the finding is no worse, except that it reaches more flows in a way that doesn't block."""
+    return change.matching_as_written.existed_before(finding)
+
+
+def _has_same_facts(finding: ReportedFinding, change: JudgedChange) -> bool:
+    return change.differs_only_by_form(finding)
+
+
+def _is_merged(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the finding is not new for another parent of the merge."""
+    return finding.fingerprint in change.in_other_parents
+
+
+def _is_in_first_manifest(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the change adds the first manifest, and the finding harms only its system, which has no draft."""
+    is_plain = change.matching.pair(finding.system).new_draft is None
+    return change.adds_first_manifest and is_plain and not _is_harm_of_new_system(finding, change)
+
+
+def _follows_from_new_facts(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the older files would have had the finding with the facts that the change adds."""
+    is_adopted = change.matching_as_written.pair(finding.system).old_draft is None
+    # A mistake in the manifest itself is new, unless the whole manifest is.
+    is_old = change.matching.existed_before(finding) and (bool(finding.harm) or is_adopted)
+    return (is_old or _follows_from_blanks(finding, change)) and not _is_harm_of_new_system(finding, change)
+
+
+def _follows_from_blanks(finding: ReportedFinding, change: JudgedChange) -> bool:
+    # A new safeguard fills in a blank too, but what remains after it is a partial fix.
+    return finding in (change.documented_risks or ()) and not _is_left_by_repair(finding, change)
+
+
+def _is_harm_of_new_system(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the change adds a system, and another system suffers from the finding."""
+    pairs = {pair.name: pair for pair in change.sides.edits.pairs} if change.request.others.joined else {}
+    if change.sides.joined is None or not any(pair.old is None for pair in pairs.values()):
+        return False
+    if finding.system not in pairs:
+        return True
+    workspace = change.sides.joined.after.workspace
+    subject = subject_of(finding, workspace)
+    if finding.harm < LOSS_OF_DATA or not isinstance(subject, Component):
+        return False
+    # A repeated write or a shared consumer group is reported at the own link, and damages the data of others.
+    other_files = {system.document.name for system in workspace.systems.values() if system is not subject.system}
+    if route_steps(finding.path)[2:3] == ("calls",):
+        return target_in_other_system(finding, subject) is not None
+    return any(related.file in other_files for related in finding.related)
+
+
+def _follows_from_other_guess(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the older revision has the finding too, if its flows start where the newer one guesses."""
+    matching = change.matching_with_new_entries
+    return matching is not None and matching.existed_before(finding)
+
+
+def _is_left_by_repair(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the finding is what remains of a worse finding on its component that the change has eased."""
+    if change.matching.has_blocking_new_harm(finding):
+        return False
+    older = change.matching.old_findings_of(finding.system, finding.component) if finding.component else []
+    is_matched = finding.fingerprint in change.matching.old
+    # 1. A limit that was passed is now only near.
+    if same_limit := [before for before in older if is_same_limit(finding, before)]:
+        return not is_matched and all(has_more_room(finding, old) for old in same_limit)
+    # 2. An overloaded component gets more capacity, and now lacks only a margin.
+    overloads = (before for before in older if is_margin_of(finding, before) and not is_matched)
+    if any(change.repairs.is_cleared(before) or change.matching.has_eased(before) for before in overloads):
+        return True
+    # 3. A second instance makes a warning of what was information for one.
+    if is_matched and any(is_milder_for_one_instance(finding, old) and change.repairs.is_cleared(old) for old in older):
+        return True
+    # 4. A fixed finding was hiding it. No risk can have hidden what is wrong with the manifest itself.
+    if finding.mistake or not finding.harm or (finding.exposure is not None and is_matched):
+        return False
+    return any(_was_masked_by(before, finding, change) for before in older if change.repairs.is_cleared(before))
+
+
+def _was_masked_by(fixed: ReportedFinding, finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether a fixed, worse finding was hiding this finding.
+
+    Either both have the same cause, or the new finding has no exposure and its field is unchanged.
+    """
+    was_worse = (fixed.severity, fixed.priority) > (finding.severity, finding.priority)
+    pair = change.matching.pair(finding.system)
+    old_causes = {tuple(pair.renamed(str(part)) for part in cause) for cause in fixed.causes}
+    if not old_causes.isdisjoint(finding.causes):
+        is_equally_urgent = (fixed.severity, fixed.priority) == (finding.severity, finding.priority)
+        return was_worse or (is_equally_urgent and has_less_exposure(finding, fixed))
+    return (
+        was_worse and finding.exposure is None and not change.edits(finding.system).touches(route_steps(finding.path))
+    )
+
+
+def _is_imported(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the finding is about a resource that the change only imports, so that it ran before."""
+    pair = change.matching.pair(finding.system)
+    if pair.revisions is None or pair.new_draft is None:
+        return False
+    addresses = [pair.address_of(finding)]
+    if not pair.is_added(finding.component):
+        # What the loss of a store costs is also reported at its callers.
+        lost = (str(cause[-2]) for cause in finding.causes if cause[-1] == "component.loss")
+        addresses += map(pair.new_draft.addresses.get, lost)
+    return any(pair.revisions.is_imported(address) for address in addresses if address)
+
+
+def _was_undecided(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the finding existed on a resource of which it was not known whether it is deployed."""
+    pair = change.matching.pair(finding.system)
+    if (stand_in := pair.decided.get(finding.component)) is None:
+        return False
+    older = change.matching.old_findings_of(finding.system, pair.renamed(stand_in))
+    # Such a resource gets milder findings, so only exposures are compared.
+    return any(old.selector == finding.selector and not has_worsened(finding.exposure, old.exposure) for old in older)
+
+
+def _follows_from_lost_part(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the finding appears only because a part of production is no longer read."""
+    parts = change.parts(finding.system)
+    if finding.code in change.codes_of_changes:
+        return finding.is_removed and parts.has_moved_aside(finding.file)
+    return bool(parts.lost) and all(map(parts.follows_from_lost, change.edits(finding.system).suspects(finding)))
+
+
+def _was_unread(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the finding comes only from values in a part that the older revision could not read."""
+    parts = change.parts(finding.system)
+    if not parts.regained:
+        return False
+    from archlint.engine.gate.deciding.copied_parts import is_copied_in
+
+    edits = change.edits(finding.system).suspects(finding)
+    if is_copied_in(finding, change.matching.pair(finding.system), parts.regained, change.file):
+        edits = [edit for edit in edits if edit.before or change.file(edit.file).old]
+    return all(map(parts.follows_from_regained, edits))
+
+
+def _was_unknown(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the finding comes only from values that a variable or a function hid before."""
+    pair = change.matching.pair(finding.system)
+    if pair.revisions is None:
+        return False
+    return change.edits(finding.system).only_become_known(finding)
+
+
+def _follows_from_first_alarms(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether a missing alarm of an unchanged resource shows only because the change adds the first alarms."""
+    # A missing alarm can be seen only in files that hold the monitoring.
+    pair = change.matching.pair(finding.system)
+    if pair.revisions is None or not finding.path.endswith((".alert", ".alert_at")):
+        return False
+    from archlint.production.verdicts.alarms import SEVERAL
+
+    old_alarms = _alarms_of(pair.revisions.before)
+    needed = SEVERAL if finding.path.endswith(".alert_at") else 1
+    are_first = len(old_alarms) < needed and old_alarms < _alarms_of(pair.revisions.after)
+    return are_first and _is_unchanged(pair.address_of(finding), pair.revisions)
+
+
+def _alarms_of(production: Production) -> set[Address]:
+    """Return the addresses of the production's alarms, except those that only drive an autoscaler."""
+    alarms = (alarm for monitoring in production.monitoring for alarm in monitoring.alarms)
+    return {alarm.resource.address for alarm in alarms if not alarm.scales}
+
+
+def _is_unchanged(address: Address | None, revisions: Revisions) -> bool:
+    """Return whether both revisions have the resource at this address with the same content."""
+    for resource in revisions.resources:
+        if resource.address == address and resource.before and resource.after:
+            return bool(resource.before.body.part.value == resource.after.body.part.value)
+    return False
+
+
+def _is_unused(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the finding says that nothing uses a component, or is on an unchanged one that nothing uses now.
+
+    The risks of an added component are new at once: its first use would find them old.
+    """
+    if Trait.UNUSED_COMPONENT in finding.traits:
+        return True
+    is_unused = (finding.system, finding.component) in change.newly_unused
+    return is_unused and not change.edits(finding.system).touches((COMPONENT, finding.component.partition("/")[0]))
+
+
+def _only_has_new_caller(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether a missing practice got more severe only because its unchanged component has new users."""
+    # A missing practice is info until a flow needs its component, and a draft finds flows automatically.
+    before = change.matching.old.get(finding.fingerprint)
+    if not is_practice(finding) or (before is not None and has_less_exposure(before, finding)):
+        return False
+    pair = change.matching.pair(finding.system)
+    edits = change.edits(finding.system)
+    if edits.touches(route_steps(finding.path)[:2]):
+        return False
+    adds_component = any(route[0] == COMPONENT and pair.is_added(route[1]) for route in edits.fields if route[1:])
+    if adds_component and pair.revisions is not None and before is not None and finding.exposure is None:
+        return True
+    from archlint.engine.gate.deciding.moved_entries import behind_moved_entries
+
+    # Some checks report a practice only once users are affected. But an object may have edits that no field shows.
+    is_old = before is not None or finding.address is None
+    return is_old and finding.component in behind_moved_entries(pair)
+
+
+def _is_like_siblings(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether an added component only skips a practice that two or more older ones of its kind skip too."""
+    pair = change.matching.pair(finding.system)
+    if Trait.WHOLE_HOST in finding.traits and (before := change.matching.old.get(finding.fingerprint)):
+        # All siblings on a host share one finding. An added component is one field, so this edit is of an older one.
+        field = route_steps(finding.path)[2:]
+        edits_older = any(route[2:] == field for route in change.edits(finding.system).fields)
+        return (
+            is_practice(finding)
+            and not edits_older
+            and _MIN_SIBLINGS <= (before.exposure or 1) < (finding.exposure or 1)
+        )
+    if not is_practice(finding) or not pair.is_added(finding.component):
+        return False
+    siblings = {
+        other.component
+        for other in change.after.report.findings
+        if (other.system, other.selector) == (finding.system, finding.selector)
+        and other.fingerprint in change.matching.old
+        and pair.kind_of(other.component) == pair.kind_of(finding.component)
+    }
+    return len(siblings) >= _MIN_SIBLINGS
+
+
+# The first reason that applies counts. The order decides the sentence and the flags, never whether a finding is new.
+REASONS = (
+    # The same risk, no worse. These come first, so that no other reason lists a finding that nobody needs to hear of.
+    Reason("already existed at {revision}", _existed_before, is_listed=False, for_changes=True),
+    Reason("only names or formatting changed", _has_same_facts, is_listed=False),
+    Reason("it only reaches more flows, which doesn't block for this risk", _only_reaches_more_flows),
+    # Production had the risk, whatever the change edits.
+    Reason("it already exists on the merged branch", _is_merged, for_changes=True),
+    Reason("the change adds the first manifest", _is_in_first_manifest),
+    Reason("the change only documents an existing risk", _follows_from_new_facts, is_documented=True),
+    Reason("only the inferred entry points changed", _follows_from_other_guess),
+    # After those above, which show that nothing was repaired. Before those below, which would hide the repair.
+    Reason("it remains from a more severe finding that was partly fixed", _is_left_by_repair, is_rest_of_fixed=True),
+    # One side could not be seen. From the whole thing down to one value, because the larger cause explains more.
+    Reason("the resource is imported and was already running", _is_imported),
+    Reason("the resource may already have been deployed", _was_undecided),
+    Reason("it is caused by files that are no longer read", _follows_from_lost_part, for_changes=True),
+    Reason("its files weren't read before", _was_unread),
+    Reason("the value was unknown before", _was_unknown),
+    Reason("this alarm was already missing", _follows_from_first_alarms),
+    # Nobody suffers from it. A part comes one commit before its first use, and goes one commit after its last.
+    Reason("the component is currently unused", _is_unused),
+    # Last, because these risks do grow. Both hold only for missing practices.
+    Reason("the component is unchanged and only gained a new caller", _only_has_new_caller),
+    Reason("at least two similar components already have this finding", _is_like_siblings),
+)
+
+
+def why_not_new(finding: ReportedFinding, change: JudgedChange) -> Reason | None:
+    """Return the first reason why the finding is not new, or None if it is new."""
+    is_of_change = finding.code in change.codes_of_changes
+    for reason in REASONS:
+        if (reason.for_changes or not is_of_change) and reason.applies(finding, change):
+            return reason
+    return None

@@ -1,0 +1,109 @@
+"""Finds the work that a change deletes or switches off. A risk that disappears with it is not fixed."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import ALARMS, COMPONENT, Route
+from archlint.engine.findings.results import THERE
+from archlint.engine.gate.edits.fields import ChangedField
+from archlint.engine.gate.matching.risks import risk_of
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.matching.systems import Pair
+    from archlint.production.identity import Address
+
+_COUNT_FIELDS = (("replicas",), ("nodes",), ("replicas", "max"), ("nodes", "max"))
+_SCHEDULE_FIELDS = (("every",), ("at",))
+_EDGE_FIELDS = ("calls", "publishes", "consumes")
+_WORK_FIELDS = (*_EDGE_FIELDS, "depends_on", "operations", "topics")
+_ENTRY_SECTIONS = ("clients", "networks")
+
+
+class Retirement:
+    """The work that a change deletes or switches off in one system. `fields` are the edited fields."""
+
+    def __init__(self, pair: Pair, fields: Mapping[Route, ChangedField]) -> None:
+        self._pair = pair
+        self._fields = fields
+
+    @cached_property
+    def components(self) -> set[str]:
+        """Return the names of the components and flows that are deleted or scaled to 0, or lose work."""
+        names = {route[1] for route in self._fields if route[1:] and self._ends_work(route)}
+        # A draft has one component for the versions of a workload, and none for some workloads.
+        before = self._pair.revisions.before if self._pair.revisions else None
+        return names | {address.name for address in self._deleted_addresses if before and before.workload_at(address)}
+
+    def _ends_work(self, route: Route) -> bool:
+        """Return whether this edited field deletes a component or flow, scales it to 0, or takes work from it."""
+        field = self._fields[route]
+        if route[0] not in (COMPONENT, "flows"):
+            return False
+        if route[2:] in _COUNT_FIELDS:
+            return field.new is not None and field.new.text == "0"
+        if route[2:] in _SCHEDULE_FIELDS:
+            return field.new is None and not any(
+                (*route[:2], *other) in self._stated_routes for other in _SCHEDULE_FIELDS
+            )
+        if not _is_deleted(field):
+            return False
+        if len(route) == 2 or route[2] == "topics":
+            return True
+        # A manifest cannot show whether a link is gone, or only no longer stated.
+        is_stated = field.old is not None and not field.old.version.is_drafted(field.old.path)
+        return (self._is_trigger(route) or (is_stated and _is_work(route))) and not self._gains_edge(route)
+
+    def _is_trigger(self, route: Route) -> bool:
+        """Return whether the route is a subscription to a queue, or a call by which requests enter the system."""
+        section, _ = self._pair.kind_of(route[1]) or ("", "")
+        return route[2] == "consumes" or (route[2] == "calls" and section in _ENTRY_SECTIONS)
+
+    def takes_subject_of(self, old: ReportedFinding) -> bool:
+        """Return whether the object, alarm, component or call that an old finding is about is deleted."""
+        subject = risk_of(old, self._pair).thing
+        if old.address in self._deleted_addresses or self._alarm_at(old) in self._deleted_addresses:
+            return True
+        deleted = (route for route, field in self._fields.items() if _is_deleted(field))
+        # A call may give way to a queue, or to a call of something else.
+        return any(
+            subject[: len(route)] == route and not self._gains_edge(route) for route in deleted if _is_work(route)
+        )
+
+    def _alarm_at(self, old: ReportedFinding) -> Address | None:
+        """Return the old address of the alarm that a finding is about, or None if it is not about an alarm."""
+        name = old.path.removeprefix(f"{'.'.join(ALARMS)}.").partition(".")[0]
+        revisions = self._pair.revisions
+        return revisions.before.alarms.get(name) if revisions and old.path.startswith(ALARMS[0]) else None
+
+    def _gains_edge(self, route: Route) -> bool:
+        """Return whether the change adds a call, a publish or a consume to the component of this route."""
+        return any(
+            other[:2] == route[:2] and len(other) == 4 and other[2] in _EDGE_FIELDS for other in self._added_routes
+        )
+
+    @cached_property
+    def _stated_routes(self) -> set[Route]:
+        """Return the routes of the edited fields that the newer revision states."""
+        return {route for route, field in self._fields.items() if field.new}
+
+    @cached_property
+    def _added_routes(self) -> set[Route]:
+        return {route for route, field in self._fields.items() if not field.old}
+
+    @cached_property
+    def _deleted_addresses(self) -> set[Address]:
+        return {thing.address for thing in self._pair.revisions.deleted} if self._pair.revisions else set()
+
+
+def _is_deleted(field: ChangedField) -> bool:
+    """Return whether the changed field is a whole component or list item that is removed."""
+    return field.new is None and field.old is not None and field.old.text == THERE
+
+
+def _is_work(route: Route) -> bool:
+    """Return whether the route is a component, a topic, a flow or an edge, and not something like a probe."""
+    return route[0] in (COMPONENT, "flows") and (len(route) == 2 or route[2] in _WORK_FIELDS)

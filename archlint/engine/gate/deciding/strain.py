@@ -1,0 +1,86 @@
+"""Finds the old findings that are gone only because a change removes capacity or adds load.
+
+Many checks report only one band of a risk, and go quiet when it gets worse: a single partition has no hot key.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import Route, route_steps
+from archlint.engine.findings.priority import is_single_point
+from archlint.engine.gate.edits.effects import strain_of
+from archlint.engine.gate.matching.risks import risk_of
+from archlint.plugin import WARNING, Trait
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.edits.causes import Edits
+    from archlint.engine.gate.edits.fields import ChangedField
+    from archlint.engine.gate.matching.systems import Pair
+
+_OF_CAPACITY = frozenset(
+    {Trait.GROWS_WITH_LOAD, Trait.MARGIN, Trait.OVERLOAD, Trait.PARTITION_LOAD, Trait.SHARED_BUDGET}
+)
+
+
+class Strain:
+    """The edits that remove capacity from one system or add load. `added` are its new findings, suppressed or not."""
+
+    def __init__(self, edits: Edits, added: Sequence[ReportedFinding]) -> None:
+        self._edits = edits
+        self._added = added
+        self._fields = [field for field in edits.fields.values() if strain_of(field)]
+
+    def hides(self, old: ReportedFinding, pair: Pair) -> bool:
+        """Return whether the old finding would remain without the strain. A harmless cut may be a real repair."""
+        if old.address is not None:  # the fields of a draft don't show what was edited in an object
+            return False
+        fields = self._fields if _needs_more_capacity(old) else self._harmful_fields
+        if not fields:
+            return False
+        other_routes = self._edits.fields.keys() - {field.route for field in fields}
+        if not other_routes:
+            return True
+        risk = risk_of(old, pair)
+        remains = self._edits.reverting.has_risk_without(fields, old.code, risk)
+        if remains is None:
+            return not any(route[:2] == risk.field[:2] for route in other_routes)
+        return remains
+
+    def separates(self, new: ReportedFinding, old: ReportedFinding) -> bool:
+        """Return whether the new finding can't be the old risk in another form, because only it is about capacity."""
+        if not self._fields or is_single_point(old) or not _OF_CAPACITY.isdisjoint(old.traits):
+            return False
+        return not _OF_CAPACITY.isdisjoint(new.traits) and bool(self._edits.reverting.is_cause(self._fields, new))
+
+    @cached_property
+    def _harmful_fields(self) -> list[ChangedField]:
+        """Return the added loads, and the cuts that cause a new warning or error."""
+        harmful = []
+        cuts_by_component: dict[Route, list[ChangedField]] = defaultdict(list)
+        for field in self._fields:
+            if strain_of(field) == "load":
+                harmful.append(field)
+            else:
+                cuts_by_component[field.route[:2]].append(field)
+        for cuts in cuts_by_component.values():
+            if any(self._are_cause(cuts, finding) for finding in self._added if finding.severity >= WARNING):
+                harmful += cuts
+        return harmful
+
+    def _are_cause(self, cuts: Sequence[ChangedField], finding: ReportedFinding) -> bool:
+        if len(cuts) == len(self._edits.fields):
+            return True
+        are_cause = self._edits.reverting.is_cause(cuts, finding)
+        return route_steps(finding.path)[:2] == cuts[0].route[:2] if are_cause is None else are_cause
+
+
+def _needs_more_capacity(finding: ReportedFinding) -> bool:
+    """Return whether no cut can repair the finding. Smaller callers do relieve an overload or a shared limit."""
+    if Trait.SHARED_BUDGET in finding.traits or Trait.OVERLOAD in finding.traits:
+        return False
+    return is_single_point(finding) or not _OF_CAPACITY.isdisjoint(finding.traits)

@@ -1,0 +1,113 @@
+"""Finds the manifest edits that fill in a blank about something that exists. Any other edit is a change."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.gate.edits.classification import parts_near
+from archlint.engine.gate.edits.effects import is_never_a_blank
+from archlint.engine.gate.edits.owners import owner_of
+from archlint.engine.gate.loading.rewriting import NEW_ITEM, Spot
+from archlint.engine.gate.loading.values import element_at, field_at
+from archlint.engine.gate.matching.parts import references_in
+from archlint.manifest.layering import is_guessed_call_field
+from archlint.manifest.origins import FigureOrigin
+from archlint.manifest.text.tree import ABSENT, value_at
+from archlint.system.elements import stated
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.edits.fields import ChangedField
+    from archlint.engine.gate.loading.values import Field
+    from archlint.engine.gate.matching.pairing import Pairing
+
+_IDENTITY_KEYS = frozenset({"technology", "name", "to", "any_of", "from", "on", "entry"})
+"""If one of these changes, the fields beside it describe something new."""
+
+
+def filled_blanks(changes: Sequence[ChangedField], pairing: Pairing) -> Iterator[ChangedField]:
+    """Yield each value that documents a system, given all the differences in that system."""
+    for change in newly_set_fields(changes):
+        if not (_names_new_part(change, pairing) or _replaces_a_number(change)):
+            yield from _blanks_in(change)
+
+
+def newly_set_fields(changes: Sequence[ChangedField]) -> Iterator[ChangedField]:
+    """Yield the fields that are set for the first time, on a part or link that stays the same."""
+    replaced = [change.route[:-1] for change in changes if _changes_identity(change)]
+    for change in filter(_is_newly_set, changes):
+        subjects = (change.route, *parts_near(change))
+        if not any(subject[: len(route)] == route for subject in subjects for route in replaced):
+            yield change
+
+
+def _is_newly_set(change: ChangedField) -> bool:
+    if change.new is None or change.old_spot is None or change.old_spot.path[-1] == NEW_ITEM:
+        return False
+    owner = owner_of(change.new.path)
+    is_part = len(owner.path) > 1 and not owner.keys
+    return not is_part and (change.old is None or _is_assumed_by_importer(change.old))
+
+
+def _is_assumed_by_importer(field: Field) -> bool:
+    """Return whether a draft has the value although no deployment file sets it."""
+    draft = field.version.draft
+    if draft is None or not field.version.is_drafted(field.path):
+        return False
+    origins = (FigureOrigin(leaf.path, draft.layers.origins.get(leaf.path, "")) for _, leaf in field.leaves())
+    return is_guessed_call_field(field.path) or all(origin.is_assumed for origin in origins)
+
+
+def _changes_identity(change: ChangedField) -> bool:
+    if change.route[-1] not in _IDENTITY_KEYS or change.old_spot is None or not change.has_other_value:
+        return False
+    if change.old is None:
+        # A first technology under a new name is a replacement, such as a payment provider for an unknown one.
+        return change.route[-1] == "technology" and change.old_spot.path[:2] != change.spot.path[:2]
+    if change.route[-1] != "technology" or change.new is None:
+        return True
+    # An alias or another version is the same technology.
+    return _technology_of(change.old) != _technology_of(change.new)
+
+
+def _technology_of(field: Field) -> str:
+    _, technology = field.version.resolved_kind(str(field.path[1]))
+    return technology or str(field.data).partition("@")[0]
+
+
+def _names_new_part(change: ChangedField, pairing: Pairing) -> bool:
+    references = references_in(change.either.data, change.either.version, change.route[-1])
+    return any(part in pairing.new_parts and part not in pairing.old_parts for _, part in references)
+
+
+def _replaces_a_number(change: ChangedField) -> bool:
+    """Return whether a number takes the place of one under another key, as `rate` may replace `share`."""
+    if change.old_spot is None or not change.either.is_number:
+        return False
+    old = _fields_beside(change.old_spot)
+    return any(old[key].is_number for key in old.keys() - _fields_beside(change.spot).keys())
+
+
+def _fields_beside(spot: Spot) -> dict[str, Field]:
+    parent = spot.path[:-1]
+    return {} if value_at(spot.version.merged, parent) is ABSENT else field_at(spot.version, parent).inner
+
+
+def _blanks_in(change: ChangedField) -> Iterator[ChangedField]:
+    """Yield the blanks in a newly set field. A mapping may also hold changes, and values from deployment files."""
+    if is_never_a_blank(change):
+        return
+    field = change.either
+    for key, inner in field.inner.items():
+        yield from _blanks_in(change.inside(key, None, inner))
+    if not (field.inner or field.version.is_drafted(field.path) or _was_set_by_settings(change)):
+        yield change
+
+
+def _was_set_by_settings(change: ChangedField) -> bool:
+    assert change.old_spot is not None
+    owner = owner_of(change.old_spot.path)
+    element = element_at(change.old_spot.version, owner.path)
+    if change.old is not None or element is None or not stated(element.spec, "settings"):
+        return False
+    return stated(element.spec, ".".join(owner.keys)) is not None

@@ -1,0 +1,426 @@
+"""Finds the changed values that a new finding follows from, each with its place and its old value."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
+from functools import cached_property, partial
+from itertools import islice
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
+from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedFinding
+from archlint.engine.gate.edits.fields import (
+    ChangedField,
+    differences,
+    line_of_deletion,
+    overlap,
+    single_values,
+    texts_in,
+)
+from archlint.engine.gate.edits.lines import (
+    HEADING,
+    ChangedFile,
+    ChangedValue,
+    common_prefix_length,
+    safe_to_show,
+    stated_on,
+)
+from archlint.engine.gate.edits.secrets import open_values
+from archlint.manifest.text.credentials import names_a_secret
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.edits.revealed_values import RevealedValues
+    from archlint.engine.gate.edits.reverting import RevertTrials
+    from archlint.engine.gate.matching.systems import Pair
+
+_MAX_SHOWN = 3
+_MAX_TRIED = 50
+_MAX_CANDIDATES = 500
+_TARGET_KEYS = ("to", "on")
+"""These keys say nothing alone, so an edit is named after the whole link."""
+
+
+class Edits:
+    """The edits of one system. `file` returns a ChangedFile by name; `changed` are the changed files that were read."""
+
+    def __init__(
+        self, pair: Pair, file: Callable[[str], ChangedFile], changed: Sequence[str], reverting: RevertTrials
+    ) -> None:
+        self._pair = pair
+        self._file = file
+        self._changed = changed
+        self.reverting = reverting
+
+    @cached_property
+    def fields(self) -> dict[Route, ChangedField]:
+        """Return the fields of the system that differ between the revisions, by their new route."""
+        return single_values(self._pair, self.differences)
+
+    @cached_property
+    def differences(self) -> list[ChangedField]:
+        return differences(self._pair)
+
+    @cached_property
+    def _replaced_mappings(self) -> dict[Route, str]:
+        """Return the text of each stated mapping that a single value replaces, such as `none`, by route."""
+        return {
+            change.route: old.text
+            for change in self.differences
+            if (old := change.old) and change.new and old.is_mapping and not old.version.is_drafted(old.path)
+        }
+
+    @cached_property
+    def _routes_by_edit(self) -> dict[Edit, list[Route]]:
+        """Return each edit with the routes of the fields that it changes."""
+        routes: dict[Edit, list[Route]] = {}
+        for route, field in self.fields.items():
+            if edit := self._edit_for_field(field):
+                routes.setdefault(edit, []).append(route)
+        return routes
+
+    def touches(self, route: Route) -> bool:
+        """Return whether any edit changes a field at, below or above the route."""
+        return bool(self._edits_at_routes([route]))
+
+    def writes_field_of(self, component: str, apart_from: Container[str]) -> bool:
+        """Return whether a written line gives the component a value, and edits no component in `apart_from`."""
+        for edit, routes in self._routes_by_edit.items():
+            is_written = edit.line in self._file(edit.file).replaced
+            has_value = any(route[1:2] == (component,) and self.fields[route].new for route in routes)
+            if is_written and has_value and not self._is_line_of(edit, apart_from):
+                return True
+        return False
+
+    def _is_line_of(self, edit: Edit, components: Container[str]) -> bool:
+        """Return whether the edit's line changes a field of one of these components."""
+        on_line = (
+            routes
+            for other, routes in self._routes_by_edit.items()
+            if (other.file, other.line) == (edit.file, edit.line)
+        )
+        return any(route[1] in components for routes in on_line for route in routes if route[1:])
+
+    def to_show(self, finding: ReportedFinding, *, is_of_change: bool) -> tuple[Edit, ...]:
+        """Return the edits to show as the causes of a finding. No edit is better than one that may be unrelated."""
+        return self._described(self._likeliest_edits(finding, is_of_change=is_of_change), finding)
+
+    def proven_causes(self, finding: ReportedFinding) -> tuple[Edit, ...]:
+        """Return the edits to show of those without which the finding, in any system, is gone or milder."""
+        edits = islice(self._routes_by_edit, _MAX_TRIED)
+        causes = [edit for edit in edits if self._are_cause([edit], finding)]
+        return self._shown(causes or (self._joint_causes(finding) if self._routes_by_edit else []), finding)
+
+    def at_routes(self, routes: Sequence[Route], finding: ReportedFinding) -> tuple[Edit, ...]:
+        """Return the edits to show of those at, below or above the routes."""
+        return self._shown(self._edits_at_routes(routes), finding)
+
+    def _shown(self, causes: Sequence[Edit], finding: ReportedFinding) -> tuple[Edit, ...]:
+        """Return the first causes, each on a line that the change has written if that can be found."""
+        edits = tuple(self._one_per_line(causes)[:_MAX_SHOWN])
+        if edits and not any(self._file(edit.file).is_changed(edit.line) for edit in edits):
+            edits = self._guess_edits_from_lines(finding, edits) or edits
+        return self._described(edits, finding)
+
+    def _described(self, edits: Iterable[Edit], finding: ReportedFinding) -> tuple[Edit, ...]:
+        return tuple(self._with_full_name(self._with_replaced_value(edit), finding) for edit in edits)
+
+    def _with_full_name(self, edit: Edit, finding: ReportedFinding) -> Edit:
+        """Return the edit with the path of its field. If it sets several, take the one nearest to the finding."""
+        if edit not in self._routes_by_edit:
+            return edit
+        route = max(self._routes_by_edit[edit], key=partial(common_prefix_length, route_steps(finding.path)))
+        path = _dotted(route)
+        if edit.name in route:
+            return replace(edit, full_name=_dotted(route[: route.index(edit.name) + 1]))
+        # A deployment file has its own key for the field. With an old value, that key says enough.
+        return edit if edit.before or edit.name == path else replace(edit, full_name=f"{path} ({edit.name})")
+
+    def _with_replaced_value(self, edit: Edit) -> Edit:
+        """Return the edit with the old key and value if its key is new and replaces them: `minAvailable was 1`."""
+        file = self._file(edit.file)
+        hunk = file.replaced.get(edit.line)
+        if edit.before or not hunk:
+            return edit
+        removed = [value for value in file.values.get(file.deleted[hunk.start], ()) if value.new is None]
+        # A heading is the whole of what is replaced, unless a single value stood below it.
+        values = [value for value in removed if value.key != HEADING]
+        replaced = values if len(values) == 1 else [value for value in removed if value.key == HEADING][:1]
+        if not replaced or replaced[0].key in _TARGET_KEYS or (edit.file, replaced[0]) not in self._changed_values:
+            return edit
+        return replace(self._describe_change(edit.file, replaced[0]), line=edit.line)
+
+    def _likeliest_edits(self, finding: ReportedFinding, *, is_of_change: bool) -> tuple[Edit, ...]:
+        """Return the few edits that most likely caused the finding, or () if none can be told."""
+        if finding.is_removed:
+            line = self._file(finding.file).deleted.get(finding.place.line)
+            return (
+                (Edit(finding.file, line, str(finding.address), THERE),)
+                if line
+                else self._guess_edits_from_lines(finding, ())
+            )
+        place = (finding.file, finding.place.line)
+        if is_of_change:
+            edits = list(self._edits_on_lines([place], _printed_by(finding)))[:1]
+        else:
+            edits = self._one_per_line(self._causes(finding))[:_MAX_SHOWN]
+        places = [(edit.file, edit.line) for edit in edits] or [place]
+        if any(self._file(name).is_changed(line) for name, line in places):
+            return tuple(edits)
+        # A computed value does not show where the edit stands.
+        return self._guess_edits_from_lines(finding, edits) or tuple(edit for edit in edits if edit.before)
+
+    def suspects(self, finding: ReportedFinding) -> list[Edit]:
+        """Return the finding's causes, or else all edits of its component, or else its line.
+
+        The result is never empty, so that doubt does not excuse a finding.
+        """
+        edits = self._causes(finding) or self._edits_at_routes([(COMPONENT, finding.component.partition("/")[0])])
+        return edits or [Edit(finding.file, finding.place.line, "", "")]
+
+    def only_become_known(self, finding: ReportedFinding) -> bool:
+        """Return whether a variable or a function hid each changed value that the finding follows from."""
+        return all(map(self._was_unknown, self.suspects(finding)))
+
+    def _was_unknown(self, edit: Edit) -> bool:
+        """Return whether the edit only reveals values that the older revision did not know."""
+        if edit not in self._routes_by_edit:
+            return self._unknowns.hid_line(edit.file, edit.line)
+        stated = [field for route in self._routes_by_edit[edit] if (field := self.fields[route]).new]
+        return bool(stated) and all(map(self.was_hidden, stated))
+
+    def was_hidden(self, field: ChangedField) -> bool:
+        """Return whether a variable or a function hid this field's new value in the older revision."""
+        draft = self._pair.new_draft
+        if draft is None or field.new is None or (origin := draft.origin(field.new.path)) is None:
+            return False
+        if field.old is not None and not field.old.is_known:
+            return True
+        return self._unknowns.hid(origin, field.new.text, was_stated=field.old is not None)
+
+    @cached_property
+    def _unknowns(self) -> RevealedValues:
+        """Return the look-up of the values that were hidden in the older revision."""
+        from archlint.engine.gate.edits.revealed_values import RevealedValues
+
+        assert self._pair.revisions is not None
+        return RevealedValues(self._pair.revisions, self._file)
+
+    def _causes(self, finding: ReportedFinding) -> list[Edit]:
+        """Return the edits without which the finding is gone or milder.
+
+        If that cannot be tried, return the edits at its fields and lines.
+        """
+        places = [(finding.file, finding.place.line), *((other.file, other.place.line) for other in finding.related)]
+        if self._pair.is_added(finding.component) and (added := self._edits_at_routes([route_steps(finding.path)])):
+            return [*added, *(edit for edit in self._edits_on_lines(places[:1]) if edit.before)]
+        finding_routes = (
+            finding.path,
+            *(row.path for row in finding.clears_when),
+            *(route for route, _ in finding.origins),
+        )
+        nearby = self._edits_at_routes([route for route in map(route_steps, finding_routes) if len(route) > 2])
+        nearby += [edit for edit in self._routes_by_edit if (edit.file, edit.line) in places and edit not in nearby]
+        if finding.address is not None:  # its check reads objects, not fields
+            return list(self._edits_on_lines(places)) or nearby
+        if spreading := self.reverting.routes_of_spread(finding):
+            nearby = [edit for edit, routes in self._routes_by_edit.items() if spreading.intersection(routes)] or nearby
+        causes = (
+            nearby
+            if len(nearby) == len(self._routes_by_edit) == 1
+            else list(self._causes_by_reverting(finding, nearby))
+        )
+        return causes or nearby or list(self._edits_on_lines(places[:1])) or self._joint_causes(finding)
+
+    def _causes_by_reverting(self, finding: ReportedFinding, nearby: Sequence[Edit]) -> Iterator[Edit]:
+        """Yield each edit whose rollback removes or eases the finding. If that cannot be tried, trust nearby edits."""
+        for edit in dict.fromkeys((*nearby, *islice(self._routes_by_edit, _MAX_TRIED))):
+            is_cause = self._are_cause([edit], finding)
+            if is_cause or (is_cause is None and (edit in nearby or len(self._routes_by_edit) == 1)):
+                yield edit
+
+    def _joint_causes(self, finding: ReportedFinding) -> list[Edit]:
+        """Return the smallest set of edits that must be rolled back together to remove or ease the finding, or [].
+
+        Each of them alone is enough to cause it, so no single rollback shows it: `multi_az` states both the nodes and
+        the SLA.
+        """
+        causes = list(self._routes_by_edit)
+        if len(causes) > _MAX_TRIED or not self._are_cause(causes, finding):
+            return []
+        for edit in self._routes_by_edit:
+            others = [other for other in causes if other != edit]
+            is_enough = self._are_cause(others, finding)
+            if is_enough is None:
+                return []
+            if is_enough:
+                causes = others
+        return causes
+
+    def _are_cause(self, edits: Sequence[Edit], finding: ReportedFinding) -> bool | None:
+        """Return whether rolling back these edits removes or eases the finding; None if that cannot be tried."""
+        fields = [self.fields[route] for edit in edits for route in self._routes_by_edit[edit]]
+        return self.reverting.is_cause(fields, finding)
+
+    def _edits_at_routes(self, wanted_routes: Sequence[Route]) -> list[Edit]:
+        """Return the edits that change a field at, below or above one of these routes."""
+        return [
+            edit
+            for edit, routes in self._routes_by_edit.items()
+            if any(overlap(route, other) for route in routes for other in wanted_routes)
+        ]
+
+    def _guess_edits_from_lines(self, finding: ReportedFinding, derived: Sequence[Edit]) -> tuple[Edit, ...]:
+        """Return the changed lines that most likely caused a finding whose value is computed, or ().
+
+        Try in this order: a line that had a `derived` value, a line with a name from the finding, the only changed line
+        in the finding's block, and the only changed line at all.
+        """
+        figures = {edit.before for edit in derived}
+        names = _names_in(finding)
+        values = self._changed_values
+        block = () if finding.is_removed or derived else self._file(finding.file).block_at(finding.place.line)
+        with_figure = ((file, value) for file, value in values if value.old and value.old in figures)
+        had_name = ((file, value) for file, value in values if value.old in names)
+        has_name = ((file, value) for file, value in values if value.new in names)
+        in_block = ((file, value) for file, value in values if file == finding.file and value.line in block)
+        public = _printed_by(finding)
+        for candidates, limit in ((with_figure, 1), (had_name, _MAX_SHOWN), (has_name, 1), (in_block, 1), (values, 1)):
+            edits = self._one_per_line(
+                self._edit_for_value(file, value, public) for file, value in islice(candidates, _MAX_CANDIDATES)
+            )
+            if 0 < len(edits) <= limit:
+                return tuple(edits)
+        return ()
+
+    @cached_property
+    def _changed_values(self) -> list[tuple[str, ChangedValue]]:
+        """Return the file and value of each changed value in the files that were read, except moved values."""
+        return _values_without_moves(self._changed, self._file)
+
+    def _edit_for_value(self, name: str, value: ChangedValue, public: Container[str]) -> Edit:
+        """Return the edit for a changed value, or for the whole file if that is added or deleted."""
+        file = self._file(name)
+        if file.old and file.new:
+            return self._describe_change(name, value, public)
+        return Edit(name, 1, "the file", THERE if file.old else "")
+
+    def _one_per_line(self, edits: Iterable[Edit]) -> list[Edit]:
+        """Return the first edit of each line. Prefer changed lines: a derived value is on an unchanged line."""
+        first: dict[tuple[str, int], Edit] = {}
+        for edit in edits:
+            first.setdefault((edit.file, edit.line), edit)
+        return [edit for edit in first.values() if self._file(edit.file).is_changed(edit.line)] or list(first.values())
+
+    def _edits_on_lines(self, places: Iterable[tuple[str, int]], public: Container[str] = ()) -> Iterator[Edit]:
+        """Yield the edits of the values on these lines, also of those that are no manifest field, like a port name."""
+        for name, line in places:
+            values = self._file(name).values.get(line, ()) if self._file(name).old else ()
+            edited_first = sorted(values, key=lambda value: value.old is None)
+            yield from (self._describe_change(name, value, public) for value in edited_first if value.new is not None)
+
+    def _describe_change(self, file: str, value: ChangedValue, public: Container[str] = ()) -> Edit:
+        """Return the edit for a changed value, without anything that may be a secret.
+
+        `public` are the names and values that the finding prints anyway.
+        """
+        name = value.key or value.new or value.old or ""
+        if value.is_secret and name not in public:
+            name = "a secret"  # what looks like a key may be a line of a file that the Secret holds
+        if value.old is None:
+            return Edit(file, value.line, name, "")
+        unquoted = THERE if value.new is None else DIFFERENT
+        return Edit(file, value.line, name, self._safe_old_value(value, public) or unquoted)
+
+    def _safe_old_value(self, value: ChangedValue, public: Container[str]) -> str:
+        """Return the old value if it is known to be no secret, else ""."""
+        if value.is_secret or not value.old:
+            return ""
+        if value.key == HEADING:
+            return value.old if value.new else ""
+        quoted = safe_to_show(value.key, value.old, public)
+        return quoted if quoted in public or quoted in self._open_values else ""
+
+    @cached_property
+    def _open_values(self) -> set[str]:
+        """Return the values that the older revision states outside of secrets."""
+        values = {"true", "false", *(texts_in(self._pair.old) if self._pair.old else ())}
+        if self._pair.old_draft is not None:
+            values |= open_values(self._pair.old_draft.production)
+        return values
+
+    def _edit_for_field(self, field: ChangedField) -> Edit | None:
+        """Return the edit for a changed field, or None if it has no line.
+
+        The edit uses the key of the file if one figure on its line differs, else the name of the manifest's field.
+        """
+        route = field.route
+        value = field.old.text if field.old else self._replaced_mappings.get(route, "")
+        old = field.old.version.line_of(field.old.path) if field.old else None
+        new = field.new.version.line_of(field.new.path) if field.new else None
+        before: dict[str, str] = {}
+        if old and old[1] not in self._file(old[0]).old_secrets:
+            before = stated_on(self._file(old[0]).old, old[1])
+        is_written = new is not None and new[1] in self._file(new[0]).replaced
+        if not is_written and (deletion := line_of_deletion(field, self._file)):
+            if self._is_deleted_block(before.get(HEADING), *deletion):
+                return Edit(*deletion, before[HEADING], THERE)
+            new, keys = deletion, list(before.keys() - {HEADING})
+        elif new is None:
+            return None
+        else:
+            now = stated_on(self._file(new[0]).new, new[1])
+            keys = [key for key, text in before.items() if key != HEADING and now.get(key, text) != text]
+        if len(keys) == 1 and (figure := safe_to_show(keys[0], before[keys[0]])):
+            return Edit(*new, keys[0], figure)
+        written = list(self._edits_on_lines([new])) if not value and len(route) > 2 else []
+        if len(written) == 1 and _is_better_name(written[0], field):
+            return written[0]
+        name = _dotted(route)
+        is_secret = names_a_secret(route[-1]) and not (field.old and field.old.is_whole)
+        return Edit(*new, name, DIFFERENT if value and is_secret else value)
+
+    def _is_deleted_block(self, heading: str | None, file: str, line: int) -> bool:
+        """Return whether a deployment file loses the whole mapping or block with this name at the line."""
+        removal = ChangedValue(line, HEADING, heading, None)
+        return file in self._changed and removal in self._file(file).values.get(line, ())
+
+
+def _dotted(route: Route) -> str:
+    """Return a path without its section, such as `web.calls.bank.timeout`."""
+    return ".".join(filter(None, route[1:] or route))
+
+
+def _is_better_name(written: Edit, added: ChangedField) -> bool:
+    """Return whether the key on a changed line says more than the path of the field that the line adds."""
+    # A "different" value may be a variable.
+    if written.before == DIFFERENT or written.name in _TARGET_KEYS:
+        return False
+    field = added.either
+    return bool(written.before) or (field.version.is_drafted(field.path) and not field.is_whole)
+
+
+def _values_without_moves(names: Iterable[str], file: Callable[[str], ChangedFile]) -> list[tuple[str, ChangedValue]]:
+    """Return the changed values of these files, except those that are removed in one place and added in another."""
+    values = [(name, value) for name in names for line in file(name).values.values() for value in line]
+    removed = {(value.key, value.old) for _, value in values if value.new is None}
+    moved = removed.intersection((value.key, value.new) for _, value in values if value.old is None)
+    return [
+        (name, value)
+        for name, value in values
+        if (value.old and value.new) or (value.key, value.old or value.new) not in moved
+    ]
+
+
+def _names_in(finding: ReportedFinding) -> set[str]:
+    """Return the names in the finding's address and the texts that it quotes, whole and in their parts."""
+    address = finding.address
+    names = list(finding.quoted)
+    names += (address.scope, address.name, str(address.key)) if address else ()
+    return {part for name in names for part in (name, *re.split(r"[./]", name)) if part}
+
+
+def _printed_by(finding: ReportedFinding) -> set[str]:
+    """Return the names and values that the finding prints anyway, so that they are no secret."""
+    return {finding.component, *_names_in(finding)}

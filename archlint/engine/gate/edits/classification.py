@@ -1,0 +1,164 @@
+"""Decides the effect of each edit of a system. It may depend on the edit's origin, and on the other edits."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import cached_property
+
+from archlint.analysis.technology import does, known_technology
+from archlint.engine.findings.fingerprint import COMPONENT, Route
+from archlint.engine.gate.edits.effects import MEASURABLE, Effect, effect_of, safeguards_in
+from archlint.engine.gate.edits.fields import ChangedField
+from archlint.engine.gate.edits.owners import owner_of
+from archlint.engine.gate.loading.rewriting import Spot
+from archlint.engine.gate.loading.values import element_at
+from archlint.engine.gate.loading.versions import canonical_technology
+from archlint.engine.gate.matching.parts import Part, references_in
+from archlint.manifest.text.tree import value_at
+from archlint.system.elements import Component, stated
+
+
+def is_measurement(change: ChangedField) -> bool:
+    """Return whether the new value is a figure with a new `measured` origin."""
+    old, new = change.old, change.new
+    if new is None or new.origin is None or not new.origin.is_measured:
+        return False
+    if old is not None and old.origin is not None and old.origin.text == new.origin.text:
+        return False
+    return is_measurable(change)
+
+
+def is_measurable(change: ChangedField) -> bool:
+    """Return whether the new value is a number that can be measured. An SLO can't."""
+    if change.new is None or not change.new.is_number:
+        return False
+    effect = effect_of(change) if change.has_other_value else None
+    return effect is None or effect.kind != "eased" or effect.name in MEASURABLE
+
+
+def is_brought_by_technology(change: ChangedField) -> bool:
+    """Return whether a deleted field is a safeguard that the component's new technology brings."""
+    if change.new is not None or (component := _with_other_technology(change)) is None:
+        return False
+    # Imported here: few changes replace a technology, and the hook must start fast.
+    from archlint.engine.gate.edits.brought_safeguards import safeguards_brought_by
+
+    effect = effect_of(change)
+    return effect is not None and effect.name in safeguards_brought_by(component)
+
+
+def _is_newly_doubted(change: ChangedField) -> bool:
+    """Return whether a value that was a fact becomes an estimate or a default, or one that nearly all keep."""
+    if change.old is None or change.new is None or (new := change.new.origin) is None:
+        return False
+    old = change.old.origin
+    was_assumed = old is not None and (old.is_default or old.is_estimate)
+    was_common = old is not None and old.is_common
+    return (new.is_common and not was_common) or ((new.is_default or new.is_estimate) and not was_assumed)
+
+
+class ChangeJudge:
+    def __init__(self, changes: Sequence[ChangedField]) -> None:
+        self._changes = {change.route: change for change in changes}
+
+    def effect_of(self, change: ChangedField) -> Effect | None:
+        if change.either.is_whole and not owner_of(change.either.path).keys:
+            is_fact = change.new is None and change.route[0] not in (COMPONENT, "teams")
+            return Effect("deleted") if is_fact else None
+        if any(map(is_measurement, change.leaves())):
+            return Effect("measured")
+        effect = effect_of(change) if change.has_other_value else None
+        if effect is None:
+            return Effect("eased", "origin") if _is_newly_doubted(change) else None
+        if effect.kind == "replaced":
+            return effect if _needs_new_table(change) and not _with_other_technology(change) else None
+        if effect.kind == "eased" and (self._is_of_other_key(change) or _is_split(change)):
+            return None
+        if effect.kind == "weakened" and self._is_given_otherwise(change, effect):
+            return Effect("deleted") if change.new is None else Effect("weakened")
+        return effect
+
+    def _is_of_other_key(self, change: ChangedField) -> bool:
+        """Return whether the figure is of a partition key that takes the place of another."""
+        return change.route[-2:-1] == ("partition_key",) and (*change.route[:-1], "name") in self._changes
+
+    def _is_given_otherwise(self, change: ChangedField, effect: Effect) -> bool:
+        """Return whether another field now gives a safeguard that goes, or a new technology."""
+        if is_brought_by_technology(change):
+            return True
+        if change.new is None and _is_stated_by_settings(change):
+            return True
+        if change.new is not None and change.new.data != "none":
+            return False
+        return bool(effect.name) and any((effect.name, part) in self._added_safeguards for part in parts_near(change))
+
+    @cached_property
+    def _added_safeguards(self) -> set[tuple[str, Route]]:
+        """Return the name of each safeguard that a new field gives, with the part that it is for."""
+        added = (change for change in self._changes.values() if change.old is None)
+        return {(name, part) for change in added for name in safeguards_in(change) for part in parts_near(change)}
+
+
+def _is_split(change: ChangedField) -> bool:
+    if owner_of(change.spot.path).keys not in (("share",), ("rate",)):
+        return False
+    from archlint.engine.gate.edits.moved_shares import is_moved_share
+
+    return is_moved_share(change)
+
+
+def parts_near(change: ChangedField) -> list[Route]:
+    """Return the route of the change's component; for a link, that of its target in its place."""
+    if not owner_of(change.spot.path).is_link:
+        return [change.route[:2]]
+    spot = Spot(change.either.version, change.either.path) if change.either.is_whole else change.spot
+    return [target.route[:2] for target in _targets_at(spot)]
+
+
+def _targets_at(spot: Spot) -> list[Part]:
+    """Return the targets of the link that a spot is in."""
+    references = references_in(value_at(spot.version.merged, owner_of(spot.path).path), spot.version)
+    return [target for key, target in references if key in ("to", "from")]
+
+
+def _with_other_technology(change: ChangedField) -> Component | None:
+    """Return the component that gives a field its effect, if it has another technology now that archlint knows.
+
+    An alias or another version is the same technology.
+    """
+    if change.old_spot is None or change.new_spot is None:
+        return None
+    old = _component_behind(change.old_spot)
+    new = _component_behind(change.new_spot)
+    if old is None or new is None or known_technology(new) is None:
+        return None
+    return new if canonical_technology(old) != canonical_technology(new) else None
+
+
+def _component_behind(spot: Spot) -> Component | None:
+    """Return the component that a spot is in. For a topic or a link to one, that is the broker."""
+    name = str(spot.path[1]) if spot.path[1:] else ""
+    if owner_of(spot.path).is_link:
+        own = (target for target in _targets_at(spot) if target.system == spot.version.name)
+        name = next((target.route[1] for target in own), "")
+    return spot.version.system.components.get(name) if spot.version.system else None
+
+
+def _is_stated_by_settings(deleted: ChangedField) -> bool:
+    """Return whether a setting still gives a deleted field its old value, as a plan gives a store its standby."""
+    if deleted.old is None or deleted.new_spot is None:
+        return False
+    owner = owner_of(deleted.new_spot.path)
+    element = element_at(deleted.new_spot.version, owner.path)
+    leaves = deleted.old.leaves()
+    return element is not None and all(
+        stated(element.spec, ".".join((*owner.keys, *keys))) == leaf.value for keys, leaf in leaves
+    )
+
+
+def _needs_new_table(change: ChangedField) -> bool:
+    """Return whether a store that keeps its name cannot change its partition key. Another name is a new table."""
+    if change.old_spot is not None and change.old_spot.path[1] != change.spot.path[1]:
+        return False
+    store = element_at(change.either.version, change.either.path[:2])
+    return isinstance(store, Component) and bool(does(store, "keeps-its-partition-key"))

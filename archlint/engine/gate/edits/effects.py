@@ -1,0 +1,225 @@
+"""Looks up what the edit of a stated field means: a weaker safeguard, an eased demand, a deleted fact, or nothing."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import cache
+from typing import TYPE_CHECKING, Any
+
+from archlint.analysis.technology import known_technology
+from archlint.engine.gate.edits.fields import SETTINGS, ChangedField
+from archlint.engine.gate.edits.owners import owner_of
+from archlint.engine.gate.loading.values import Field, as_text, element_at
+from archlint.knowledge.parsing import rows_of
+from archlint.manifest.text.tree import ABSENT
+from archlint.manifest.units import parse_quantity
+from archlint.records import NamedTuple, dataclass
+from archlint.system.elements import Component
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.listed_edits import EffectKind
+
+MEASURABLE = ("load", "capacity", "time", "availability")
+"""What is eased, and can be measured. A promise cannot."""
+_NOT_SET = "-"
+_WORST_VALUES = {"0": 0, "1": 1, "off": False}
+_SET = "set"
+_UNSTATED = "absent"
+
+
+class _Row(NamedTuple):
+    """A row of knowledge/manifest_edits.tsv. `number` is its place there."""
+
+    number: int
+    kind: Any
+    name: str
+    before: str
+    after: str
+    worst: str
+
+
+@dataclass(frozen=True, slots=True)
+class Effect:
+    """What an edit means. `name` is that of its row: the safeguard, the cut, or what is eased.
+
+    For a deleted safeguard, `worst` has the values in whose place it is judged, by their keys below the field.
+    """
+
+    kind: EffectKind
+    name: str = ""
+    worst: tuple[tuple[tuple[str, ...], Any], ...] = ()
+
+
+def effect_of(change: ChangedField) -> Effect | None:
+    """Return what the change of a field means, or None if it only says something else."""
+    kind, keys = _owner_and_keys(change)
+    if keys[:1] == (SETTINGS,):
+        return _effect_of_setting(change, keys[1:])
+    if keys == ("technology",) and _becomes_unknown(change):
+        return Effect("eased", "technology")
+    if change.old is not None and change.new is None:
+        return _effect_of_deletion(change.old, kind, keys)
+    rows = [row for leaf in _values_compared(change) for row in _fitting_rows(kind, (*keys, *leaf[0]), *leaf[1:])]
+    row = min((row for row in rows if row.kind not in ("change", "strained")), default=None)
+    return Effect(row.kind, row.name) if row else None
+
+
+def strain_of(change: ChangedField) -> str | None:
+    """Return "capacity" if the edit of a single value lowers one, "load" if it raises one, and otherwise None."""
+    rows = _fitting_rows(*_owner_and_keys(change), _level(change.old), _level(change.new))
+    return next((row.name for row in rows if row.kind == "strained"), None)
+
+
+def safeguards_in(change: ChangedField) -> set[str]:
+    """Return the safeguards that the new value gives, by name. One without a name has that of its field."""
+    kind, keys = _owner_and_keys(change)
+    if change.new is None:
+        return set()
+    if keys[:1] == (SETTINGS,):
+        from archlint.production.safeguards import given_safeguard, level_of_text
+
+        return set(filter(None, [given_safeguard(keys[1:], level_of_text(as_text(change.new.data)))]))
+    found = _safeguard_rows(change.new, kind, keys)
+    return {row.name or ".".join((*keys, *below)) for row, below, _ in found if row.kind == "weakened"}
+
+
+def is_never_a_blank(change: ChangedField) -> bool:
+    """Return whether giving an unset field this value adds work or overrides a safe default."""
+    rows = _fitting_rows(*_owner_and_keys(change), _UNSTATED, _level(change.new))
+    return any(row.kind == "change" for row in rows)
+
+
+def _owner_and_keys(change: ChangedField) -> tuple[str, tuple[str, ...]]:
+    owner = owner_of(change.spot.path)
+    return owner.kind, owner.keys
+
+
+def _values_compared(change: ChangedField) -> Iterator[tuple[tuple[str, ...], Any, Any]]:
+    """Yield the keys and both levels of the value. Where `none` replaces a mapping, also of each value in that."""
+    after = _level(change.new)
+    yield (), _level(change.old), after
+    if change.old is not None and change.old.is_mapping and after == "none":
+        yield from ((keys, _level(leaf), after) for keys, leaf in change.old.leaves())
+
+
+def _effect_of_deletion(old: Field, kind: str, keys: tuple[str, ...]) -> Effect | None:
+    if any(row.kind == "note" for row in _rows_for(kind, keys)):
+        return None
+    found = list(_safeguard_rows(old, kind, keys))
+    if not found or any(row.kind == "deleted" for row in _rows_for(kind, keys)):
+        return Effect("deleted")
+    row = min(row for row, _, _ in found)
+    outermost = [entry for entry in found if not entry[1]] or found
+    worst = {below: _worst_value(entry, field) for entry, below, field in reversed(outermost)}
+    return Effect(row.kind, row.name, tuple(worst.items()))
+
+
+def _safeguard_rows(field: Field, kind: str, keys: tuple[str, ...]) -> Iterator[tuple[_Row, tuple[str, ...], Field]]:
+    """Yield each row by which a value, or one inside it, is a safeguard; with its keys below the field, and itself."""
+    inner = field.leaves() if field.is_mapping else ()
+    for below, value in (((), field), *inner):
+        for row in _rows_for(kind, (*keys, *below)):
+            if row.worst and _fits(row.before, _level(value), ABSENT):
+                yield row, below, value
+
+
+def _worst_value(row: _Row, field: Field) -> Any:
+    if row.worst == "1" and isinstance(field.data, list | dict):
+        return list(field.data)[:1]
+    return _WORST_VALUES.get(row.worst, row.worst)
+
+
+def _becomes_unknown(change: ChangedField) -> bool:
+    """Return whether a technology that archlint knows gives way to one that it does not know."""
+    if change.old is None or change.new is None:
+        return False
+    return _is_known_technology(change.old) and not _is_known_technology(change.new)
+
+
+def _is_known_technology(field: Field) -> bool:
+    component = element_at(field.version, field.path[:2])
+    return isinstance(component, Component) and known_technology(component) is not None
+
+
+def _effect_of_setting(change: ChangedField, keys: tuple[str, ...]) -> Effect | None:
+    """Return the effect by the tables of deployment files. A deleted setting has no default that is known."""
+    if change.old is None:
+        return None
+    from archlint.production.safeguards import cut_of, level_of_text, weakened_safeguard
+
+    before = level_of_text(as_text(change.old.data))
+    after = level_of_text(as_text(change.new.data)) if change.new else None
+    if safeguard := weakened_safeguard(keys, before, after):
+        return Effect("weakened", safeguard)
+    if after is None:
+        return Effect("deleted")
+    cut = cut_of(keys, before, after)
+    return Effect("cut", cut) if cut else None
+
+
+def _level(field: Field | None) -> Any:
+    """Return a value as the table speaks of it."""
+    if field is None:
+        return _UNSTATED
+    if field.is_mapping or field.is_list:
+        return _SET
+    return {True: "on", False: "off"}[field.value] if isinstance(field.value, bool) else field.value
+
+
+def _fitting_rows(kind: str, keys: tuple[str, ...], before: Any, after: Any) -> Iterator[_Row]:
+    return (
+        row for row in _rows_for(kind, keys) if _fits(row.before, before, ABSENT) and _fits(row.after, after, before)
+    )
+
+
+def _fits(pattern: str, level: Any, before: Any) -> bool:
+    return any(_fits_one(alternative, level, before) for alternative in pattern.split("|"))
+
+
+def _fits_one(word: str, level: Any, before: Any) -> bool:
+    if word == "any":
+        return level not in ("none", _UNSTATED)
+    if word == "other":
+        return not set(before) <= set(level) if isinstance(level, tuple) else bool(level != before)
+    number = _number(level)
+    if number is None:
+        return bool(word == level)
+    if word[0] in "<>":
+        limit = parse_quantity(word[2:], "duration")
+        return number >= limit if word[0] == ">" else number <= limit
+    if word in ("less", "more") or word[0] in "/*":
+        return _compares(word, number, _number(before))
+    ranges = {"several": number >= 2, "some": number > 0, "part": number < 1, "0": number == 0, "1": number == 1}
+    return ranges.get(word, False)
+
+
+def _compares(word: str, number: float, before: float | None) -> bool:
+    """Return whether a number is less or more than the old one, or a factor away from it."""
+    if before is None:
+        return False
+    if word in ("less", "more"):
+        return number < before if word == "less" else number > before
+    return number * int(word[1:]) <= before if word[0] == "/" else number >= before * int(word[1:])
+
+
+def _number(level: Any) -> float | None:
+    """Return a figure, or the length of a list."""
+    if isinstance(level, tuple):
+        return len(level)
+    return level if isinstance(level, int | float) else None
+
+
+def _rows_for(kind: str, keys: tuple[str, ...]) -> list[_Row]:
+    routes = (".".join(keys), ".".join((*keys[:-1], "*")))
+    rows = _rows_by_field()
+    return sorted(row for route in routes for name in (route, f"{kind}:{route}") for row in rows.get(name, ()))
+
+
+@cache
+def _rows_by_field() -> dict[str, list[_Row]]:
+    rows: dict[str, list[_Row]] = {}
+    for number, cells in enumerate(rows_of("manifest_edits.tsv")):
+        kind, name, fields, before, after, worst = ("" if cell == _NOT_SET else cell for cell in cells)
+        for field in fields.split():
+            rows.setdefault(field, []).append(_Row(number, kind, name, before, after, worst))
+    return rows

@@ -1,0 +1,311 @@
+"""Turns the edits of a change into the list that reports show."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import pairwise
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.listed_edits import EditKind, ListedEdit
+from archlint.engine.gate.edits.effects import effect_of, safeguards_in
+from archlint.engine.gate.edits.fields import LINKING_KEYS, SETTINGS, ChangedField, line_of_deletion
+from archlint.engine.gate.edits.lines import ChangedFile, safe_to_show
+from archlint.engine.gate.edits.owners import Owner, ends_of, label_of, owner_of
+from archlint.engine.gate.edits.stated_edits import JudgedEdit, StatedEdits
+from archlint.engine.gate.loading.rewriting import Spot
+from archlint.engine.gate.loading.values import Field, as_text, field_at
+from archlint.engine.gate.matching.parts import TOPICS, Part
+from archlint.files.discovery import repository_root
+from archlint.manifest.layers import FROM
+from archlint.manifest.manifest import is_detached, reads_files
+from archlint.manifest.models import EDGE_KEYS
+from archlint.manifest.routes import format_route
+from archlint.manifest.text.credentials import HIDDEN, names_a_secret, without_credentials
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.matching.systems import Pair
+    from archlint.files.revision import Difference
+
+_MAX_VALUE_LENGTH = 160
+_LISTED_APART = LINKING_KEYS | {TOPICS}
+_ONLY_FOR_CHECKS = frozenset({SETTINGS, "billing", "no_effect"})
+"""A draft has these fields in such numbers that they would bury the others."""
+
+
+class EditList:
+    """Lists the edits of a change. `file` returns a changed file by its name."""
+
+    def __init__(self, edits: StatedEdits, revision: Difference, file: Callable[[str], ChangedFile]) -> None:
+        self._edits = edits
+        self._pairing = edits.pairing
+        self._revision = revision
+        self._file = file
+
+    def all(self) -> list[ListedEdit]:
+        """Return the edits of each system: renames and replacements first, then the others in manifest order."""
+        listed: list[ListedEdit] = []
+        for pair in self._edits.pairs:
+            listed += self._of_system(pair)
+            listed += self._of_paired_parts(pair)
+            listed += self._of_moved_work(pair)
+            listed += (edit for edit, _ in self.grouped(_with_inner_edits(self._edits.of(pair))))
+        return listed + self._from_edits()
+
+    def named(self) -> list[ListedEdit]:
+        """Return the stated edits that no pass may leave unnamed."""
+        edits = [edit for edit in _with_inner_edits(self._edits.stated) if edit.effect or self._unchanged_source(edit)]
+        named = [edit for edit, _ in self.grouped(edits)]
+        for pair in self._edits.edited_pairs:
+            if self._pairing.has_renames:
+                named += (edit for edit in self._of_paired_parts(pair) if edit.kind == "replaced" and edit.is_stated)
+            named += self._of_moved_work(pair)
+        return named + [edit for edit in self._from_edits() if edit.effect]
+
+    def _from_edits(self) -> list[ListedEdit]:
+        return [edit for pair in self._edits.edited_pairs if (edit := _from_edit(pair))]
+
+    def grouped(self, edits: Iterable[JudgedEdit]) -> list[tuple[ListedEdit, list[JudgedEdit]]]:
+        """Return each edit as it is listed. Those that one line of `defaults` makes are listed as one."""
+        groups: dict[object, list[tuple[ListedEdit, JudgedEdit]]] = {}
+        for number, edit in enumerate(edits):
+            listed = self._listed(edit)
+            default = _default_behind(edit.change)
+            key = (listed.system, default, listed.before, listed.after, listed.effect) if default else number
+            groups.setdefault(key, []).append((listed, edit))
+        listed_groups = []
+        for (first, edit), *others in groups.values():
+            owners = tuple(listed.owner for listed, _ in others)
+            quoted = (first.owners, *(listed.owners for listed, _ in others))
+            merged = replace(first, other_owners=owners, quoted_owners=quoted)
+            listed_groups.append((merged, [edit, *(other for _, other in others)]))
+        return listed_groups
+
+    def _listed(self, edit: JudgedEdit) -> ListedEdit:
+        change, owner = edit.change, edit.owner
+        version = edit.shown_at.version
+        route = format_route(edit.shown_at.path, version.merged)
+        file, line = self.line_of(replace(change, old=None) if edit.former_owner else change)
+        return ListedEdit(
+            kind=_kind(change.old, change.new, "changed"),
+            system=edit.pair.name,
+            path=route,
+            noun=owner.noun,
+            owner=label_of(owner, version),
+            field=route.removeprefix(format_route(owner.path, version.merged)).removeprefix(".") or _section_key(owner),
+            before=_shown(change.old) if change.old else None,
+            after=_shown(change.new) if change.new else None,
+            file=file,
+            line=line,
+            effect=edit.effect.kind if edit.effect else None,
+            effect_name=edit.effect.name if edit.effect else "",
+            default=_default_in_its_place(change),
+            origin=_new_origin(change),
+            unchanged_source=self._unchanged_source(edit),
+            links=() if owner.keys else tuple(_links(owner, change.either)),
+            is_stated=edit.is_stated,
+            former_owner=edit.former_owner,
+            quoted_owners=(label_of(owner, version, is_quoted=True),),
+        )
+
+    def line_of(self, change: ChangedField) -> tuple[str, int]:
+        """Return the file and the line of an edit. What is gone stands where its old line was."""
+        spot = change.new_spot
+        old = change.old.version.line_of(change.old.path) if change.old else None
+        new = None
+        # The manifest has no line for a value that the deployment files no longer give.
+        is_undrafted = change.new is None and change.old is not None and change.old.version.is_drafted(change.old.path)
+        if spot is not None and not is_undrafted:
+            path = change.new.path if change.new else spot.path
+            new = spot.version.line_of(path)
+        is_written = change.new is not None and new is not None and new[1] in self._file(new[0]).replaced
+        if not is_written and (deletion := line_of_deletion(change, self._file)):
+            return deletion
+        return new or old or (change.either.version.document.name, 1)
+
+    def _of_system(self, pair: Pair) -> Iterator[ListedEdit]:
+        """Yield the edit that adds, removes or renames the system itself, if there is one."""
+        version = pair.new or pair.old
+        if version is None or not version.is_written or (pair.old and pair.new and pair.old_name == pair.name):
+            return
+        kind = _kind(pair.old, pair.new, "renamed")
+        before, after = (pair.old_name, pair.name) if kind == "renamed" else (None, None)
+        file, line = (pair.new and pair.new.line_of(("system", "name"))) or (version.document.name, 1)
+        yield ListedEdit(kind, pair.name, "system", "system", pair.name, "", before, after, file, line)
+
+    def _of_paired_parts(self, pair: Pair) -> Iterator[ListedEdit]:
+        """Yield an edit for each part that gets another name, manifest or section. A topic follows its broker."""
+        pairing = self._pairing
+        for new, old in pairing.former.items():
+            version, path = pairing.new_parts[new]
+            old_path = pairing.old_parts[old][1]
+            has_moved = old.system != pair.old_name
+            follows_broker = old.broker and pairing.new_part(old.broker) == new.broker and old_path[3:] == path[3:]
+            if version is not pair.new or follows_broker or (old_path == path and not has_moved):
+                continue
+            before, after = old.name, new.name
+            if has_moved:
+                before, after = f"{old.system}/{before}", f"{new.system}/{after}"
+            elif old_path[0] != path[0]:
+                before, after = f"{old_path[0]}.{before}", f"{path[0]}.{after}"
+            owner = owner_of(path)
+            file, line = version.line_of(path) or (version.document.name, 1)
+            route = format_route(path, version.merged)
+            kind: EditKind = "replaced" if pairing.is_replacement(old, new) else "renamed"
+            listed = ListedEdit(kind, pair.name, route, owner.noun, new.name, "", before, after, file, line)
+            yield replace(listed, has_moved=has_moved and kind == "renamed", is_stated=not version.is_drafted(path))
+
+    def _of_moved_work(self, pair: Pair) -> Iterator[ListedEdit]:
+        """Yield an edit for each component whose work all moves to one it isn't paired with, as in a merge."""
+        moved_work = self._edits.moved_work
+        for old, new, field in moved_work.replacements() if moved_work else ():
+            version = field.version
+            if version is not pair.new:
+                continue
+            located = self._pairing.old_parts.get(old)
+            noun = owner_of(located[1]).noun if located else "component"
+            before = _name_in(pair.name, old)
+            after = _name_in(pair.name, new)
+            file, line = version.line_of(field.path) or (version.document.name, 1)
+            route = format_route(field.path, version.merged)
+            yield ListedEdit("replaced", pair.name, route, noun, after, "", before, after, file, line)
+
+    def _unchanged_source(self, edit: JudgedEdit) -> str:
+        """Return the file that the origin of a new safeguard names, if the change does not touch it; else ""."""
+        new = edit.change.new
+        if new is None or not new.version.origins or edit.effect or not edit.change.has_other_value:
+            return ""
+        origins = (field.origin for field in (new, *(leaf for _, leaf in new.leaves())))
+        names = [origin.source_file for origin in origins if origin and origin.source_file]
+        if not names or not safeguards_in(edit.change):
+            return ""
+        manifest = Path(new.version.document.name)
+        paths = [os.path.realpath(folder / names[0]) for folder in (manifest.parent, repository_root(manifest))]
+        return "" if any(path in self._revision.changed for path in paths) else without_credentials(names[0])
+
+
+def _name_in(system: str, part: Part) -> str:
+    return part.name if part.system == system else f"{part.system}/{part.name}"
+
+
+def _from_edit(pair: Pair) -> ListedEdit | None:
+    """Return the edit that removes `from`, or changes it to or from `none`, if there is one."""
+    assert pair.new is not None
+    manifest = pair.new.manifest
+    old = (pair.old.manifest.data if pair.old else None) or {}
+    new = manifest.data or {}
+    if old.get(FROM) == new.get(FROM) or (reads_files(new) and not is_detached(old)):
+        return None
+    before, after = (without_credentials(as_text(data[FROM])) if FROM in data else None for data in (old, new))
+    line = manifest.spans.place_of((FROM,), "key").line
+    kind = _kind(before, after, "changed")
+    edit = ListedEdit(kind, pair.name, FROM, "system", "the system", FROM, before, after, manifest.name, line)
+    edit = replace(edit, quoted_owners=(edit.owner,))
+    return edit if is_detached(old) else replace(edit, effect="eased", effect_name="coverage")
+
+
+def _with_inner_edits(edits: Iterable[JudgedEdit]) -> Iterator[JudgedEdit]:
+    """Yield the edits, and after each thing that comes or goes its links and what it excuses from the start."""
+    for edit in edits:
+        keys = edit.owner.keys
+        if edit.is_stated or not keys or keys[0] not in _ONLY_FOR_CHECKS or (edit.effect and keys[0] == SETTINGS):
+            yield edit
+        if edit.change.either.is_whole and not keys:
+            inner = (replace(edit, change=change, effect=None) for change in _links_of(edit.change))
+            yield from _with_inner_edits(inner)
+            yield from _excuses_of(edit)
+
+
+def _links_of(whole: ChangedField) -> Iterator[ChangedField]:
+    """Yield a change for each link and each operation of a thing that comes or goes."""
+    for key, field in whole.either.inner.items():
+        for member in _members_of(key, field):
+            spot = Spot(member.version, member.path)
+            route = (*whole.route, key, "")
+            if whole.new:
+                yield ChangedField(route, None, member, None, spot)
+            else:
+                yield ChangedField(route, member, None, spot, None)
+
+
+def _members_of(key: str, field: Field) -> Iterable[Field]:
+    """Return the links or the operations that a field holds. Any other field has none."""
+    if key in EDGE_KEYS:
+        return field.items
+    if key == "operations":
+        return field.inner.values()
+    return ()
+
+
+def _excuses_of(added: JudgedEdit) -> Iterator[JudgedEdit]:
+    """Yield an edit for each field of a new thing that eases a check, such as `duplicates: harmless`."""
+    for key, field in added.change.new.inner.items() if added.change.new and added.is_stated else ():
+        change = ChangedField((*added.change.route, key), None, field, None, Spot(field.version, field.path))
+        effect = effect_of(change)
+        if effect is not None and effect.name != "load":  # a new call has no older load
+            yield replace(added, change=change, effect=effect)
+
+
+def _kind(old: object, new: object, with_both: EditKind) -> EditKind:
+    if old is None:
+        return "added"
+    return "gone" if new is None else with_both
+
+
+def _section_key(owner: Owner) -> str:
+    """Return the key of a section without names that is edited as a whole, and "" for any other owner."""
+    return owner.kind if len(owner.path) == 1 else ""
+
+
+def _default_behind(change: ChangedField) -> tuple[str | int, ...] | None:
+    """Return the path under `defaults` that makes an edit, or None if its owner states it on either side."""
+    paths = [(field.path, field.version.written_path(field.path)) for field in (change.old, change.new) if field]
+    return paths[0][1] if all(path != written for path, written in paths) else None
+
+
+def _shown(field: Field) -> str:
+    """Return a value for a report: without secrets, and cut to a line. A whole thing has only its own facts."""
+    data = field.data
+    is_drafted = field.version.is_drafted(field.path)
+    if SETTINGS in field.path[2:-1] and (is_drafted or names_a_secret(str(field.path[-1]))):
+        return safe_to_show(str(field.path[-1]), as_text(data)) or HIDDEN
+    if field.is_whole and not owner_of(field.path).keys:
+        left_out = _LISTED_APART | _ONLY_FOR_CHECKS if field.version.draft else _LISTED_APART
+        data = {key: value for key, value in data.items() if key not in left_out}
+    text = field.redacted(data)
+    if len(text) <= _MAX_VALUE_LENGTH:
+        return text
+    start = text[:_MAX_VALUE_LENGTH]
+    return f"{start.rpartition(', ')[0] or start}, ..."
+
+
+def _default_in_its_place(change: ChangedField) -> str:
+    if change.old is None or change.new is not None or change.old.is_whole:
+        return ""
+    owner = owner_of(change.old.path)
+    if not owner.is_link or len(owner.keys) != 1:  # only links have such defaults
+        return ""
+    default = field_at(change.old.version, owner.path).default_of_language(owner.keys[0])
+    if default is None:
+        return ""
+    return "100%" if owner.keys == ("share",) else as_text(default).removesuffix(".0")
+
+
+def _new_origin(change: ChangedField) -> str:
+    leaves = (leaf.origin for _, leaf in change.new.leaves()) if change.new and not change.new.is_whole else ()
+    new = next(filter(None, leaves), None)
+    old = change.old and change.old.origin
+    return without_credentials(new.text)[:_MAX_VALUE_LENGTH] if new and not (old and old.text == new.text) else ""
+
+
+def _links(owner: Owner, field: Field) -> Sequence[tuple[str, str]]:
+    """Return the arrows of a link or of a flow. Those of a flow pass its networks."""
+    if owner.is_link:
+        return ends_of(owner, field.version)
+    if owner.kind != "flows" or "entry" not in field.inner:
+        return []
+    through = field.data.get("through")
+    stops = [label_of(owner, field.version), *(through if isinstance(through, list) else ()), field.data["entry"]]
+    return [(str(source), str(target)) for source, target in pairwise(stops)]

@@ -1,0 +1,53 @@
+"""Tells a share that moves to other calls or publishes from a load that is only lowered."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable
+from typing import TYPE_CHECKING
+
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.load.send_counts import amounts_of, pace_of
+from archlint.analysis.requests.units import restriction_of
+from archlint.engine.gate.edits.owners import owner_of
+from archlint.system.elements import Call, Caller, Send
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.edits.fields import ChangedField
+    from archlint.engine.gate.loading.rewriting import Spot
+
+
+def is_moved_share(change: ChangedField) -> bool:
+    """Return whether other sends of the same component take over all that a lower `share` or `rate` gives up."""
+    old = _send_at(change.old_spot)
+    new = _send_at(change.new_spot)
+    if old is None or new is None or _kind_of(old) != _kind_of(new):
+        return False
+    before = _sends_like(old)
+    after = _sends_like(new)
+    old_total = _total(send for send in before if send.name == old.name)
+    if not exceeds(old_total, _total(send for send in after if send.name == new.name)):
+        return True
+    # A new send to another target is part of a split only if the shares add up exactly.
+    return len(after) > len(before) and math.isclose(_total(before), _total(after))
+
+
+def _send_at(spot: Spot | None) -> Send | None:
+    if spot is None or spot.version.system is None:
+        return None
+    path = owner_of(spot.path).path
+    return next((send for send in spot.version.system.sends if send.path == path), None)
+
+
+def _sends_like(send: Send) -> list[Send]:
+    assert isinstance(send.owner, Caller)
+    sends: list[Send] = [*send.owner.calls, *send.owner.publishes]
+    return [other for other in sends if _kind_of(other) == _kind_of(send)]
+
+
+def _kind_of(send: Send) -> tuple[object, ...]:
+    return send.kind, restriction_of(send), pace_of(send), send.access if isinstance(send, Call) else None
+
+
+def _total(sends: Iterable[Send]) -> float:
+    return sum(amounts_of(sends).values())

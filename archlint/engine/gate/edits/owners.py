@@ -1,0 +1,79 @@
+"""Finds what a field belongs to, such as a service, a topic or a call, and says it in words."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from archlint.engine.gate.loading.versions import targets_of_link
+from archlint.engine.gate.matching.parts import NAMED_SECTIONS, TOPICS
+from archlint.manifest.models import EDGE_KEYS
+from archlint.manifest.text.tree import value_at
+from archlint.records import NamedTuple
+from archlint.system.build import COMPONENT_SECTIONS
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.loading.versions import Version
+    from archlint.manifest.text.problems import Path
+
+_NOUNS = {
+    "caches": "cache",
+    "publishes": "publish",
+    "depends_on": "dependency",
+    "changes": "kind of change",
+    "shadow": "shadow",
+}
+"""Where the noun is not the key without its `s`."""
+
+
+class Owner(NamedTuple):
+    """The innermost part or link around a field. `kind` is the key that holds it, such as `services` or `calls`.
+
+    `keys` lead from the owner to the field, without the indexes of lists. They are empty for the owner itself.
+    """
+
+    kind: str
+    path: Path
+    keys: tuple[str, ...]
+
+    @property
+    def is_link(self) -> bool:
+        return self.kind in EDGE_KEYS
+
+    @property
+    def noun(self) -> str:
+        return _NOUNS.get(self.kind, self.kind.removesuffix("s"))
+
+
+def owner_of(path: Path) -> Owner:
+    end = 2 if path[0] in NAMED_SECTIONS else 1
+    if path[0] in COMPONENT_SECTIONS:
+        for index in (2, 4):  # a call may be one of an operation
+            if len(path) > index + 1 and index == end and path[index] in (TOPICS, "operations", *EDGE_KEYS):
+                end = index + 2
+    kind = str(path[max(end - 2, 0)])
+    return Owner(kind, path[:end], tuple(step for step in path[end:] if isinstance(step, str)))
+
+
+def ends_of(link: Owner, version: Version) -> list[tuple[str, str]]:
+    """Return the source and the target of each way that a link takes. Messages go from a topic to its consumer."""
+    holder = str(link.path[1])
+    ends = [(holder, target) for target in targets_of_link(value_at(version.merged, link.path))]
+    return [(target, source) for source, target in ends] if link.kind == "consumes" else ends
+
+
+def label_of(owner: Owner, version: Version, *, is_quoted: bool = False) -> str:
+    """Return how reports name an owner: `web`, `events/placed`, `web -> orders`, `flow buy`, `the system`."""
+
+    def shown(name: object) -> str:
+        return f"'{name}'" if is_quoted else str(name)
+
+    if owner.is_link:
+        ends = zip(*ends_of(owner, version), strict=True)
+        return " -> ".join(" or ".join(map(shown, dict.fromkeys(names))) for names in ends)
+    if owner.kind == TOPICS:
+        return shown(f"{owner.path[1]}/{owner.path[3]}")
+    if len(owner.path) == 4:
+        return f"operation {shown(owner.path[3])} of {shown(owner.path[1])}"
+    if len(owner.path) == 1:
+        return "the system" if owner.kind in ("system", "as_of") else shown(owner.kind)
+    return shown(owner.path[1]) if owner.kind in COMPONENT_SECTIONS else f"{owner.noun} {shown(owner.path[1])}"

@@ -1,0 +1,36 @@
+"""Compares what comes with a new service with its older peers. A split may remove nothing, and then looks the same."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import COMPONENT
+from archlint.engine.gate.matching.links import Links
+from archlint.engine.gate.matching.takeovers import Takeover
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.loading.values import Field
+    from archlint.engine.gate.matching.pairing import Pairing
+
+
+def additions_unlike_peers(pairing: Pairing) -> Iterator[Takeover]:
+    """Yield each added component and link with an older one of its kind, for the fields that all of these state."""
+    links = Links(pairing)
+    components = (pairing.old_field(part) for part in pairing.old_parts if part.namespace == COMPONENT)
+    peers: dict[tuple[str, Hashable], list[Field]] = {}
+    for field in (*components, *(link.field for link in links.old)):
+        peers.setdefault((pairing.new_name(field.version.name), _kind(field)), []).append(field)
+    usual = {
+        kind: frozenset(fields[0].inner).intersection(*(f.inner for f in fields)) for kind, fields in peers.items()
+    }
+    added = [(part.route, pairing.new_field(part)) for part in pairing.new_parts if part not in pairing.former]
+    for route, field in (*added, *((link.route, link.field) for link in links.gained)):
+        kind = field.version.name, _kind(field)
+        if missing := usual.get(kind, frozenset()).difference(field.inner):
+            yield Takeover(field.version.name, route, peers[kind][0], field, is_successor=False, only_keys=missing)
+
+
+def _kind(field: Field) -> Hashable:
+    """Return the key that holds a component or link, such as `datastores` or `calls`, and whether it only reads."""
+    return field.path[-2], field.data.get("access") == "read"

@@ -1,0 +1,138 @@
+"""Tests whether a finding follows from an edit: its check runs again on the system with that edit rolled back."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import cache, partial
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.between_systems import ways_towards
+from archlint.engine.findings.fingerprint import Route, route_steps
+from archlint.engine.findings.places import route_of
+from archlint.engine.gate.edits.fields import ChangedField, rollback_of
+from archlint.engine.gate.loading.rewriting import rewritten
+from archlint.engine.gate.matching.risks import Risk, risk_of
+from archlint.engine.linting import load_catalogue
+from archlint.engine.reporting.building import Checked, build_report
+from archlint.engine.running.trial_budget import FOR_JOINT_ROLLBACKS, FOR_ROLLBACKS, TrialBudget
+from archlint.engine.running.worse import is_worse
+from archlint.engine.trials import Linked, Trials, link_files, run_named_checks
+from archlint.manifest.loading import Loaded, load_document
+from archlint.records import replace
+from archlint.system.elements import Item
+
+if TYPE_CHECKING:
+    from archlint.engine.configuration.settings import SettingsOf
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.matching.findings import Matching
+    from archlint.engine.request import Request
+
+_MIN_TRIAL_COST = 30
+"""A trial runs only one check, so it costs less than others."""
+_is_worse = partial(is_worse, tolerance=1)
+"""No tolerance: each of several small edits is a cause."""
+_ROUTING_FIELDS = ("to", "any_of", "required", "async", "in", "fallback")
+
+LinkWithOthers = Callable[[Loaded], Linked]
+"""Links a changed manifest with the other systems of the run."""
+
+
+class RevertTrials:
+    """Rolls back edits of one system that both revisions have, and runs a check again."""
+
+    def __init__(
+        self,
+        matching: Matching,
+        system: str,
+        request: Request,
+        settings_of: SettingsOf,
+        link: LinkWithOthers | None = None,
+    ) -> None:
+        self._matching = matching
+        self._pair = matching.pair(system)
+        self._link = link
+        self._request = request
+        self._settings_of = settings_of
+        self._budget = TrialBudget(FOR_JOINT_ROLLBACKS if link else FOR_ROLLBACKS, least_cost=_MIN_TRIAL_COST)
+        self._catalogue = cache(partial(load_catalogue, request))
+        self._linked = cache(self._link_reverted)
+        self._trials = cache(lambda code: Trials(partial(self._run_check, code), _is_worse, _risk_without_field))
+
+    def is_cause(self, fields: Sequence[ChangedField], finding: ReportedFinding) -> bool | None:
+        """Return whether the finding is gone or milder with the old values of these fields; None if not testable."""
+        if not (reverted := self._linked(tuple(fields))) or not self._findings_like(finding, ()):
+            return None
+        if self._affects_less(reverted, finding):
+            return True
+        return self._trials(finding.code).try_change(fields).is_gone_or_milder(_risk_without_field(finding))
+
+    def _affects_less(self, reverted: Linked, finding: ReportedFinding) -> bool:
+        """Return whether the rollback spares a flow or write that the finding newly affects."""
+        # Compare two trials, because a trial may lack the other systems and their flows.
+        unchanged = self._linked(()) or reverted
+        affected_in = partial(self._matching.newly_affected_in, finding=finding)
+        return affected_in(reverted.analyses) < affected_in(unchanged.analyses)
+
+    def routes_of_spread(self, finding: ReportedFinding) -> set[Route]:
+        """Return the routes of the links, and of their fields, through which an existing finding may have spread."""
+        system = self._pair.new.system if self._pair.new and self._matching.newly_affected(finding) else None
+        component = system.components.get(finding.component) if system else None
+        if component is None:
+            return set()
+        links = {*ways_towards(component), *(edge.item for edge in component.outgoing)}
+        routes = [route_steps(route_of(link)) for link in links if isinstance(link, Item) and link.system is system]
+        return {*routes, *((*route, field) for route in routes for field in _ROUTING_FIELDS)}
+
+    def has_with_old_value(self, field: ChangedField, finding: ReportedFinding) -> bool:
+        """Return whether the system has the finding, at least as bad, with the old value of this field."""
+        # It must be as bad in both ways: a rollback that gives only the severity or the exposure explains too little.
+        return any(not _is_worse(finding, old, even_if_milder=True) for old in self._findings_like(finding, (field,)))
+
+    def has_risk_without(self, fields: Sequence[ChangedField], code: str, risk: Risk) -> bool | None:
+        """Return whether the check reports the risk with these fields rolled back; None if not testable."""
+        if not self._linked(tuple(fields)):
+            return None
+        return replace(risk, field=()) in map(_risk_without_field, self._trials(code).findings(tuple(fields)))
+
+    def _findings_like(self, finding: ReportedFinding, fields: tuple[ChangedField, ...]) -> list[ReportedFinding]:
+        """Return the findings of the same risk that the system has with these fields rolled back."""
+        risk = _risk_without_field(finding)
+        return [other for other in self._trials(finding.code).findings(fields) if _risk_without_field(other) == risk]
+
+    def _run_check(self, code: str, fields: tuple[ChangedField, ...]) -> Sequence[ReportedFinding]:
+        """Run one check on the system with these fields rolled back, and return its findings."""
+        if (linked := self._linked(fields)) is None:
+            return ()
+        assert self._pair.new is not None
+        checks = [check for check in self._settings_of(self._pair.new.document.name).checks if check.code == code]
+        outcomes = run_named_checks(linked, checks, self._settings_of, self._request.check_timeout)
+        return build_report(Checked(linked.files, linked.workspace, checks, self._request.today), outcomes).findings
+
+    def _link_reverted(self, fields: tuple[ChangedField, ...]) -> Linked | None:
+        """Link the newer system with these fields rolled back. Return None if it is invalid or the budget is spent."""
+        new = self._pair.new
+        if self._pair.old is None or new is None:
+            return None
+        cost = max(_MIN_TRIAL_COST, len(new.kinds))
+        if not self._budget.spend(cost) and fields:
+            return None
+        rewrites = (rollback_of(field, self._pair) for field in fields)
+        edited = load_document(replace(new.document, data=rewritten(new.data, rewrites)))
+        if self._link is None:
+            linked = link_files([edited], self._request, self._catalogue())
+        else:
+            linked = self._link(edited)
+            self._budget.left -= max(0, linked.size - cost)  # only now is the cost of the other systems known
+        if self._pair.name not in linked.analyses.systems:
+            return None
+        # A reference to another system may have been broken by their copy, and so on both sides.
+        return linked if (self._link and not fields) or self._has_no_new_problem(linked, new.document.name) else None
+
+    def _has_no_new_problem(self, linked: Linked, file: str) -> bool:
+        problems = linked.workspace.problems[file]
+        unchanged = self._linked(()) if problems and self._link else None
+        return len(problems) <= (len(unchanged.workspace.problems[file]) if unchanged else 0)
+
+
+def _risk_without_field(finding: ReportedFinding) -> Risk:
+    return replace(risk_of(finding), field=())

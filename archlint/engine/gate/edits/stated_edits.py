@@ -1,0 +1,257 @@
+"""The edits of a change with their effects, and the values with which a trial takes them back."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import cache, cached_property
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import COMPONENT
+from archlint.engine.gate.edits.classification import ChangeJudge, is_brought_by_technology, is_measurement
+from archlint.engine.gate.edits.effects import Effect
+from archlint.engine.gate.edits.fields import ChangedField, differences, differences_from, rollback_of
+from archlint.engine.gate.edits.owners import Owner, label_of, owner_of
+from archlint.engine.gate.loading.rewriting import Rewrite, Spot
+from archlint.engine.gate.loading.values import Field
+from archlint.engine.gate.matching.parts import Part, part_at, references_in
+from archlint.engine.gate.matching.systems import Pair, changed_pairs
+from archlint.records import dataclass
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.matching.pairing import Pairing
+    from archlint.engine.gate.matching.takeovers import Takeover, Takeovers
+
+_OF_THE_CALLER = frozenset({"in", "share", "per_request", "pool"})
+"""These fields of a link depend on the other work of its holder, so they do not move with it."""
+
+
+@dataclass(frozen=True, slots=True)
+class JudgedEdit:
+    """A change of one system with its effect. `is_stated` means that a manifest makes it, and no deployment file.
+
+    If the old value is that of another component or link, `former_owner` names it. `is_only_named` means that the owner
+    has only a part of its work, or may have it.
+    """
+
+    pair: Pair
+    change: ChangedField
+    effect: Effect | None
+    is_stated: bool
+    former_owner: str = ""
+    is_only_named: bool = False
+
+    @property
+    def shown_at(self) -> Spot:
+        """Return the spot by which reports name the edit. A thing that is gone has only its old one."""
+        old = self.change.old
+        return Spot(old.version, old.path) if old and old.is_whole and self.change.new is None else self.change.spot
+
+    @property
+    def owner(self) -> Owner:
+        return owner_of(self.shown_at.path)
+
+    @property
+    def component(self) -> str:
+        """Return the name of the component or topic that the edit is in, or ""."""
+        part = part_at(self.pair.name, self.change.route)
+        return part.name if part and part.namespace == COMPONENT else ""
+
+    def has_effect(self, *kinds: str) -> bool:
+        return self.effect is not None and self.effect.kind in kinds
+
+    @property
+    def deletes_or_eases(self) -> bool:
+        """Return whether the edit deletes or eases a value that can be put back."""
+        change = self.change
+        if self.is_only_named:
+            return False
+        is_deleted = change.old is not None and change.new is None and self.effect is not None
+        return (is_deleted or self.has_effect("eased")) and change.old_spot is not None and change.new_spot is not None
+
+
+class StatedEdits:
+    """The edits of all systems of a change. `stated` has those that manifests make, and `of` all of one system.
+
+    A manifest is about the first production, so its edits are judged only if the comparison `is_first`.
+    """
+
+    def __init__(self, pairing: Pairing, is_first: bool) -> None:
+        self._is_first = is_first
+        self.pairing = pairing
+        self.of = cache(self._judge_edits)
+        scopes = (side.report.scope.systems for side in (pairing.before, pairing.after))
+        self._valid_before, self._valid_after = scopes
+
+    @cached_property
+    def pairs(self) -> list[Pair]:
+        """Return the systems that the change may edit. One whose manifest has an error on a side is left out."""
+        after = self.pairing.after
+        is_all_read = len(self._valid_after) >= len(after.sources)
+        return [
+            pair
+            for pair in changed_pairs(self.pairing)
+            if pair.old is None or pair.old_name in self._valid_before
+            if (pair.name in self._valid_after if pair.new else is_all_read)
+        ]
+
+    @cached_property
+    def edited_pairs(self) -> list[Pair]:
+        """Return the systems whose manifest edits are checked in this comparison."""
+        return self.pairs_with_edited_manifest if self._is_first else []
+
+    @cached_property
+    def pairs_with_edited_manifest(self) -> list[Pair]:
+        return list(filter(_has_edited_manifest, self.pairs))
+
+    @cached_property
+    def stated(self) -> list[JudgedEdit]:
+        return [edit for pair in self.edited_pairs for edit in self.of(pair) if edit.is_stated]
+
+    @cached_property
+    def deleted_or_eased(self) -> list[JudgedEdit]:
+        """Return the deleted and eased values that a trial puts back: no retired work, nor what a technology brings."""
+        edits = (edit for edit in self.stated if edit.deletes_or_eases)
+        return [edit for edit in edits if not (self._is_retired(edit) or is_brought_by_technology(edit.change))]
+
+    @property
+    def may_end_a_consume(self) -> bool:
+        """Return whether a manifest takes away a link or a part, or stops a service."""
+        stops_service = any(edit.effect and edit.effect.name == "stopped" for edit in self.stated)
+        return bool(self.stated) and (stops_service or self.pairing.may_move_work)
+
+    @cached_property
+    def has_same_facts(self) -> bool:
+        """Return whether the change gives plain manifests only other names or another form."""
+        pairing = self.pairing
+        pairs = changed_pairs(pairing)
+        if not pairs or len(self.pairs) < len(pairs) or pairing.after.drafts or pairing.after.report.assumptions:
+            return False
+        if any(pair.old is None or pair.new is None or pair.old.draft or self.of(pair) for pair in pairs):
+            return False
+        parts = pairing.former.items()
+        has_moves = any(pairing.new_name(old.system) != new.system for new, old in parts)
+        return not has_moves and not any(_has_reordered_calls(pairing, old, new) for new, old in parts)
+
+    def measurements(self) -> list[Rewrite]:
+        """Return each figure with a new `measured` origin, for the older revision."""
+        edits = (edit for pair in self.pairs_with_edited_manifest for edit in self.of(pair))
+        leaves = (leaf for edit in edits for leaf in edit.change.leaves() if is_measurement(leaf))
+        return [
+            Rewrite(leaf.old_spot, leaf.new.data, leaf.new.origin.text)
+            for leaf in leaves
+            if leaf.old_spot and leaf.new and leaf.new.origin
+        ]
+
+    def old_values(self, worst: Sequence[JudgedEdit] = ()) -> list[Rewrite]:
+        """Return the old values of what is deleted or eased. The safeguards of `worst` get their worst value."""
+        rewrites = [rollback_of(edit.change, edit.pair) for edit in self.deleted_or_eased]
+        for edit in worst:
+            assert edit.effect is not None
+            spot = edit.change.spot
+            rewrites += (Rewrite(Spot(spot.version, (*spot.path, *keys)), data) for keys, data in edit.effect.worst)
+        return rewrites
+
+    @cached_property
+    def moved_work(self) -> Takeovers | None:
+        """Return where the change moves work, or None if it cannot move any."""
+        if not self.pairing.may_move_work:
+            return None
+        from archlint.engine.gate.matching.takeovers import Takeovers
+
+        return Takeovers(self.pairing)
+
+    @cached_property
+    def takeovers(self) -> list[Takeover]:
+        """Return the components and links that do the work of other older ones, or may do it."""
+        pairing = self.pairing
+        takeovers = list(self.moved_work.all()) if self.moved_work else []
+        services = (part for part, (_, path) in pairing.new_parts.items() if path[0] == "services")
+        if any(pairing.is_stated(part) and part not in pairing.former for part in services):
+            from archlint.engine.gate.edits.peers import additions_unlike_peers
+
+            takeovers += additions_unlike_peers(pairing)
+        return takeovers
+
+    def _judge_edits(self, pair: Pair) -> list[JudgedEdit]:
+        changes = differences(pair)
+        judge = ChangeJudge(changes)
+        edits = [JudgedEdit(pair, change, judge.effect_of(change), _is_stated(change)) for change in changes]
+        # Each field is named once, also if it takes over from several. A successor counts first.
+        named = {edit.change.route for edit in edits if edit.effect}
+        for takeover in sorted(self.takeovers, key=lambda takeover: not takeover.is_successor):
+            for edit in _lost_in(takeover, pair, changes) if takeover.system == pair.name else ():
+                if edit.change.route not in named:
+                    named.add(edit.change.route)
+                    edits.append(edit)
+        return edits
+
+    def _is_retired(self, edit: JudgedEdit) -> bool:
+        """Return whether a deleted value goes with the work that it is about, or a flow gives way to others."""
+        old = edit.change.old
+        if old is None or edit.change.new is not None:
+            return False
+        key = old.path[-1] if isinstance(old.path[-1], str) else ""
+        targets = (target for _, target in references_in(old.data, old.version, key))
+        if any(target in self.pairing.old_parts and not self._stays(target) for target in targets):
+            return True
+        if not (old.is_whole and old.path[0] == "flows"):
+            return False
+        flow = Part(old.version.name, "flows", str(old.path[1]))
+        return any(_replaces_flow(other, old) or _ends_link_of(other, flow) for other in self.of(edit.pair))
+
+    def _stays(self, old: Part) -> bool:
+        return self.pairing.new_part(old) in self.pairing.new_parts
+
+
+def _has_edited_manifest(pair: Pair) -> bool:
+    if pair.new is None or not pair.new.is_written:
+        return False
+    return pair.old is None or pair.old.document.text != pair.new.document.text
+
+
+def _has_reordered_calls(pairing: Pairing, old: Part, new: Part) -> bool:
+    """Return whether a component makes its calls in another order. That decides which of them comes first."""
+    before, after = pairing.old_field(old), pairing.new_field(new)
+    operations = [field.inner["operations"].inner if "operations" in field.inner else {} for field in (before, after)]
+    callers = [(before, after), *((caller, operations[1][name]) for name, caller in operations[0].items())]
+    lists = ((old_caller.inner.get("calls"), caller.inner.get("calls")) for old_caller, caller in callers)
+    items = (item for old_calls, calls in lists for item in pairing.paired_items(old_calls, calls, new.system))
+    return any(item.old and item.new and item.old.path[-1] != item.new.path[-1] for item in items)
+
+
+def _replaces_flow(edit: JudgedEdit, flow: Field) -> bool:
+    added = edit.change.new
+    if edit.change.old is not None or added is None or not added.is_whole or added.path[0] != "flows":
+        return False
+    return bool(added.data.get("entry") == edit.pair.renamed(str(flow.data.get("entry"))))
+
+
+def _ends_link_of(edit: JudgedEdit, flow: Part) -> bool:
+    link = edit.change.old
+    if link is None or edit.change.new is not None or not link.is_whole:
+        return False
+    return any(target == flow for _, target in references_in(link.data, link.version))
+
+
+def _lost_in(takeover: Takeover, pair: Pair, others: Sequence[ChangedField]) -> Iterator[JudgedEdit]:
+    """Yield an edit for each safeguard that a takeover loses. For a successor, also for each other lost fact."""
+    changes = differences_from(takeover, pair)
+    judge = ChangeJudge([*others, *changes])
+    former_owner = label_of(owner_of(takeover.old.path), takeover.old.version, is_quoted=True)
+    for change in changes:
+        effect = judge.effect_of(change)
+        if effect is None or not _is_stated(change):
+            continue
+        if takeover.is_successor and change.route[len(takeover.route)] not in _OF_THE_CALLER:
+            yield JudgedEdit(pair, change, effect, True, former_owner)
+        elif effect.kind == "weakened" and (effect.name or not _is_figure(change.new)):
+            yield JudgedEdit(pair, change, Effect("weakened"), True, former_owner, is_only_named=True)
+
+
+def _is_figure(field: Field | None) -> bool:
+    """Return whether a value is a number or a list. A part of the work may need fewer zones or days than the whole."""
+    return field is not None and type(field.value) in (int, float, tuple)
+
+
+def _is_stated(change: ChangedField) -> bool:
+    return not any(field.version.is_drafted(field.path) for field in (change.old, change.new) if field)

@@ -1,0 +1,144 @@
+"""Adds to a report what a change of the configuration or the rules no longer checks."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import fingerprint
+from archlint.engine.findings.needed_ignores import PLACEHOLDER
+from archlint.engine.findings.priority import priority
+from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Suppressed
+from archlint.engine.gate.deciding.existing_suppressions import accepted_name
+from archlint.engine.gate.edits.lines import ChangedFile
+from archlint.engine.gate.file_coverage.disabled_checks import Easing, find_easings
+from archlint.engine.gate.file_coverage.dropped_plugins import dropped_plugins, edited_configurations
+from archlint.engine.gate.suppression.new_ignores import added_waivers
+from archlint.engine.registry.plugins import find_entry_points
+from archlint.engine.suppression.marking import with_findings
+from archlint.files.discovery import shown_path
+from archlint.manifest.text.credentials import without_credentials
+from archlint.manifest.text.problems import Place
+from archlint.phrases import listed
+from archlint.plugin import WARNING, Check, Trait
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.configuration.settings import SettingsOf
+    from archlint.engine.gate.deciding.change import Compared
+    from archlint.engine.request import Request
+
+
+def with_policy_changes(
+    report: Report, changed: Sequence[str], compared: Compared, request: Request, settings_of: SettingsOf
+) -> Report:
+    """Return the report with each easing named, and with a warning for each check that may not be ignored.
+
+    `changed` are the paths of the configurations and rule files that differ.
+    """
+    assert report.since is not None
+    assert request.revision is not None
+    manifests = [source.name for source in compared.after.sources if not source.is_other]
+    # A configuration whose plug-in is missing does not load, and then counts as unchanged.
+    changed = list(dict.fromkeys((*changed, *edited_configurations(request.revision))))
+    if not changed:
+        return report
+    dropped = dropped_plugins(request.revision, request.configurations) if request.configurations else []
+    easings = list(find_easings(manifests, request, settings_of))
+    easings += (easing for plugin in dropped for easing in _easings_of_plugin(plugin, report))
+    required = {easing.check.code: easing for easing in reversed(easings) if _is_required(easing) and easing.check}
+    warnings = [_warning(required[code], changed, compared, request) for code in sorted(required)]
+    waived = {name for warning in warnings if warning.suppressed for name in (warning.code, warning.name)}
+    kept = (finding for finding in report.findings if not _is_about_unused_waiver(finding, waived))
+    since = replace(report.since, switched_off=tuple(_sentences(easings)))
+    if missing := set(dropped).difference(entry.distribution for entry in find_entry_points()):
+        reason = f"it removes {listed(sorted(missing))}, which isn't installed, so the lost checks are unknown"
+        verdict = FileVerdict(shown_path(changed[0]), "not-judged", reason, "install the plugin to check this change")
+        since = replace(since, files=(*since.files, verdict))
+    return replace(with_findings(report, (*kept, *warnings)), since=since)
+
+
+def _is_required(easing: Easing) -> bool:
+    """Return whether the check may not be ignored, and could stop a change."""
+    check = easing.check
+    if check is None or easing.is_adopted:
+        return False
+    return Trait.NOT_IGNORABLE in check.traits and check.severity >= WARNING
+
+
+def _is_about_unused_waiver(finding: ReportedFinding, checks: Container[str]) -> bool:
+    """Return whether the finding says that a waiver of one of these checks matches no finding."""
+    is_of_waiver = Trait.UNUSED_ACCEPTANCE in finding.traits and finding.path.startswith("waivers")
+    return is_of_waiver and accepted_name(finding) in checks
+
+
+def _sentences(easings: Sequence[Easing]) -> Iterator[str]:
+    """Yield one sentence without a period for each action, with all its checks."""
+    selectors: dict[str, dict[str, None]] = {}
+    for easing in easings:
+        if easing.is_listed:
+            selectors.setdefault(easing.action, {})[easing.selector] = None
+    for action, names in selectors.items():
+        yield "This change " + action.replace("{}", listed(list(names), most=len(names)))
+
+
+def _easings_of_plugin(plugin: str, report: Report) -> Iterator[Easing]:
+    """Yield the easing for a plug-in that is no longer required, and one for each of its checks."""
+    yield Easing(f"no longer requires the plugin '{plugin}'")
+    for rule in report.rules:
+        if rule.distribution == plugin and isinstance(check := rule.definition, Check):
+            yield Easing("no longer requires the plugin that provides {}", check, check.code, is_listed=False)
+
+
+def _warning(easing: Easing, changed: Sequence[str], compared: Compared, request: Request) -> ReportedFinding:
+    """Return the finding on a required check that is eased. It has the code of that check, so it always runs."""
+    check = easing.check
+    assert check is not None
+    file, line = _edited_line(changed, check, request)
+    waiver = f"{{check: {check.code}, owner: TEAM, until: DATE, reason: {PLACEHOLDER}}}"
+    system = next(iter(compared.after.report.scope.own_sites), "")
+    return ReportedFinding(
+        code=check.code,
+        name=check.name,
+        severity=WARNING,
+        message=f"This change {easing.text}, which is a mandatory check",
+        summary=f"{check.code} is disabled or downgraded",
+        file=file,
+        place=Place(line, 1, line, 1),
+        excerpt="",
+        path="",
+        component="",
+        system=system,
+        fingerprint=fingerprint(check.code, system, "", "switched off"),
+        priority=priority(check.harm, check.when, 1),
+        hint=f"Revert the change to {check.code}. Or, if its owners agree, add the waiver `{waiver}`.",
+        traits=(Trait.NOT_IGNORABLE,),
+        suppressed=_new_waiver(check, compared, request),
+    )
+
+
+def _edited_line(paths: Sequence[str], check: Check, request: Request) -> tuple[str, int]:
+    """Return the changed line that names the check, or else the first changed line."""
+    assert request.revision is not None
+    places = []
+    for name in (shown_path(path) for path in paths):
+        file = ChangedFile(name, request.revision)
+        for line in sorted({*file.replaced, *file.deleted.values()}):
+            text = "".join(file.new[line - 1 : line])
+            places.append((check.code not in text and check.name not in text, name, line))
+    _, name, line = min(places, key=lambda place: place[0], default=(True, shown_path(paths[0]), 1))
+    return name, line
+
+
+def _new_waiver(check: Check, compared: Compared, request: Request) -> Suppressed | None:
+    """Return the suppression by a waiver of the whole check that the change adds, or None."""
+    if not request.allow_new_ignores:
+        return None
+    for name in compared.after.report.scope.own_sites:
+        old, new = (side.versions.get(name) for side in (compared.before, compared.after))
+        if new is None or name not in compared.after.report.scope.systems:
+            continue
+        for waiver in added_waivers(old, new, request.today):
+            if waiver["check"] in (check.code, check.name) and "path" not in waiver and "reason" in waiver:
+                return Suppressed("waiver", without_credentials(waiver["reason"]), str(waiver["until"]), is_new=True)
+    return None

@@ -1,0 +1,165 @@
+"""Lists the values that a change deletes and no check has evaluated. A pass says nothing about them."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+
+from archlint.engine.findings.results import THERE, Edit, Report
+from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.edits.fields import differences, single_values
+from archlint.engine.gate.edits.lines import HEADING, ChangedFile, safe_to_show, stated_on
+from archlint.engine.gate.edits.secrets import open_values
+from archlint.engine.gate.matching.systems import Pair
+from archlint.files.revision import Revision
+from archlint.knowledge.words import word_set
+from archlint.plugin import WARNING
+from archlint.production.changes import Revisions
+from archlint.production.defaults import default_of
+from archlint.production.identity import Address
+from archlint.production.parts import Origin, Part
+from archlint.production.stores import store_at
+from archlint.records import dataclass
+
+_Line = tuple[str, int]
+_MAX_DEPTH = 40
+_KEYS_WITHOUT_VALUE = (HEADING, "name", "Name")
+"""A name counts with the `value` next to it."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Deleted:
+    """A key and its value on a line of the older revision."""
+
+    file: str
+    line: int
+    key: str
+    text: str
+
+
+def unread_deletions(comparisons: Sequence[Compared], report: Report, revision: Revision) -> tuple[Edit, ...]:
+    """Return one edit for each deleted block in a compared file that no check has evaluated."""
+    files = {name: ChangedFile(name, revision) for name in _passing_files(report)}
+    candidates = list(_deleted_values(files))
+    if not candidates:
+        return ()
+    pairs = [pair for comparison in comparisons for pair in comparison.systems if pair.revisions]
+    explained = {(edit.file, edit.line) for finding in report.findings for edit in finding.edits}
+    deleted_lines = {_line_of(origin) for pair in pairs for origin in _origins_of_deleted_subjects(pair)}
+    evaluated_lines = {_line_of(origin) for pair in pairs for origin in _origins_of_evaluated_values(pair, files)}
+    public = _public_values(pairs)
+    edits: dict[_Line, Edit] = {}
+    for value in candidates:
+        file = files[value.file]
+        place = (value.file, file.deleted[value.line])
+        if place in edits or place in explained or (value.file, value.line) in evaluated_lines:
+            continue
+        if not any((value.file, line) in deleted_lines for line in file.hunk_at(value.line)):
+            edits[place] = Edit(*place, *_safe_key_and_value(value, file, public))
+    return tuple(edits.values())
+
+
+def deletes_values(path: str, revision: Revision) -> bool:
+    """Return whether the change deletes a value from a file, and puts no other in its place."""
+    return any(_deleted_values({path: ChangedFile(path, revision)}))
+
+
+def _passing_files(report: Report) -> list[str]:
+    """Return the compared files without a new warning or error. The others get a review anyway."""
+    assert report.since is not None
+    failing = {finding.annotated[0] for finding in report.unsuppressed if finding.severity >= WARNING}
+    compared = [verdict.file for verdict in report.since.files if verdict.status == "compared"]
+    return [name for name in compared if name not in failing]
+
+
+def _deleted_values(files: Mapping[str, ChangedFile]) -> Iterator[_Deleted]:
+    """Yield the deleted values that have not moved, and are not replaced by another value or another key."""
+    written = {pair for file in files.values() for line in file.replaced for pair in stated_on(file.new, line).items()}
+    for name, file in files.items():
+        successors: dict[range, set[str]] = {}
+        for line, hunk in file.replaced.items():
+            successors.setdefault(hunk, set()).update(*stated_on(file.new, line).items())
+        for line in file.deleted if file.new else ():
+            in_place = successors.get(file.hunk_at(line), set())
+            for key, text in stated_on(file.old, line).items():
+                is_kept = (key, text) in written or key in in_place or text in in_place
+                if (
+                    not is_kept
+                    and key not in _KEYS_WITHOUT_VALUE
+                    and _affects_deployment(key, file.old_headings_above(line))
+                ):
+                    yield _Deleted(name, line, key, text)
+
+
+def _affects_deployment(key: str, headings: Sequence[str]) -> bool:
+    """Return whether a key can change what is deployed: False for a description, a label or a tag."""
+    return word_set("key that changes nothing").isdisjoint(name.lower() for name in (key, *headings))
+
+
+def _public_values(pairs: Sequence[Pair]) -> set[str]:
+    """Return the values that the older revision deploys outside of secrets, split at commas."""
+    values = (value for pair in pairs if pair.revisions for value in open_values(pair.revisions.before))
+    return {item for value in values for item in value.split(",")}
+
+
+def _safe_key_and_value(value: _Deleted, file: ChangedFile, public: Container[str]) -> tuple[str, str]:
+    """Return the key and the old value for a message, with a placeholder for whichever may be a secret."""
+    if value.line in file.old_secrets:
+        return "a secret", THERE
+    quoted = safe_to_show(value.key, value.text) if value.text in public else ""
+    return value.key, quoted or THERE
+
+
+def _origins_of_deleted_subjects(pair: Pair) -> Iterator[Origin]:
+    """Yield the old places of the objects, resources and components that are deleted as a whole."""
+    assert pair.revisions is not None
+    assert pair.old_draft is not None
+    assert pair.new_draft is not None
+    yield from (thing.origin for thing in pair.revisions.deleted)
+    for path, origin in pair.old_draft.finished.origins.items():
+        name = str(path[1]) if path[1:] else ""
+        if name in pair.old_draft.addresses and pair.renamed(name) not in pair.new_draft.addresses:
+            yield origin
+
+
+def _origins_of_evaluated_values(pair: Pair, files: Container[str]) -> Iterator[Origin]:
+    """Yield the places of the old values whose deletion checks can evaluate.
+
+    That is so if the field gets another value, if its default is known, or if it is a store's safeguard or forces its
+    replacement.
+    """
+    assert pair.revisions is not None
+    assert pair.old_draft is not None
+    for field in single_values(pair, differences(pair)).values():
+        if field.old and field.new and (origin := pair.old_draft.origin(field.old.path)):
+            yield origin
+    for address, old in _edited_subjects(pair.revisions):
+        store = store_at(address)
+        evaluated_keys = (*store.safeguards, *store.replacing_attributes) if store else ()
+        for path, part in _leaves(old, ()):
+            if part.file.name in files and (path in evaluated_keys or default_of(address.type, path)):
+                yield part.origin
+
+
+def _edited_subjects(revisions: Revisions) -> Iterable[tuple[Address, Part]]:
+    """Return the address and old content of each object, module input and resource that the change edits."""
+    sides = [(old.address, old.part, new.part) for old, new in revisions.kept_objects]
+    sides += [(old.address, old.values, new.values) for old, new in revisions.kept_inputs]
+    for change in revisions.resources:
+        if change.before and change.after:
+            sides.append((change.address, change.before.body.part, change.after.body.part))
+    return [(address, old) for address, old, new in sides if old.value != new.value]
+
+
+def _leaves(part: Part, keys: tuple[str, ...]) -> Iterator[tuple[str, Part]]:
+    """Yield each scalar in a nested part, with its keys joined by dots."""
+    if not (part.is_mapping or part.is_list) or len(keys) > _MAX_DEPTH:
+        yield ".".join(keys), part
+        return
+    for key, inner in part.items():
+        yield from _leaves(inner, (*keys, key))
+    for item in part.each():
+        yield from _leaves(item, keys)
+
+
+def _line_of(origin: Origin) -> _Line:
+    return origin.file.name, origin.place.line

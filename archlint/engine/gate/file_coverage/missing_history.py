@@ -1,0 +1,87 @@
+"""Handles deployment files whose older state git cannot give. Their findings are neither old nor new."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
+
+from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Suppressed
+from archlint.engine.gate.file_coverage.uncompared import AUDIT_ADVICE, moved_submodule_verdict
+from archlint.engine.gate.file_coverage.unused_files import holds_secrets
+from archlint.engine.gate.loading.sides import Side
+from archlint.files.discovery import shown_path
+from archlint.files.revision import Revision
+from archlint.importers.selection.purposes import purpose_of
+from archlint.knowledge.words import word_list
+from archlint.records import replace
+
+
+def verdicts_without_old_state(
+    revision: Revision, older: Sequence[Side], verdicts: Mapping[str, FileVerdict]
+) -> Iterator[tuple[str, FileVerdict]]:
+    """Yield the path and "not judged" for each deployment file that has no older state in git.
+
+    Such a file is filtered, ignored, or in a missing submodule. These verdicts replace the
+    `verdicts` from the inventories.
+    """
+    for path, name in revision.filtered.items():
+        if path in verdicts and verdicts[path].status in ("compared", "not-judged"):
+            yield _not_judged(path, f"git stores it through the '{name}' filter, so it can't be compared", AUDIT_ADVICE)
+    for path in revision.moved_submodules:
+        if _may_deploy(path, revision, older):
+            yield path, moved_submodule_verdict(path)
+    # Any source may decide what a generator writes, but no document does.
+    if not revision.changed or not all(path.endswith(word_list("ending of a document")) for path in revision.changed):
+        for path in _ignored_files(revision, older):
+            if not _is_private_input(path):
+                yield _not_judged(path, "git ignores it, so it can't be compared", f"commit it, or {AUDIT_ADVICE}")
+
+
+def notes_on_private_inputs(revision: Revision, older: Iterable[Side]) -> Iterator[str]:
+    """Yield a note for each variable or secret file that is read, but that git ignores."""
+    for path in filter(_is_private_input, _ignored_files(revision, older)):
+        yield f"git ignores {shown_path(path)}, so changes to it aren't detected"
+
+
+def _ignored_files(revision: Revision, older: Iterable[Side]) -> list[str]:
+    """Return the files that the older side had to read from today's disk, because git does not have them."""
+    drawn = {os.path.realpath(path) for side in older for draft in side.drafts.values() for path in draft.drawn_from}
+    # Leave out installed Terraform modules: their version identifies them.
+    return sorted(path for path in drawn if revision.lacks(path) and ".terraform" not in Path(path).parts)
+
+
+def _is_private_input(path: str) -> bool:
+    """Return whether the file holds variables or secrets. People keep such files out of git on purpose."""
+    return path.endswith(".tfvars") or holds_secrets(path)
+
+
+def mark_uncompared(report: Report) -> Report:
+    """Return the report in which no finding in a file without an older state counts as old, revealed or fixed."""
+    since = report.since
+    assert since is not None
+    reasons = {verdict.file: verdict.reason for verdict in since.files if not verdict.has_old_state}
+
+    def mark_not_judged(finding: ReportedFinding) -> ReportedFinding:
+        if finding.file not in reasons or finding.suppressed is None or finding.suppressed.by != "new-since":
+            return finding
+        return replace(finding, suppressed=Suppressed("new-since", f"not checked: {reasons[finding.file]}"))
+
+    revealed = tuple(finding for finding in since.revealed if finding.file not in reasons)
+    fixed = tuple(finding for finding in since.fixed if finding.file not in reasons)
+    findings = tuple(map(mark_not_judged, report.findings))
+    return replace(report, findings=findings, since=replace(since, revealed=revealed, fixed=fixed))
+
+
+def _may_deploy(path: str, revision: Revision, older: Iterable[Side]) -> bool:
+    """Return whether a missing path may hold deployment files: it is in a searched folder, or a part is unread."""
+    if purpose_of(revision.from_root(path)) in ("examples", "tests", "development"):
+        return False
+    inventories = [side.report.inventory for side in older if side.report.inventory]
+    is_searched = any(Path(path).is_relative_to(folder) for inventory in inventories for folder in inventory.searched)
+    return is_searched or any(inventory.of("unread") for inventory in inventories)
+
+
+def _not_judged(path: str, reason: str, advice: str) -> tuple[str, FileVerdict]:
+    """Return the path, and the verdict "not judged" for a file that has no older state."""
+    return path, FileVerdict(shown_path(path), "not-judged", reason, advice, has_old_state=False)

@@ -1,0 +1,146 @@
+"""The notes of the gate: how a change affects the way it is checked, and which notes are not new."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.configuration.search import Configuration
+from archlint.engine.findings.results import Report
+from archlint.engine.reporting.building import system_name_in
+from archlint.engine.request import Request
+from archlint.files.discovery import Source, shown_path
+from archlint.files.files import Files
+from archlint.files.old_manifests import old_manifests
+from archlint.files.revision import Revision
+from archlint.files.tree import DISK
+from archlint.manifest.loading import load
+from archlint.notes import Note
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.deciding.change import JudgedChange
+
+
+def gate_notes(
+    revision: Revision, sources: Sequence[Source], request: Request, report: Report, policy: Sequence[str]
+) -> Iterator[str]:
+    """Yield notes on a missing first commit, a changed configuration or technology, and manifests that are gone.
+
+    `policy` is the result of `changed_policy`.
+    """
+    if not revision.commit:
+        yield "there is no commit to compare with yet, so no finding counts as new"
+    if changed := [*policy, *_changed_files(revision, [request.baseline] if request.baseline else [])]:
+        names = ", ".join(shown_path(path) for path in changed)
+        yield f"{names} changed since {revision.name}, but the base version still decides what is suppressed"
+    yield from _changed_technologies(revision, request)
+    if request.stand_in is None:
+        for old in vanished_manifests(revision, sources, request, report):
+            yield f"{old.name} was checked at {revision.name} but is no longer checked"
+
+
+def changed_policy(since: Revision, sources: Sequence[Source], request: Request) -> list[str]:
+    """Return the paths of the configurations and rule files that differ. Their old versions check the change."""
+    changed: list[str] = []
+    if (older := request.configurations) is not None:
+        today = older.at(since.newer.with_untracked)
+        manifests = (source.name for source in sources if not source.is_other)
+        pairs = [(today.of_run(), older.of_run())]
+        pairs += ((today.of_manifest(name), older.of_manifest(name)) for name in manifests)
+        changed += (path for now, before in pairs for path in _changed_configuration_files(now, before))
+    rules = (path for path in request.rules if not _is_installed(path, since, request))
+    return list(dict.fromkeys((*changed, *_changed_files(since, rules))))
+
+
+def _changed_files(since: Revision, paths: Iterable[str]) -> list[str]:
+    return [path for path in paths if _content(path, since.newer.with_untracked) != _content(path, since)]
+
+
+def _is_installed(path: str, since: Revision, request: Request) -> bool:
+    """Return whether a plug-in ships the file, and no commit has it. Its environment may be inside the repository."""
+    files = request.configurations.of_run().files if request.configurations else ()
+    folders = tuple(os.path.join(os.path.dirname(file.path), "") for file in files if file.plugin)
+    return path.startswith(folders) and not since.is_file(path)
+
+
+def _changed_technologies(since: Revision, request: Request) -> Iterator[str]:
+    """Yield a note if a custom technology file has changed.
+
+    Both sides use today's figures, so no finding shows such a change.
+    """
+    files = [str(file) for folder in request.technologies for file in sorted(folder.glob("*.yaml"))]
+    own = (file for file in files if not _is_installed(file, since, request))
+    changed = [shown_path(file) for file in own if _content(file, DISK) != _content(file, since)]
+    if changed:
+        yield f"{', '.join(changed)} changed since {since.name}, and the comparison uses the new values"
+
+
+def vanished_manifests(
+    since: Revision, sources: Sequence[Source], request: Request, report: Report
+) -> Iterator[Source]:
+    """Yield the old manifests that are renamed, ignored by git or deleted, unless another now has their system."""
+    names = {source.name for source in sources} | request.others.replaced
+    described = report.scope.named or report.scope.systems
+    for old in old_manifests(since, request.places, request.exclude, (), below_places=True):
+        if old.name not in names and system_name_in(load(old.content, old.name).document.data) not in described:
+            yield old
+
+
+def _changed_configuration_files(now: Configuration, before: Configuration) -> Iterator[str]:
+    """Yield the paths of the configuration files whose settings differ, or that only one side has."""
+    settings = [{file.path: file.data for file in side.files} for side in (now, before)]
+    shipped = {file.path for side in (now, before) for file in side.files if file.plugin}
+    for path in dict.fromkeys((*settings[0], *settings[1])):
+        # A plug-in comes and goes with the line that extends it.
+        is_only_on_one_side = path in shipped and not all(path in side for side in settings)
+        if settings[0].get(path) != settings[1].get(path) and not is_only_on_one_side:
+            yield path
+
+
+def _content(path: str, files: Files) -> bytes | None:
+    """Return the content of a file with git's line ends, or None if it cannot be read."""
+    try:
+        # With `core.autocrlf`, the disk has other line ends than the commit.
+        return files.content(os.path.abspath(path)).replace(b"\r\n", b"\n")
+    except OSError:
+        return None
+
+
+def mark_older_notes(report: Report, change: JudgedChange) -> Report:
+    """Return the report with `since.older_notes` set to the notes that the older revision had too.
+
+    A note counts as the same even if its line, its count, its file or the name of its component has changed.
+    """
+    assert report.since is not None
+    before = change.before.report
+    older = (*before.note_records, *before.source_error_records)
+    old = set(map(_identity_in_file, older))
+    new = set(map(_identity_in_file, report.note_records))
+    # Only a note that has left its place can have moved. The same note on a second file is new.
+    vanished = [note for note in older if _identity_in_file(note) not in new]
+    pairs = map(change.matching.pair, report.scope.systems)
+    moved = {_identity(_renamed(note, pair.renamed)) for pair in pairs for note in vanished}
+    repeated = frozenset(
+        note for note in report.note_records if _identity_in_file(note) in old or _identity(note) in moved
+    )
+    return replace(report, since=replace(report.since, older_notes=repeated))
+
+
+def _identity(note: Note) -> Hashable:
+    """Return what a note is about, without its line and its counts."""
+    content = note.message if note.subjects is None else (note.kind, note.subjects)
+    # A line can move to another file. Any other note is about the file itself.
+    file = "" if note.is_on_whole_line else note.file
+    return content, file, bool(note.folded)
+
+
+def _identity_in_file(note: Note) -> Hashable:
+    return note.file, _identity(note)
+
+
+def _renamed(note: Note, rename: Callable[[str], str]) -> Note:
+    """Return a note of the older revision with today's component names in its path and subjects."""
+    subjects = None if note.subjects is None else tuple(map(rename, note.subjects))
+    return replace(note, file=rename(note.file), subjects=subjects)

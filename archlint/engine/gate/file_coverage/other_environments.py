@@ -1,0 +1,64 @@
+"""Finds changed files through which production starts to use a file or folder of another environment."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Iterable
+
+from archlint.engine.findings.results import FileVerdict
+from archlint.engine.gate.edits.lines import ChangedFile, without_comment
+from archlint.files.inventory import Contents
+from archlint.files.revision import Revision
+from archlint.importers.selection.environments import PRODUCTION, Label, read_path
+
+_PATH = re.compile(r"[\w.-]{0,200}[./][\w./-]{1,400}")
+_ADVICE = "confirm that production should use it"
+
+
+class OtherEnvironments:
+    """Finds new references from production to other environments. `old` and `new` are production's inventories."""
+
+    def __init__(self, revision: Revision, old: Contents, new: Contents) -> None:
+        self._revision = revision
+        self._is_production = new.is_production
+        self._newly_read = set(new.inputs) - set(old.inputs) if old.inputs else set()
+
+    def verdict(self, compared: FileVerdict, file: ChangedFile) -> FileVerdict | None:
+        """Return "not judged" if a written line newly points production to another environment's path; else None."""
+        if not self._is_production or not file.old:
+            return None
+        old_paths = set(_paths_in(file.old))
+        for line, old_lines in file.replaced.items():
+            replaced = _paths_in(file.old[number - 1] for number in old_lines)
+            for name in _paths_in([file.new[line - 1]]):
+                label = _other_environment(name)
+                if label is None or name in old_paths:
+                    continue
+                # A file may deploy several environments. This line is for production if it was, or if that reads it.
+                if any(_is_production_counterpart(name, other) for other in replaced) or self._is_newly_read(name):
+                    reason = f"line {line} now points production at {name}, which is for {label.kind}"
+                    return FileVerdict(compared.file, "not-judged", reason, _ADVICE)
+        return None
+
+    def _is_newly_read(self, name: str) -> bool:
+        """Return whether production reads a file at or below this path only in the newer revision."""
+        inner = posixpath.normpath(name).replace("../", "").strip("/")
+        return any(f"/{inner}/" in f"/{self._revision.from_root(path)}/" for path in self._newly_read)
+
+
+def _paths_in(lines: Iterable[str]) -> list[str]:
+    """Return the words in these lines that look like file paths, outside of comments."""
+    return [name for line in lines for name in _PATH.findall(without_comment(line))]
+
+
+def _other_environment(name: str) -> Label | None:
+    """Return the label of the environment that a path clearly names, or None if that is production or unclear."""
+    label = read_path(name).label
+    return label if label and label.is_usual and label.is_certain and label.kind != PRODUCTION else None
+
+
+def _is_production_counterpart(name: str, old_name: str) -> bool:
+    """Return whether the old path is the same as the new one, except that it names production."""
+    old = read_path(old_name)
+    return old.label is not None and old.label.kind == PRODUCTION and old.rest == read_path(name).rest

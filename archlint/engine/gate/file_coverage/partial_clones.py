@@ -1,0 +1,68 @@
+"""Accounts for a change in a sparse, partial clone, which is missing some deployment files."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Collection
+
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import FileVerdict, Report
+from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.reporting.causes import distinct_findings
+from archlint.files.discovery import is_manifest, shown_path
+from archlint.files.live_manifests import is_live
+from archlint.files.revision import Revision
+from archlint.importers.selection.purposes import purpose_of
+from archlint.knowledge.words import word_list
+from archlint.notes import Note
+from archlint.plugin import ERROR
+from archlint.records import replace
+
+_REASON = "this partial clone is missing some deployment files"
+_ADVICE = "add their folders with `git sparse-checkout add`"
+
+
+def account_for_partial_clone(report: Report, comparison: Compared, revision: Revision) -> Report:
+    """Return the report in which a changed file is "not judged" if the files that use it may be missing.
+
+    If the older side fails without these files, the change is not to blame: that stops nothing.
+    """
+    assert report.since is not None
+    if not any(map(_may_deploy, revision.not_fetched)):
+        return report
+    live = {source.name for source in comparison.before.sources if is_live(source)}
+    is_broken = _is_broken(comparison.before.report, live)
+    verdicts = {verdict.file: verdict for verdict in report.since.files}
+    for path in revision.changed:
+        name = shown_path(path)
+        if is_manifest(os.path.basename(path)):
+            is_in_doubt = is_broken and name in live
+        else:
+            is_placed = name in verdicts and verdicts[name].status != "unused" and not is_broken
+            is_in_doubt = not is_placed and _may_deploy(revision.from_root(path))
+        if is_in_doubt:
+            verdicts[name] = FileVerdict(name, "not-judged", _REASON, _ADVICE, has_old_state=False)
+    since = replace(report.since, files=tuple(verdicts[name] for name in sorted(verdicts)))
+    report = replace(report, since=since).with_notes([Note(f"{_REASON}; {_ADVICE}")])
+    return _without_failures(report, live) if is_broken else report
+
+
+def _may_deploy(path: str) -> bool:
+    is_for_others = purpose_of(path) in ("examples", "tests", "development")
+    return path.endswith(word_list("ending of a deployment file")) and not is_for_others
+
+
+def _is_broken(report: Report, live: Collection[str]) -> bool:
+    """Return whether the files give no system, or a live manifest names something that they do not have."""
+    has_errors = any(finding.code in MANIFEST_ERRORS and finding.file in live for finding in report.findings)
+    return has_errors or bool(report.summary.no_verdict or report.source_errors)
+
+
+def _without_failures(report: Report, live: Collection[str]) -> Report:
+    """Return the report without the errors and gaps that `_is_broken` looks for."""
+    findings = tuple(
+        finding for finding in report.findings if finding.code not in MANIFEST_ERRORS or finding.file not in live
+    )
+    errors = sum(finding.severity == ERROR for finding in distinct_findings(findings))
+    summary = replace(report.summary, no_verdict="", error=errors)
+    return replace(report, findings=findings, summary=summary, gaps=(), source_error_records=())

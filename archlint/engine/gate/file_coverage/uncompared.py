@@ -1,0 +1,102 @@
+"""Names what was not compared, with plain manifests too: a first commit, an absent submodule, and unread files."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.results import FileVerdict, Report
+from archlint.engine.findings.scope import includes_folder
+from archlint.engine.gate.file_coverage.unread_files import unread_files
+from archlint.engine.gate.loading.older_errors import repaired_manifests
+from archlint.engine.gate.loading.sides import system_of
+from archlint.engine.request import Request
+from archlint.files.discovery import shown_path
+from archlint.files.gitignore import TrackedExclusion
+from archlint.files.revision import Revision
+from archlint.plugin import WARNING
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.deciding.change import Compared
+    from archlint.files.discovery import Source
+
+AUDIT_ADVICE = "run `archlint check` without `--new-since`"
+
+
+def add_uncompared(report: Report, revision: Revision, request: Request) -> Report:
+    """Return the report with "not judged" for the risky files of a first commit, or for each moved submodule."""
+    assert report.since is not None
+    verdicts = tuple(_moved_submodules(revision, request) if revision.commit else _first_files(report))
+    if not verdicts:
+        return report
+    return replace(report, since=replace(report.since, files=verdicts, is_same=False))
+
+
+def add_unread_files(report: Report, compared: Compared, manifests: Sequence[Source], request: Request) -> Report:
+    """Return the report with "not judged" for each changed file of production that has no verdict yet."""
+    assert report.since is not None
+    known = {verdict.file for verdict in report.since.files}
+    verdicts = (*_unread_verdicts(compared, manifests, request, known), *_without_older_system(compared))
+    added = tuple(verdict for verdict in verdicts if verdict.file not in known)
+    return replace(report, since=replace(report.since, files=(*report.since.files, *added))) if added else report
+
+
+def add_unfollowed_loads(report: Report, verdicts: Sequence[FileVerdict]) -> Report:
+    """Return the report with these verdicts, in place of any that call the same files compared."""
+    assert report.since is not None
+    added = {verdict.file: verdict for verdict in verdicts}
+    kept = (verdict for verdict in report.since.files if verdict.file not in added or verdict.status == "not-judged")
+    return replace(report, since=replace(report.since, files=(*kept, *added.values())))
+
+
+def _unread_verdicts(
+    compared: Compared, manifests: Sequence[Source], request: Request, known: Container[str]
+) -> Iterator[FileVerdict]:
+    """Yield a verdict for each unread file that is not `known` to have one."""
+    assert request.revision is not None
+    searched = (*compared.before.inventory.searched, *compared.after.inventory.searched)
+    files = unread_files(request.revision, manifests, request, searched, _formerly_live(compared))
+    if unread := {path: owners for path, owners in files if shown_path(path) not in known}:
+        from archlint.engine.gate.file_coverage.unread_advice import unread_verdicts
+
+        yield from unread_verdicts(unread, compared.after, request)
+
+
+def _formerly_live(compared: Compared) -> set[str]:
+    """Return the current file names of the manifests that were live in the base commit."""
+    drafts = compared.before.drafts
+    systems = set(map(system_of, drafts.values()))
+    sites = compared.after.report.scope.sites
+    return {*drafts, *(site.manifest for system, site in sites.items() if system in systems)}
+
+
+def _without_older_system(compared: Compared) -> Iterator[FileVerdict]:
+    """Yield a verdict for each repaired manifest whose older state could not be corrected, and so gave no system."""
+    scope = compared.before.report.scope
+    valid = {site.manifest for system, site in scope.sites.items() if system in scope.systems}
+    for name in repaired_manifests(compared.before, compared.after):
+        if name not in valid:
+            yield FileVerdict(name, "not-judged", "the base version has errors", AUDIT_ADVICE)
+
+
+def moved_submodule_verdict(path: str) -> FileVerdict:
+    reason = "the submodule points to a different commit and isn't checked out"
+    return FileVerdict(shown_path(path), "not-judged", reason, "run `git submodule update --init`", False)
+
+
+def _first_files(report: Report) -> Iterator[FileVerdict]:
+    """Yield a verdict for each file whose warnings or errors pass only because there is no older state."""
+    passed = (finding for finding in report.findings if finding.suppressed and finding.suppressed.by == "new-since")
+    for file in sorted({finding.file for finding in passed if finding.severity >= WARNING}):
+        yield FileVerdict(
+            file, "not-judged", "it has findings but no base version to compare with", AUDIT_ADVICE, has_old_state=False
+        )
+
+
+def _moved_submodules(revision: Revision, request: Request) -> Iterator[FileVerdict]:
+    """Yield a verdict for each absent submodule with another commit, where the run would look for manifests."""
+    exclusion = TrackedExclusion(request.exclude)
+    for path in revision.moved_submodules:
+        if includes_folder(request.places, path) and not exclusion.leaves_out_path_or_parent(path):
+            yield moved_submodule_verdict(path)

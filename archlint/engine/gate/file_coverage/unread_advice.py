@@ -1,0 +1,65 @@
+"""Explains why a changed file was not read, and how to check it or skip it permanently."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.results import FileVerdict
+from archlint.engine.gate.file_coverage.exclude_advice import exclude_advice
+from archlint.files.discovery import is_manifest, shown_path
+from archlint.files.live_manifests import has_from_none, is_live
+from archlint.files.paths import relative_path
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.request import Request
+    from archlint.files.discovery import Source
+
+
+def unread_verdicts(unread: Mapping[str, Sequence[Source]], after: Side, request: Request) -> Iterator[FileVerdict]:
+    """Yield a verdict for each unread file. `unread` maps its path to the manifests that should cover it."""
+    manifests = {owner for owners in unread.values() for owner in owners}
+    live = set(filter(is_live, manifests))
+    detached = set(filter(has_from_none, manifests))
+    to_exclude = [path for path, owners in unread.items() if not owners or live.intersection(owners)]
+    how_to_exclude = exclude_advice(to_exclude, _inputs(after), request) if to_exclude else {}
+    for path, owners in unread.items():
+        if path in how_to_exclude:
+            reason, how_to_read = _why_not_named(path, [owner for owner in owners if owner in live], request)
+            advice = f"{how_to_read}. {how_to_exclude[path]}"
+        elif plain := [owner for owner in owners if owner not in detached]:
+            reason = "the manifest has no `from`, so deployment files aren't read"
+            names = " and ".join(owner.name for owner in plain)
+            advice = f"{_how_to_read(path, plain[0])}. To check only the manifest, write `from: none` in {names}"
+        else:
+            reason = "this change stops reading deployment files"
+            advice = "review it manually. Later runs will skip it"
+        yield FileVerdict(shown_path(path), "not-judged", reason, advice)
+
+
+def _inputs(side: Side) -> set[str]:
+    """Return the real paths of the manifests and deployment files that a side reads."""
+    paths = {source.name for source in side.sources} | set(side.inventory.inputs)
+    for draft in side.drafts.values():
+        paths.update(draft.drawn_from)
+    return set(map(os.path.realpath, paths))
+
+
+def _why_not_named(path: str, live: Sequence[Source], request: Request) -> tuple[str, str]:
+    """Return why `--from` or the `live` manifests miss a file, and how to have it read."""
+    if is_manifest(os.path.basename(path)):
+        return "`--from` ignores manifests", "run without `--from`, and set `from: auto` in the manifest"
+    if request.stand_in is not None:
+        return "`--from` doesn't include it", "to include it, use `--from auto`"
+    if not live:
+        return "no manifest includes it", "to include it, add `--from auto`"
+    return "`from` doesn't include it", _how_to_read(path, live[0])
+
+
+def _how_to_read(path: str, manifest: Source) -> str:
+    home = os.path.realpath(os.path.dirname(manifest.name))
+    shared = os.path.commonpath([home, os.path.dirname(path)])
+    line = "from: auto" if shared == home else f"from: {{auto: {relative_path(shared, home)}}}"
+    return f"to include it, write `{line}` in {manifest.name}"

@@ -1,0 +1,128 @@
+"""Names the changed files that the set-up of a run leaves out: deployment files, or with `--from`, manifests.
+
+It opens only the changed files, and drafts nothing.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Container, Iterable, Iterator, Sequence
+from functools import cache
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.scope import includes_folder
+from archlint.files.discovery import is_discovered, is_manifest
+from archlint.files.gitignore import TrackedExclusion
+from archlint.files.live_manifests import has_from_none
+
+if TYPE_CHECKING:
+    from archlint.engine.request import Request
+    from archlint.files.discovery import Source
+    from archlint.files.revision import Revision
+
+_PROSE = (".md", ".rst", ".adoc", ".txt")
+_COMMENT_LINE = re.compile(r"\s*(?:#(?!@)|//|$)")
+_IMAGE_TAGS = (
+    re.compile(r"""(?i)(image\w{0,30}"? ?[:=] ?["']?[^\s"']{1,300}?)(?::[\w.-]++)?(?:@sha256:\w++)?(?=["',} ]|$)"""),
+    re.compile(r"""(?i)\b((?:\w{0,40}image_?(?:tag|version)|tag|newTag|digest|appVersion)"? ?[:=])[^,}]*+"""),
+)
+"""Each matches the version of an image, with its key. Its group is that text without the version."""
+_CHART_VERSION = "version:"
+
+
+def unread_files(
+    revision: Revision,
+    manifests: Sequence[Source],
+    request: Request,
+    searched: Sequence[str] = (),
+    formerly_live: Container[str] = (),
+) -> Iterator[tuple[str, list[Source]]]:
+    """Yield each changed production file outside the `searched` folders, with the manifests that should cover it.
+
+    The caller leaves out those that a named source has read. `manifests` are those of the run. `from: none` doesn't
+    count yet in the `formerly_live` ones, because that edit is treated like removing `from`.
+    """
+
+    @cache
+    def opts_out(manifest: Source) -> bool:
+        return manifest.name not in formerly_live and has_from_none(manifest)
+
+    exclusion = TrackedExclusion(request.exclude)
+    folders = [place if os.path.isdir(place) else os.path.dirname(place) or os.curdir for place in request.places]
+    for path in revision.changed if revision.commit else ():
+        if path.endswith(_PROSE) or exclusion.leaves_out_path_or_parent(path):
+            continue
+        folder = os.path.dirname(path)
+        is_in_run = includes_folder(folders, folder)
+        if is_manifest(os.path.basename(path)):
+            is_above_run = any(includes_folder([folder], place) for place in folders)
+            if request.stand_in and (is_in_run or is_above_run) and _is_edited_manifest(path, revision):
+                yield path, []
+        elif is_in_run and not includes_folder(searched, folder) and _changes_production(path, revision, request):
+            owners = _owners(folder, manifests)
+            remaining = [owner for owner in owners if not opts_out(owner)]
+            if remaining or not owners:
+                yield path, remaining
+
+
+def _owners(folder: str, manifests: Sequence[Source]) -> list[Source]:
+    """Return the manifests that a folder's deployment files may belong to, nearest first.
+
+    These are the closest ones at or above the folder, and any that share more of its path, as `pay/docs` does with
+    `pay/k8s`.
+    """
+    homes = {source: os.path.realpath(os.path.dirname(source.name)) for source in manifests if not source.is_other}
+    shared = {source: len(os.path.commonpath([home, folder])) for source, home in homes.items()}
+    above = [source for source, home in homes.items() if shared[source] == len(home)]
+    depth_above = max((shared[source] for source in above), default=0)
+    most_shared = max(shared.values(), default=0)
+    owners = [source for source in homes if shared[source] == most_shared > depth_above]
+    owners.sort(key=lambda source: len(homes[source]))
+    return owners + [source for source in above if shared[source] == depth_above]
+
+
+def _is_edited_manifest(path: str, revision: Revision) -> bool:
+    """Return whether a search would find the manifest, and the change edits more than its comments."""
+    from archlint.engine.gate.edits.comments import changes_only_comments
+
+    return is_discovered(revision.from_root(path)) and not changes_only_comments(path, revision)
+
+
+def _changes_production(path: str, revision: Revision, request: Request) -> bool:
+    """Return whether the file seems to deploy production, and the change is more than a new image or a comment."""
+    from archlint.importers.selection.forms import forms_by_name
+
+    name = revision.from_root(path)
+    if not (forms := forms_by_name(name)):
+        return False
+    from archlint.engine.gate.edits.lines import ChangedFile
+
+    file = ChangedFile(path, revision)
+    texts = "\n".join(file.old), "\n".join(file.new)
+    if not any(form.has_own_file(name, text) for form in forms for text in texts):
+        return False
+    return _settings_in(file.old, name) != _settings_in(file.new, name) and _is_of_production(path, revision, request)
+
+
+def _settings_in(lines: Iterable[str], name: str) -> list[str]:
+    """Return the lines without comments, alignment, and the versions that each release changes."""
+    settings = []
+    for line in lines:
+        if not _COMMENT_LINE.match(line) and not (name.endswith("Chart.yaml") and line.startswith(_CHART_VERSION)):
+            setting = re.sub(r"(?<=\S)\s+", " ", line.partition(" # ")[0]).rstrip()
+            for tag in _IMAGE_TAGS:
+                setting = tag.sub(r"\1", setting)
+            settings.append(setting)
+    return settings
+
+
+def _is_of_production(path: str, revision: Revision, request: Request) -> bool:
+    """Return False if the path or `roles` show tests, examples, another environment, or secrets."""
+    from archlint.engine.gate.file_coverage.unused_files import UnusedFiles, holds_secrets
+    from archlint.engine.live.choice import configured_choice
+    from archlint.files.inventory import Contents
+
+    roles = configured_choice(request.configurations.of_run()).roles if request.configurations else ()
+    unused = UnusedFiles(revision, Contents(), Contents(), roles, is_chosen=False)
+    return not holds_secrets(path) and unused.by_name(path) is None

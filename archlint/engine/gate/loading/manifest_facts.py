@@ -1,0 +1,209 @@
+"""Carries parts of a live manifest to the other revision.
+
+The old files are checked with a first live manifest or a new `from`. The new files are checked once more with the
+demands that the change removes.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Collection, Container, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
+
+from archlint.engine.gate.loading.rewriting import data_of, with_data
+from archlint.engine.gate.loading.versions import Data, mappings_in, targets_of_link
+from archlint.engine.reporting.building import system_name_in
+from archlint.files.discovery import Source
+from archlint.files.live_manifests import is_live
+from archlint.files.paths import with_slashes
+from archlint.manifest.layers import DEPLOYED, FROM, MISREAD
+from archlint.manifest.manifest import reads_files
+from archlint.manifest.models import EDGE_KEYS
+from archlint.manifest.routes import item_name
+from archlint.system.build import COMPONENT_SECTIONS
+
+if TYPE_CHECKING:
+    from archlint.files.tree import Tree
+
+_DEMANDS = frozenset({"load", "peak", "average", "capacity", "connections", "slo", "tier", "requires"})
+"""The fields on what a system must serve and promise, and the figures that this is compared with."""
+_NON_FACT_KEYS = frozenset({"waivers", MISREAD, DEPLOYED, FROM})
+
+DraftedLink = tuple[str, str, str]
+"""The system, the source and the target of a call, publish or the like that deployment files show."""
+
+
+class ManifestChanges:
+    """The changed manifests of which the old or the new version is live."""
+
+    def __init__(self, old: Sequence[Source], new: Sequence[Source]) -> None:
+        self._old = old
+        self._new = new
+        has_live = any(map(is_live, (*old, *new)))  # else no manifest must be parsed
+        before = _data_by_file(old) if has_live else {}
+        after = _data_by_file(new) if has_live else {}
+        pairs = [(former_file(name, before, after), name) for name in after]
+        paired = {old for old, _ in pairs}
+        self._dropped = {name: data for name, data in before.items() if name not in paired and reads_files(data)}
+        self._pairs = [
+            (old, before.get(old, {}), new, after[new])
+            for old, new in pairs
+            if before.get(old) != after[new] and (reads_files(after[new]) or reads_files(before.get(old)))
+        ]
+
+    def old_with_new_facts(
+        self, tree: Tree, absent: Container[str] = (), new_links: Collection[DraftedLink] = ()
+    ) -> list[Source] | None:
+        """Return the old manifests with the live manifests and `from` fields that the change adds, or None.
+
+        `absent` are components that the old files do not deploy, and `new_links` are links that they do not have.
+        """
+        changed: dict[str, Data] = {}
+        for old_name, old, name, new in self._pairs:
+            if not reads_files(new):
+                continue
+            # Only a first manifest is carried over. An existing one just gets the new `from`.
+            with_facts = dict(old) if old else _without_new_links(_without_components(new, absent), new_links)
+            with_facts[FROM] = (
+                _choose_from_field(new, old, old_name, tree)
+                if reads_files(old)
+                else _reachable_from_field(new, name, tree)
+            )
+            if with_facts != old:
+                changed[old_name or name] = with_facts
+        return with_data(self._old, changed)
+
+    def new_with_old_demands(self, tree: Tree) -> list[Source] | None:
+        """Return the new manifests with the demands that the change removes put back, or None if it removes none."""
+        changed = {name: data for name, data in self._dropped.items() if not tree.has(name)}
+        for _, old, name, new in self._pairs:
+            if reads_files(old):
+                restored = _merge_missing(_restore_silencing_keys(new, old), old, _DEMANDS)
+                restored[FROM] = _choose_from_field(old, new, name, tree)
+                if restored != new:
+                    changed[name] = restored
+        return with_data(self._new, changed)
+
+
+def _data_by_file(sources: Sequence[Source]) -> dict[str, Data]:
+    """Return the parsed content of each manifest, by file name."""
+    return {source.name: data_of(source) for source in sources}
+
+
+def former_file(name: str, before: Mapping[str, Data], after: Mapping[str, Data]) -> str:
+    """Return the old file name of a manifest, or "" if it is new.
+
+    That is the file of the same system, or else of the same name, or else the only removed file if it is in the same
+    folder.
+    """
+    same_system = [file for file in before if system_name_in(before[file]) == system_name_in(after[name])]
+    if same_system:
+        return name if name in same_system else same_system[0]
+    if name in before:
+        return name
+    removed = list(before.keys() - after.keys())
+    added = after.keys() - before.keys()
+    is_renamed = len(removed) == len(added) == 1 and os.path.dirname(removed[0]) == os.path.dirname(name)
+    return removed[0] if is_renamed else ""
+
+
+def _merge_missing(data: Any, other: Any, only: Container[str] | None, path: tuple[str, ...] = ()) -> Any:
+    """Return `data` plus what only `other` states: everything, or with `only` just these fields and all flows."""
+    if isinstance(data, list) and isinstance(other, list) and all(map(item_name, (*data, *other))):
+        names = list(map(item_name, data))
+        others = {item_name(item): item for item in other}
+        extra_items = [] if only else [item for name, item in others.items() if name not in names]
+        return [*(_merge_missing(item, others.get(item_name(item)), only, path) for item in data), *extra_items]
+    if not isinstance(data, dict) or not isinstance(other, dict):
+        return data
+    joined = dict(data)
+    for key, value in other.items():
+        only_below = None if only is None or key in only or (path == ("flows",) and key not in data) else only
+        if key in _NON_FACT_KEYS and (len(path) == 0 or (len(path) == 2 and path[0] in COMPONENT_SECTIONS)):
+            continue
+        if key in data:
+            joined[key] = _merge_missing(data[key], value, only_below, (*path, key))
+        elif path == ("flows",) and key in renamed_flows(data, other).values():
+            continue
+        elif only_below is None:
+            joined[key] = value
+        elif isinstance(value, dict) and (inner := _merge_missing({}, value, only_below, (*path, key))):
+            joined[key] = inner
+    return joined
+
+
+def renamed_flows(old: Data, new: Data) -> dict[str, str]:
+    """Return the new name of each removed flow for which a flow with the same entry was added."""
+    entries = {str(flow.get("entry")): name for name, flow in mappings_in(new) if name not in old}
+    removed = ((name, str(flow.get("entry"))) for name, flow in mappings_in(old) if name not in new)
+    return {name: entries[entry] for name, entry in removed if entry in entries}
+
+
+def _without_components(data: Data, components: Container[str]) -> Data:
+    remaining = dict(data)
+    for section in data.keys() & COMPONENT_SECTIONS:
+        remaining[section] = {name: fields for name, fields in mappings_in(data[section]) if name not in components}
+    return remaining
+
+
+def _without_new_links(data: Data, links: Collection[DraftedLink]) -> Data:
+    """Return the manifest without these links. Declaring a call that the files gain doesn't make that call old."""
+    remaining = dict(data)
+    for system, source, target in links:
+        if system != system_name_in(data):
+            continue
+        for section in data.keys() & COMPONENT_SECTIONS:
+            if fields := dict(mappings_in(remaining[section])).get(source):
+                remaining[section] = remaining[section] | {source: _without_links(fields, target)}
+    return remaining
+
+
+def _without_links(value: Any, target: str) -> Any:
+    """Return the tree without its calls, publishes and the like to this target."""
+    if not isinstance(value, dict):
+        return value
+    remaining = {}
+    for key, inner in value.items():
+        if key not in EDGE_KEYS or not isinstance(inner, list):
+            remaining[key] = _without_links(inner, target)
+        elif items := [item for item in inner if target not in targets_of_link(item)]:
+            remaining[key] = items
+    return remaining
+
+
+def _restore_silencing_keys(new: Data, old: Data) -> Data:
+    """Return the new manifest with `misread` and `deployed: none` as they were in the old one."""
+    before = {name: fields for section in COMPONENT_SECTIONS for name, fields in mappings_in(old.get(section))}
+
+    def restore(name: str, fields: Data) -> Data:
+        """Return one component's fields with the old values of `misread` and `deployed: none`."""
+        silenced = [MISREAD] if MISREAD in fields else []
+        if fields.get(DEPLOYED) == "none":
+            silenced = [MISREAD, DEPLOYED]
+        other_fields = {key: value for key, value in fields.items() if key not in silenced}
+        return other_fields | {key: value for key, value in before.get(name, {}).items() if key in silenced}
+
+    restored = dict(new)
+    for section in new.keys() & COMPONENT_SECTIONS:
+        restored[section] = {name: restore(name, fields) for name, fields in mappings_in(new[section])}
+    return restored
+
+
+def _choose_from_field(preferred: Data, data: Data, name: str, tree: Tree) -> Any:
+    """Return the `from` of the `preferred` manifest if the tree has all its paths, else that of `data`."""
+    reachable = _reachable_from_field(preferred, name, tree)
+    return reachable if reachable == preferred[FROM] or not reads_files(data) else data[FROM]
+
+
+def _reachable_from_field(data: Data, name: str, tree: Tree) -> Any:
+    """Return the manifest's `from` without the paths that the tree does not have; unchanged if no source remains."""
+    if not isinstance(data[FROM], dict):
+        return data[FROM]
+    folder = os.path.dirname(name)
+    reachable: Data = {}
+    for key, paths in data[FROM].items():
+        listed = paths if isinstance(paths, list) else [paths]
+        existing = [path for path in listed if key == "env" or tree.has(os.path.join(folder, with_slashes(str(path))))]
+        if existing:
+            reachable[key] = paths if existing == listed else existing
+    return reachable if reachable.keys() - {"env", "values", "var_files"} or reachable == data[FROM] else data[FROM]

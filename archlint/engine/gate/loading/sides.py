@@ -1,0 +1,162 @@
+"""One checked revision: its report, its manifests and its drafts."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Mapping, Sequence
+from functools import cache, cached_property
+from typing import TYPE_CHECKING
+
+from archlint.engine.gate.loading.manifest_facts import DraftedLink, former_file
+from archlint.engine.gate.loading.versions import Version
+from archlint.engine.linting import load_catalogue
+from archlint.engine.reporting.building import system_name_in
+from archlint.engine.trials import link_alone, link_files
+from archlint.files.discovery import shown_path
+from archlint.files.inventory import Contents
+from archlint.manifest.loading import load_document
+from archlint.manifest.text.reader import Document, read
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.analysis.analyses import Analyses
+    from archlint.engine.findings.results import Report
+    from archlint.engine.live.joining import Joined
+    from archlint.engine.request import Request
+    from archlint.files.discovery import Source
+    from archlint.system.elements import System
+
+
+class Side:
+    """One checked revision. `written` are its manifests as their files have them; `sources` may have added facts.
+
+    `analyses` has the linked systems of the run, if it has kept them. Otherwise they are linked again on first use.
+    """
+
+    def __init__(
+        self,
+        report: Report,
+        sources: Sequence[Source],
+        drafts: Mapping[str, Joined],
+        request: Request,
+        analyses: Analyses | None = None,
+    ) -> None:
+        self.report = report
+        self.sources = sources
+        self.drafts = drafts
+        self.request = request
+        self.written = sources
+        self._analyses = analyses
+        systems = analyses.systems.values() if analyses else ()
+        # With `--set`, they are not what the manifests state.
+        self._linked = {system.document.name: system for system in systems if not request.is_what_if}
+        self._version_of = cache(self._read_version)
+
+    @cached_property
+    def versions(self) -> dict[str, Version]:
+        """Return each system's version, by name. Manifests are parsed only now: results may be cached."""
+        return self._by_name(self.sources)
+
+    @cached_property
+    def analyses(self) -> Analyses:
+        """Return the analyses of at least those systems that the change can affect."""
+        if self._analyses is not None:
+            return self._analyses
+        others = self.request.others
+        near = others.joined | others.touched | self.drafts.keys()
+        # The change may have moved a manifest of the older side.
+        changed = set(map(shown_path, self.request.revision.changed if self.request.revision else ()))
+        sources = (source for source in self.sources if not near or source.name in near or source.name in changed)
+        files = [load_document(self._version_of(source).document) for source in sources]
+        return link_files(files, self.request, load_catalogue(self.request)).analyses
+
+    def versions_unlike(self, other: Side, left_out: Container[str] = ()) -> dict[str, Version]:
+        """Return the versions of the own manifests that have a draft, or that the other side has not like this."""
+        same = set(other.sources)
+        own = (source for source in self.sources if not source.is_other and source.name not in left_out)
+        versions = self._by_name([source for source in own if source not in same or source.name in self.drafts])
+        versions.pop("", None)  # it does not parse
+        return versions
+
+    def has_systems_of(self, after: Side) -> bool:
+        """Return whether this side has each manifest of the newer side, with the same text and the same draft."""
+        drafts = {name: draft.document.data for name, draft in self.drafts.items()}
+        has_same_drafts = all(drafts.get(name) == draft.document.data for name, draft in after.drafts.items())
+        return has_same_drafts and set(after.written) <= set(self.written)
+
+    def outside_of(self, after: Side) -> set[str]:
+        """Return the manifests that still exist, and that the newer side has not read. It reads only its own paths."""
+        sites = self.report.scope.sites
+        read = {source.name for source in after.sources}
+        read |= {site.manifest for system, site in sites.items() if system in after.report.scope.sites}
+        return {
+            source.name for source in self.sources if source.name not in read and after.request.tree.has(source.name)
+        }
+
+    def _by_name(self, sources: Sequence[Source]) -> dict[str, Version]:
+        versions: dict[str, Version] = {}
+        for version in map(self._version_of, sources):
+            versions.setdefault(version.name, version)
+        return versions
+
+    def _read_version(self, source: Source) -> Version:
+        draft = self.drafts.get(source.name)
+        linked = draft or self._linked.get(source.name)
+        document = linked.document if linked else read(source.content, source.name)
+        file = self._written_by_name.get(source.name)
+        if file is not None and file != source:
+            document = replace(read(file.content, file.name), data=document.data, layers=document.layers)
+        return Version(document, draft, file is not None and not self.report.drafted, self._link)
+
+    @cached_property
+    def _written_by_name(self) -> dict[str, Source]:
+        return {source.name: source for source in self.written}
+
+    def _link(self, document: Document) -> System | None:
+        if document.name in self._linked:
+            return self._linked[document.name]
+        linked = link_alone(document, load_catalogue(self.request), self.request.today)
+        return next(iter(linked.workspace.systems.values()), None)
+
+    @property
+    def inventory(self) -> Contents:
+        """Return what the search for deployment files saw. It is empty if there was no search."""
+        return self.report.inventory or Contents()
+
+    @property
+    def orphans(self) -> set[str]:
+        """Return the names of the components of live manifests that no file deploys."""
+        names: set[str] = set()
+        for draft in self.drafts.values():
+            if layers := draft.document.layers:
+                names.update(str(orphan.path[1]) for orphan in layers.orphans)
+        return names
+
+    @property
+    def drafted_links(self) -> set[DraftedLink]:
+        """Return the calls, publishes and consumers that the deployment files show."""
+        return {
+            (system.name, link.owner.name, link.name)
+            for system in self.analyses.systems.values()
+            if (layers := system.document.layers)
+            for link in (*system.sends, *system.consumes)
+            if link.path in layers.drafted
+        }
+
+    def draft_of(self, system: str) -> Joined | None:
+        """Return the draft of the system with this name, or None."""
+        return next((draft for draft in self.drafts.values() if system_of(draft) == system), None)
+
+    def new_system_names(self, after: Side) -> dict[str, str]:
+        """Return the name that each drafted system of this side has on the newer side."""
+        old = {name: draft.document.data or {} for name, draft in self.drafts.items()}
+        new = {name: draft.document.data or {} for name, draft in after.drafts.items()}
+        names: dict[str, str] = {}
+        for name, draft in after.drafts.items():
+            if old_draft := self.drafts.get(former_file(name, old, new)):
+                names[system_of(old_draft)] = system_of(draft)
+        return names
+
+
+def system_of(draft: Joined) -> str:
+    """Return the name of the draft's system, or "" if it has none."""
+    return system_name_in(draft.document.data) or ""

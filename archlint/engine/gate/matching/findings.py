@@ -1,0 +1,245 @@
+"""Matches each finding of the newer revision with the same finding of the older one, across moves and renames."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Sequence
+from functools import cache, cached_property, partial
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import replace_names, route_steps
+from archlint.engine.findings.priority import can_spread, has_known_harm
+from archlint.engine.findings.results import ReportedFinding
+from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.matching.pairing import Pairing
+from archlint.engine.gate.matching.risks import (
+    Risk,
+    has_less_exposure,
+    is_same_outage,
+    is_same_risk_of_host,
+    is_worse_for_gate,
+    may_be_of_host,
+    risk_of,
+    without_name_of_domain,
+)
+from archlint.engine.gate.matching.systems import Pair
+from archlint.plugin import WARNING, Trait
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.analysis.analyses import Analyses
+    from archlint.engine.gate.matching.spreads import Spreads
+    from archlint.engine.gate.matching.takeovers import Place
+    from archlint.engine.gate.spread.newly_affected import Affected
+
+_Risks = list[tuple[Risk, ReportedFinding]]
+_IDENTITIES: tuple[Callable[[Risk], Hashable], ...] = (
+    lambda risk: risk,
+    # The field is only where a finding stands: `replicas` becomes `replicas.min`.
+    lambda risk: (risk.system, risk.rule, risk.thing, risk.key),
+    # A zone or host gets another name, or a component moves from one to another.
+    without_name_of_domain,
+)
+_PREFERENCES: tuple[Callable[[ReportedFinding, ReportedFinding], bool], ...] = (
+    lambda finding, before: finding.evidence == before.evidence and not is_worse_for_gate(finding, before),
+    lambda finding, before: not is_worse_for_gate(finding, before),
+    lambda finding, before: True,
+)
+"""Among several findings of one risk, match first those with the same figures, and last those that got worse."""
+
+
+class Matching:
+    """The matches between the findings of two revisions. Suppressed and subsumed findings are matched too.
+
+    `old` has the old finding by the fingerprint of the new one. `gone` are the old findings without a match.
+    """
+
+    def __init__(self, before: Side, after: Side, pairing: Pairing | None = None) -> None:
+        self._before = before
+        self._after = after
+        self.pairing = pairing or Pairing(before, after)
+        self._pair_between = cache(partial(Pair, self.pairing))
+        self.old: dict[str, ReportedFinding] = {}
+        older = before.report.with_subsumed
+        old_risks = [(risk_of(finding, self.pair_of(finding)), finding) for finding in older]
+        self._unmatched = {id(finding): (risk, finding) for risk, finding in old_risks}
+        self._moved: set[int] = set()
+        self._predecessors: dict[str, list[ReportedFinding]] = {}
+        newer = [(risk_of(finding), finding) for finding in after.report.with_subsumed]
+        for identity in _IDENTITIES:
+            self._match(newer, identity)
+        if self.pairing.has_renames:
+            self._match(newer, self._without_changed_names)
+        self._match_hosts([finding for _, finding in newer])
+        if old_risks and newer and self.pairing.may_move_work:
+            self._match_moved_work(old_risks, newer)
+        self._match_split_sends(old_risks, newer)
+        self.gone = [finding for finding in before.report.findings if self.is_gone(finding)]
+
+    def _match(self, newer: _Risks, identity: Callable[[Risk], Hashable]) -> None:
+        """Match the unmatched findings of both sides that have the same `identity`, one to one."""
+        candidates: dict[Hashable, list[ReportedFinding]] = {}
+        for risk, before in self._unmatched.values():
+            candidates.setdefault(identity(risk), []).append(before)
+        for fits in _PREFERENCES:
+            for risk, finding in newer:
+                if finding.fingerprint in self.old:
+                    continue
+                free = (before for before in candidates.get(identity(risk), ()) if id(before) in self._unmatched)
+                if match := next((before for before in free if fits(finding, before)), None):
+                    self.old[finding.fingerprint] = match
+                    del self._unmatched[id(match)]
+
+    def _without_changed_names(self, risk: Risk) -> Risk:
+        return replace(risk, key=self.pairing.without_changed_names(risk.key), field=())
+
+    def _match_hosts(self, newer: list[ReportedFinding]) -> None:
+        """Match the unmatched findings on a host or provider that are one risk under another code or component."""
+        for risk, before in list(self._unmatched.values()):
+            if not may_be_of_host(before):
+                continue
+            free = (
+                finding for finding in newer if finding.system == risk.system and finding.fingerprint not in self.old
+            )
+            pair = self.pair(risk.system)
+            for finding in free:
+                if is_same_outage(finding, before, pair) or is_same_risk_of_host(finding, before, pair):
+                    self.old[finding.fingerprint] = before
+                    del self._unmatched[id(before)]
+                    break
+
+    def _match_moved_work(self, older: _Risks, newer: _Risks) -> None:
+        """Give the findings of a moved link or a replaced component to what takes its place. A merge gets several."""
+        from archlint.engine.gate.matching.takeovers import Takeovers
+
+        takeovers = Takeovers(self.pairing)
+        masks = dict.fromkeys(takeovers.names, "*")
+
+        def identity(risk: Risk, place: Place) -> Hashable:
+            return place, risk.rule, replace_names(self._without_changed_names(risk).key, masks)
+
+        by_identity: dict[Hashable, list[ReportedFinding]] = {}
+        for risk, finding in newer:
+            by_identity.setdefault(identity(risk, (risk.system, risk.thing)), []).append(finding)
+        inherited: dict[str, tuple[ReportedFinding, list[ReportedFinding]]] = {}
+        for risk, before in older:
+            place = takeovers.successor_of(risk.system, risk.thing)
+            findings = by_identity.get(identity(risk, place), []) if place else []
+            if not findings and self.is_gone(before):
+                # A risk goes with a part of the work only if it stays one risk.
+                places = takeovers.heirs_of(risk.system, risk.thing)
+                findings = [finding for place in places for finding in by_identity.get(identity(risk, place), ())]
+                findings = findings if len(findings) == 1 else []
+            for finding in findings:
+                inherited.setdefault(finding.fingerprint, (finding, []))[1].append(before)
+        for finding, predecessors in inherited.values():
+            self._inherit(finding, predecessors)
+
+    def _match_split_sends(self, older: _Risks, newer: _Risks) -> None:
+        """Give the findings of a call or publish to the parts that it is split into, or to the one that merges them."""
+        unmatched = [risk for risk, finding in newer if finding.fingerprint not in self.old]
+        unmatched += (risk for risk, _ in self._unmatched.values())
+        rules = {risk.rule for risk in unmatched}
+        if not any(risk.rule in rules and risk.is_of_twin for risk, _ in (*older, *newer)):
+            return
+        from archlint.engine.gate.matching.split_sends import redistributed
+
+        for finding, predecessors in redistributed(self.pairing, older, newer):
+            self._inherit(finding, predecessors)
+
+    def _inherit(self, finding: ReportedFinding, predecessors: list[ReportedFinding]) -> None:
+        """Match a finding with an old one of what it replaces. Its own match stays if only that was as bad."""
+        for before in predecessors:
+            self._unmatched.pop(id(before), None)
+            self._moved.add(id(before))
+        own = self.old.get(finding.fingerprint)
+        older = [*predecessors, own] if own else predecessors
+        as_bad = [before for before in older if not is_worse_for_gate(finding, before)]
+        self._predecessors[finding.fingerprint] = [before for before in older if before.severity >= finding.severity]
+        self.old[finding.fingerprint] = as_bad[0] if as_bad else older[-1]
+
+    def existed_before(self, finding: ReportedFinding) -> bool:
+        """Return whether the older revision has the finding, and it is no worse now."""
+        before = self.old.get(finding.fingerprint)
+        return before is not None and not is_worse_for_gate(finding, before) and not self.has_blocking_new_harm(finding)
+
+    def has_blocking_new_harm(self, finding: ReportedFinding) -> bool:
+        """Return whether an existing finding does new harm that blocks, whatever its severity and exposure are."""
+        return any(affected.blocks for affected in self.newly_affected(finding)) or self.has_newly_known_harm(finding)
+
+    def has_newly_known_harm(self, finding: ReportedFinding) -> bool:
+        """Return whether the harm is known for this component, but was only assumed for the one it replaces."""
+        older = self._matches_of(finding) if has_known_harm(finding) else ()
+        is_successor = all(old.subject != finding.subject for old in older)
+        return bool(older) and is_successor and all(Trait.ASSUMED_HARM in old.traits for old in older)
+
+    def newly_affected(self, finding: ReportedFinding) -> tuple[Affected, ...]:
+        """Return the flows and the harmful writes that a matched finding affects only in the newer side."""
+        if finding.fingerprint not in self.old or finding.severity < WARNING or self._spreads is None:
+            return ()
+        return self._spreads.by_fingerprint.get(finding.fingerprint, ())
+
+    def newly_affected_in(self, trial: Analyses, finding: ReportedFinding) -> set[Affected]:
+        """Return those of the newly affected flows and writes that are also affected in a trial of the newer side."""
+        affected = set(self.newly_affected(finding))
+        return affected.intersection(self._spreads.in_trial(trial, finding)) if affected and self._spreads else set()
+
+    def has_joined_other_outage(self, old: ReportedFinding) -> bool:
+        """Return whether an old finding is gone only because its component moved into another single host or zone."""
+        if Trait.FAILURE_DOMAIN not in old.traits or self._spreads is None:
+            return False
+        return old.fingerprint in self._spreads.merged_outages
+
+    @cached_property
+    def _spreads(self) -> Spreads | None:
+        """Return the comparison of whom findings affect, or None if no finding can have spread."""
+        before, after = self._before, self._after
+        if before.has_systems_of(after) and not after.request.is_what_if:
+            return None
+        if not any(can_spread(finding) and finding.fingerprint in self.old for finding in after.report.with_subsumed):
+            return None
+        if not before.analyses.systems or not after.analyses.systems:
+            return None
+        from archlint.engine.gate.matching.spreads import Spreads
+
+        return Spreads(self.pairing, self._matches_of, self.gone)
+
+    def _matches_of(self, finding: ReportedFinding) -> Sequence[ReportedFinding]:
+        """Return the older findings of the same risk. After a merge of components there are several."""
+        before = self.old.get(finding.fingerprint)
+        return self._predecessors.get(finding.fingerprint) or ([before] if before else [])
+
+    def is_gone(self, old: ReportedFinding) -> bool:
+        """Return whether an old finding has no match in the newer revision."""
+        return id(old) in self._unmatched
+
+    def has_moved(self, old: ReportedFinding) -> bool:
+        """Return whether an old finding has gone over to a moved link, or to what replaces its component."""
+        return id(old) in self._moved
+
+    def has_eased(self, old: ReportedFinding) -> bool:
+        """Return whether the newer revision has the old finding with less exposure."""
+        newer = self._after.report.with_subsumed
+        return any(self.old.get(finding.fingerprint) is old and has_less_exposure(finding, old) for finding in newer)
+
+    def old_findings_of(self, system: str, component: str) -> list[ReportedFinding]:
+        """Return the old findings on a component, given the newer names of its system and of itself."""
+        return self._old_by_component.get((system, component), [])
+
+    @cached_property
+    def _old_by_component(self) -> dict[tuple[str, str], list[ReportedFinding]]:
+        """Return the old findings by the newer names of their system and component."""
+        groups: dict[tuple[str, str], list[ReportedFinding]] = {}
+        for finding in self._before.report.findings:
+            pair = self.pair_of(finding)
+            groups.setdefault((pair.name, pair.renamed(finding.component)), []).append(finding)
+        return groups
+
+    def pair(self, system: str) -> Pair:
+        """Return both revisions of the system that has this name in the newer one."""
+        return self._pair_between(self.pairing.old_name(system), system)
+
+    def pair_of(self, old: ReportedFinding) -> Pair:
+        """Return the system of an older finding, paired with the system that has its subject now."""
+        pairing = self.pairing
+        system = pairing.moved(old.system, route_steps(old.path))[0] if pairing.has_renames else old.system
+        return self._pair_between(old.system, system)

@@ -1,0 +1,92 @@
+"""Pairs the items of a list, such as the calls of a service, in whatever order they stand."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.manifest.routes import item_name
+from archlint.records import NamedTuple
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.loading.values import Field
+
+
+class PairedItem(NamedTuple):
+    """One item on both sides, or on one. Its steps are as routes have them: `db`, `db#2`, or "" without a name."""
+
+    old: Field | None
+    new: Field | None
+    old_step: str
+    step: str
+
+
+def pair_items(old: Sequence[Field], new: Sequence[Field], renamed: Callable[[str], str]) -> Iterator[PairedItem]:
+    """Yield the items of the newer list, then those that only the older has. `renamed` translates an old reference.
+
+    Items pair if they have a target or a name in common. Of several, those with the most equal values pair first.
+    """
+    partners = _partners(old, new, renamed)
+    old_steps = list(_steps([item_name(item.data) or "" for item in old]))
+    removed = [index for index in range(len(old)) if index not in partners.values()]
+    names = [item_name(item.data) or "" for item in new]
+    # A removed item is numbered after those that stay, so that no two have the same step.
+    names += (renamed(name) if (name := item_name(old[index].data)) else "" for index in removed)
+    steps = list(_steps(names))
+    for index, item in enumerate(new):
+        partner = partners.get(index)
+        if partner is None:
+            yield PairedItem(None, item, "", steps[index])
+        else:
+            yield PairedItem(old[partner], item, old_steps[partner], steps[index])
+    for index, step in zip(removed, steps[len(new) :], strict=True):
+        yield PairedItem(old[index], None, old_steps[index], step)
+
+
+def _partners(old: Sequence[Field], new: Sequence[Field], renamed: Callable[[str], str]) -> dict[int, int]:
+    """Return the index of the older item for each newer item that has one."""
+    by_name: dict[str, list[int]] = {}
+    for index, item in enumerate(old):
+        for name in _names_of(item):
+            by_name.setdefault(renamed(name) if _is_link(item) else name, []).append(index)
+    candidates = [
+        (-equal_values(old[old_index], item), index, old_index)
+        for index, item in enumerate(new)
+        for name in _names_of(item)
+        for old_index in by_name.get(name, ())
+    ]
+    partners: dict[int, int] = {}
+    taken: set[int] = set()
+    for _, index, old_index in sorted(candidates):
+        if index not in partners and old_index not in taken:
+            partners[index] = old_index
+            taken.add(old_index)
+    return partners
+
+
+def _names_of(item: Field) -> list[str]:
+    """Return the targets of a link, or the name of another item; [""] if it has neither."""
+    alternatives = item.inner.get("any_of")
+    if alternatives is not None and isinstance(alternatives.data, list):
+        return list(map(str, alternatives.data))
+    return [item_name(item.data) or ""]
+
+
+def _is_link(item: Field) -> bool:
+    return not item.inner.keys().isdisjoint(("to", "from", "on", "any_of"))
+
+
+def equal_values(old: Field, new: Field) -> float:
+    """Return how many values two items have in common. A key that both state with other values counts a little."""
+    before = {keys: leaf.value for keys, leaf in old.leaves()}
+    after = {keys: leaf.value for keys, leaf in new.leaves()}
+    shared = before.keys() & after.keys()
+    return sum(before[keys] == after[keys] for keys in shared) + len(shared) / (len(before | after) + 1)
+
+
+def _steps(names: Sequence[str]) -> Iterator[str]:
+    seen: Counter[str] = Counter()
+    for name in names:
+        seen[name] += 1
+        yield name if seen[name] == 1 else f"{name}#{seen[name]}"

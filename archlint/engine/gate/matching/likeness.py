@@ -1,0 +1,272 @@
+"""Pairs the parts that a change removes with those that it adds, where only a manifest says what they are."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
+from functools import cache, cached_property
+
+from archlint.engine.findings.fingerprint import COMPONENT
+from archlint.engine.gate.loading.values import Field, field_at
+from archlint.engine.gate.matching.optional import Callers
+from archlint.engine.gate.matching.parts import (
+    CALLING_KEYS,
+    NAMESPACES,
+    TOPICS,
+    Located,
+    Part,
+    references_in,
+    target_of,
+)
+from archlint.engine.gate.matching.renames import pair_by_words
+from archlint.manifest.text.tree import value_at
+
+_Key = Callable[["_Revision", Part], Hashable]
+_Fact = tuple[Hashable, Hashable]
+_UNPAIRED = "?"
+_MIN_UNCHANGED_SHARE = 2 / 3
+"""The share of fields that must stay equal for a component that becomes optional to count as renamed."""
+
+
+class _Revision:
+    """The parts of one revision. `unpaired` are those that the other has not; `names` gives the others their new name.
+
+    A description of a part uses the new names, so that it is equal in both revisions.
+    """
+
+    def __init__(self, parts: Located, unpaired: Iterable[Part], names: Callable[[Part], Part]) -> None:
+        self.parts = parts
+        self.unpaired = dict.fromkeys(unpaired)
+        self.names = names
+        self._field = cache(lambda part: field_at(*parts[part]))
+        self._users: dict[Part, list[tuple[str, Part]]] = {}
+        for part, (version, path) in parts.items():
+            for key, target in references_in(value_at(version.merged, path), version):
+                self._users.setdefault(target, []).append((key, part))
+            if part.broker:
+                self._users.setdefault(part.broker, []).append((TOPICS, part))
+
+    def kind(self, part: Part) -> Hashable:
+        """Return what a part cannot change and stay the same thing: its section, and the technology of a store."""
+        version, path = self.parts[part]
+        if part.broker:
+            return TOPICS
+        return version.resolved_kind(part.name) if part.namespace != path[0] else path[0]
+
+    def facts(self, part: Part) -> frozenset[_Fact]:
+        """Return each field of a part with its value. A topic also has its broker."""
+        fields = self._field(part).inner
+        facts = {key: self._described(key, field) for key, field in fields.items() if key != TOPICS}
+        if part.broker:
+            facts["broker"] = self._label(part.broker)
+        elif "technology" in facts:
+            _, technology = self.parts[part][0].resolved_kind(part.name)
+            facts["technology"] = technology or facts["technology"]
+        return frozenset(facts.items())
+
+    @cached_property
+    def incoming(self) -> Callers:
+        return Callers(self.parts)
+
+    def call_facts(self, part: Part) -> frozenset[_Fact]:
+        """Return the fields of the links to a part, by caller, except for the target and `required`."""
+        return frozenset(
+            ((self.names(caller), key), self._described(key, field))
+            for caller, link in self.incoming.links_to(part)
+            for key, field in link.inner.items()
+            if key != "required" and key not in CALLING_KEYS
+        )
+
+    def users(self, part: Part) -> frozenset[Hashable]:
+        """Return the parts that refer to this one, each with the key of its reference."""
+        return frozenset(Counter((key, self._label(user)) for key, user in self._users.get(part, ())).items())
+
+    def section(self, part: Part) -> Hashable:
+        return TOPICS if part.broker else self.parts[part][1][0]
+
+    def callers(self, part: Part) -> set[tuple[str, Part]]:
+        """Return the paired parts that send work to this one or to its topics, or read them; each with its key.
+
+        If there is none, any other reference counts, such as `dead_letter`.
+        """
+        topics = (topic for key, topic in self._users.get(part, ()) if key == TOPICS)
+        uses = (use for used in (part, *topics) for use in self._users.get(used, ()))
+        paired = {(key, self.names(user)) for key, user in uses if key != TOPICS and user not in self.unpaired}
+        return {("to" if key == "any_of" else key, user) for key, user in paired if key in CALLING_KEYS} or paired
+
+    def entry(self, part: Part) -> Hashable:
+        """Return the entry of a flow, and None for any other part."""
+        entry = self._field(part).inner.get("entry")
+        return entry and self._described("entry", entry)
+
+    def _described(self, key: str, field: Field) -> Hashable:
+        if field.is_mapping:
+            return frozenset((name, self._described(name, inner)) for name, inner in field.inner.items())
+        if field.is_list:
+            return frozenset(self._described(key, item) for item in field.items)
+        if key not in NAMESPACES:
+            return field.value
+        names = field.value if isinstance(field.value, tuple) else (field.value,)
+        return frozenset(self._label(target_of(str(name), NAMESPACES[key], field.version)) for name in names)
+
+    def _label(self, part: Part) -> Hashable:
+        if part in self.unpaired:
+            return _UNPAIRED, self.kind(part)
+        # A word such as `none` is no name, so it is the same in each system.
+        return self.names(part) if part in self.parts else part.name
+
+
+class Likeness:
+    """Adds to `pairs` the new part of each removed one. Where two pairings are possible, it makes neither.
+
+    `new_part` returns the part of the newer revision for an older one, by the `pairs` so far.
+    """
+
+    def __init__(
+        self,
+        sides: tuple[Located, Located],
+        unpaired: tuple[Iterable[Part], Iterable[Part]],
+        pairs: dict[Part, Part],
+        new_part: Callable[[Part], Part],
+    ) -> None:
+        self._old = _Revision(sides[0], unpaired[0], new_part)
+        self._new = _Revision(sides[1], unpaired[1], lambda part: part)
+        self._pairs = pairs
+
+    def pair(self) -> set[Part]:
+        """Add the pairs, and return the old parts that are paired with a successor rather than renamed."""
+        paired: dict[Part, Part] = {}
+        # Restart from the strongest evidence each time, because a new pair helps to identify its neighbours.
+        while self._old.unpaired and self._new.unpaired and (found := next(filter(None, self._attempts()), None)):
+            for old, new in found.items():
+                self._pairs[old] = new
+                del self._old.unpaired[old], self._new.unpaired[new]
+            paired.update(found)
+        return {old for old, new in paired.items() if not self._resemble(old, new)}
+
+    def _resemble(self, old: Part, new: Part) -> bool:
+        """Return whether two paired parts resemble each other in name or fields, rather than only sharing callers."""
+        if old.namespace != COMPONENT or pair_by_words({old.name: None}, {new.name: None}):
+            return True
+        before = self._old.facts(old)
+        after = self._new.facts(new)
+        return before == after or (bool(before & after) and self._are_similar(old, new))
+
+    def _attempts(self) -> Iterator[Mapping[Part, Part]]:
+        yield self._topics_of_paired_brokers()
+        yield self._unique(lambda side, part: None if part.broker else part.name)  # it moves to another manifest
+        yield self._lookalikes(lambda side, part: (side.facts(part), side.users(part)))
+        yield self._unique(lambda side, part: side.entry(part))
+        yield self._lookalikes(lambda side, part: side.users(part) or None)
+        yield self._by_words()
+        without_users = self._unique(lambda side, part: None if side.users(part) else "unused")
+        yield {old: new for old, new in without_users.items() if self._use_the_same(old, new)}
+        yield self._successors()
+
+    def _topics_of_paired_brokers(self) -> dict[Part, Part]:
+        followed = {part: self._old.names(part) for part in self._old.unpaired if part.broker in self._pairs}
+        return {old: new for old, new in followed.items() if new in self._new.unpaired}
+
+    def _unique(self, key: _Key) -> dict[Part, Part]:
+        """Return the pairs of one kind whose key no other part has. A key of None pairs nothing."""
+        old, new = (_by_key(side, key) for side in (self._old, self._new))
+        return {parts[0]: new[name][0] for name, parts in old.items() if len(parts) == len(new.get(name, ())) == 1}
+
+    def _lookalikes(self, key: _Key) -> dict[Part, Part]:
+        """Return the similar pairs with a unique key."""
+        return {
+            old: new
+            for old, new in self._unique(key).items()
+            if self._are_similar(old, new) and self._may_pair(old, new)
+        }
+
+    def _may_pair(self, old: Part, new: Part) -> bool:
+        """Return False if a required part would pair with an optional one that is not clearly the same part."""
+        return not self._becomes_optional(old, new) or self._is_clear_rename(old, new)
+
+    def _becomes_optional(self, old: Part, new: Part) -> bool:
+        """Return whether the callers that required the old part only use the new one optionally."""
+        if self._old.incoming.is_optional(old, self._old.unpaired):
+            return False
+        incoming = self._new.incoming
+        if incoming.is_optional(new, self._new.unpaired):
+            return True
+        required_by = set(map(self._old.names, self._old.incoming.requiring(old)))
+        optional_for = {caller for caller, _ in incoming.links_to(new)} - incoming.requiring(new)
+        return bool(required_by) and required_by <= optional_for
+
+    def _is_clear_rename(self, old: Part, new: Part) -> bool:
+        """Return whether two parts have identical fields, or mostly equal ones when the calls to them are included."""
+        if self._old.kind(old) != self._new.kind(new) or not self._resemble(old, new):
+            return False
+        before = self._old.facts(old)
+        after = self._new.facts(new)
+        if before and before == after:
+            return True
+        before |= self._old.call_facts(old)
+        after |= self._new.call_facts(new)
+        keys = {key for key, _ in before | after}
+        return len(before & after) >= _MIN_UNCHANGED_SHARE * len(keys)
+
+    def _are_similar(self, old: Part, new: Part) -> bool:
+        """Return whether at least half of the facts of the part that states fewer are equal in both."""
+        before = self._old.facts(old)
+        after = self._new.facts(new)
+        return 2 * len(before & after) >= min(len(before), len(after))
+
+    def _use_the_same(self, old: Part, new: Part) -> bool:
+        """Return whether two similar parts need the same other part, as two workers that read one topic do."""
+        before, after = (
+            {side.names(target) for _, target in _references_of(side.parts, part) if target in side.parts}
+            for side, part in ((self._old, old), (self._new, new))
+        )
+        if not before or not after:
+            return False
+        return (before <= after or after <= before) and self._are_similar(old, new)
+
+    def _successors(self) -> dict[Part, Part]:
+        """Return the components of any technology that take over all callers of a removed one in their section."""
+        added = {part: self._new.callers(part) for part in self._new.unpaired if part.namespace == COMPONENT}
+        candidates = [
+            (old, new)
+            for old in self._old.unpaired
+            if old.namespace == COMPONENT and (callers := self._old.callers(old))
+            for new in added
+            if self._old.section(old) == self._new.section(new) and callers <= added[new]
+            if self._may_pair(old, new)
+        ]
+        # Queues of one worker have the same callers. They mostly keep their names on a new broker.
+        namesakes = [(old, new) for old, new in candidates if old.route[-1] == new.route[-1]]
+        return _unambiguous(namesakes) or _unambiguous(candidates)
+
+    def _by_words(self) -> dict[Part, Part]:
+        """Return the pairs within one system whose names share their words."""
+        pairs: dict[Part, Part] = {}
+        for system, namespace in dict.fromkeys(part[:2] for part in self._new.unpaired):
+            removed = {
+                part.name: part for part in self._old.unpaired if self._old.names(part)[:2] == (system, namespace)
+            }
+            added = {part.name: part for part in self._new.unpaired if part[:2] == (system, namespace)}
+            old_kinds = {name: self._old.kind(part) for name, part in removed.items()}
+            new_kinds = {name: self._new.kind(part) for name, part in added.items()}
+            pairs |= {removed[old]: added[new] for old, new in pair_by_words(old_kinds, new_kinds).items()}
+        return pairs
+
+
+def _unambiguous(candidates: Sequence[tuple[Part, Part]]) -> dict[Part, Part]:
+    """Return the pairs whose parts are in no other pair."""
+    uses = Counter(part for candidate in candidates for part in candidate)
+    return {old: new for old, new in candidates if uses[old] == uses[new] == 1}
+
+
+def _by_key(side: _Revision, key: _Key) -> dict[Hashable, list[Part]]:
+    groups: dict[Hashable, list[Part]] = {}
+    for part in side.unpaired:
+        if (value := key(side, part)) is not None:
+            groups.setdefault((side.kind(part), value), []).append(part)
+    return groups
+
+
+def _references_of(parts: Located, part: Part) -> Iterator[tuple[str, Part]]:
+    version, path = parts[part]
+    return references_in(value_at(version.merged, path), version)

@@ -1,0 +1,108 @@
+"""Sorts the stated calls, publishes, consumes and dependencies of a change into those that stay, go and come."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import COMPONENT, Route
+from archlint.engine.gate.loading.versions import targets_of_link
+from archlint.engine.gate.matching.optional import is_optional
+from archlint.engine.gate.matching.parts import Part, target_of
+from archlint.manifest.models import EDGE_KEYS
+from archlint.records import dataclass
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.loading.values import Field
+    from archlint.engine.gate.matching.pairing import Pairing
+
+
+@dataclass(frozen=True, slots=True)
+class Link:
+    """A link of either revision, in the names of the newer. `key` is that of its list, such as `calls`."""
+
+    holder: Part
+    key: str
+    targets: tuple[Part, ...]
+    route: Route
+    field: Field
+
+    @property
+    def system(self) -> str:
+        return self.holder.system
+
+    @property
+    def target(self) -> Part:
+        """Return the target, or the first of its alternatives."""
+        return self.targets[0]
+
+    @property
+    def is_write(self) -> bool:
+        return self.field.data.get("access") in ("write", "read-write")
+
+    def may_succeed(self, old: Link) -> bool:
+        """Return False if this link is optional and the old one was required, unless both have the same ends."""
+        if (self.holder, self.targets) == (old.holder, old.targets):
+            return True
+        return is_optional(old.field) or not is_optional(self.field)
+
+    def has_access_of(self, other: Link) -> bool:
+        """Return whether both links may do the same: it is not stated that one reads and the other writes."""
+        accesses = {link.field.inner["access"].value for link in (self, other) if "access" in link.field.inner}
+        return len(accesses) < 2
+
+
+class Links:
+    """The links that manifests state. `old` has all of the older revision, and `new` all of the newer.
+
+    A link is `lost` or `gained` if its holder has none to the same target in the other revision.
+    """
+
+    def __init__(self, pairing: Pairing) -> None:
+        self._pairing = pairing
+        self.old: list[Link] = []
+        self.new: list[Link] = []
+        self.lost: list[Link] = []
+        self.gained: list[Link] = []
+        old_parts = {pairing.new_part(old): old for old in pairing.old_parts}
+        for part in dict.fromkeys((*old_parts, *pairing.new_parts)):
+            if part.namespace == COMPONENT:
+                old = pairing.old_field(old_parts[part]) if part in old_parts else None
+                new = pairing.new_field(part) if part in pairing.new_parts else None
+                self._add_links(part, part.route, old, new)
+
+    def _add_links(self, holder: Part, route: Route, old: Field | None, new: Field | None) -> None:
+        """Add the links of a component, or of one of its operations."""
+        for key in EDGE_KEYS:
+            for item in self._pairing.paired_items(_inner(old, key), _inner(new, key), holder.system):
+                item_route = (*route, key, item.step)
+                if item.old and _is_stated(item.old):
+                    targets = tuple(map(self._pairing.new_part, _targets(item.old)))
+                    link = Link(holder, key, targets, item_route, item.old)
+                    self.old.append(link)
+                    if item.new is None:
+                        self.lost.append(link)
+                if item.new and _is_stated(item.new):
+                    link = Link(holder, key, tuple(_targets(item.new)), item_route, item.new)
+                    self.new.append(link)
+                    if item.old is None:
+                        self.gained.append(link)
+        old_operations = _inner(old, "operations")
+        operations = _inner(new, "operations")
+        for name in dict.fromkeys(name for side in (old_operations, operations) if side for name in side.inner):
+            self._add_links(
+                holder, (*route, "operations", name), _inner(old_operations, name), _inner(operations, name)
+            )
+
+
+def _inner(mapping: Field | None, key: str) -> Field | None:
+    return mapping.inner.get(key) if mapping else None
+
+
+def _is_stated(link: Field) -> bool:
+    """Return whether a manifest states the link, with a target. An invalid manifest may have none."""
+    return bool(targets_of_link(link.data)) and not link.version.is_drafted(link.path)
+
+
+def _targets(link: Field) -> Iterator[Part]:
+    return (target_of(name, COMPONENT, link.version) for name in targets_of_link(link.data))

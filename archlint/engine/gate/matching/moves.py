@@ -1,0 +1,208 @@
+"""Finds where work goes if names do not show it: a moved call, a new provider, a split or a merge.
+
+`Pairing` says which parts are the same, one to one. What is left over is followed here, along the links.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import COMPONENT
+from archlint.engine.gate.matching.items import equal_values
+from archlint.engine.gate.matching.links import Link, Links
+from archlint.engine.gate.matching.optional import Callers
+from archlint.engine.gate.matching.parts import Part, target_of
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.loading.values import Field
+    from archlint.engine.gate.matching.pairing import Pairing
+
+_ROLES = {"datastores": "data", "caches": "data", "brokers": "messages", "networks": "traffic"}
+"""A link moves only between targets of one role. Services, jobs, externals and unknown parts share the rest."""
+
+
+class Moves:
+    """The moved links of a change, and the components that take over work. Parts have their newer names."""
+
+    def __init__(self, pairing: Pairing) -> None:
+        self._pairing = pairing
+        self.links = Links(pairing)
+        self.old_parts = {pairing.new_part(old): old for old in pairing.old_parts}
+        self.moved_links: dict[Link, Link] = {}
+        """The newer link that each lost link is now."""
+        self.takers: dict[Part, list[Part]] = {}
+        """The components that get work of each older component."""
+        self._rejected: dict[tuple[Link, Link], None] = {}
+        self._follow_entries()
+        # The surest sign first. Each step has only the links that those before it have left.
+        self._follow_links(self._has_other_holder)
+        self._follow_links(self._is_behind_new_service)
+        self._follow_links(self._has_other_target)
+        self._follow_links(self._has_other_ends)
+        self._follow_links(self._goes_to_provider)
+        self._follow_new_stores()
+        self._follow_dropped_stores()
+
+    def optional_substitutes(self) -> Iterator[tuple[Link, Link]]:
+        """Yield each required link without a successor, with an optional link that may handle the same data."""
+        moved = set(self.moved_links.values())
+        for old, new in self._rejected:
+            if old in self.moved_links or new in moved:
+                continue
+            are_to_stores = self._is_to_store(old) and self._is_to_store(new)
+            if old.targets == new.targets or are_to_stores or (old.is_write and new.is_write):
+                yield old, new
+
+    def _admit(self, old: Link, candidates: Iterable[Link]) -> list[Link]:
+        """Return the candidates that may succeed a link, and record those rejected for being optional."""
+        admitted = []
+        for new in candidates:
+            if new.may_succeed(old) and not self._holder_becomes_optional(old, new):
+                admitted.append(new)
+            else:
+                self._rejected[old, new] = None
+        return admitted
+
+    def _holder_becomes_optional(self, old: Link, new: Link) -> bool:
+        """Return whether pairing two links would make an added optional component succeed a removed required one."""
+        if not self.is_removed(old.holder):
+            return False
+        return new.holder in self._added_optional and self.old_parts[old.holder] not in self._removed_optional
+
+    @cached_property
+    def _added_optional(self) -> set[Part]:
+        added = set(filter(self.is_added, self._pairing.new_parts))
+        callers = Callers(self._pairing.new_parts)
+        return {part for part in added if callers.is_optional(part, added)}
+
+    @cached_property
+    def _removed_optional(self) -> set[Part]:
+        removed = {old for part, old in self.old_parts.items() if self.is_removed(part)}
+        callers = Callers(self._pairing.old_parts)
+        return {part for part in removed if callers.is_optional(part, removed)}
+
+    def _follow_entries(self) -> None:
+        """Follow each flow that now enters at another component."""
+        pairing = self._pairing
+        for flow, old_flow in pairing.former.items():
+            if flow.namespace == "flows":
+                old, new = _entry_of(pairing.old_field(old_flow)), _entry_of(pairing.new_field(flow))
+                if old and new:
+                    self._add_taker(pairing.new_part(old), new)
+
+    def _follow_links(self, may_be_same: Callable[[Link, Link], bool]) -> None:
+        """Pair the lost links with the gained links that may be the same, and note who takes over from whom."""
+        gained = self._unexplained()
+        candidates = {
+            old: self._admit(old, (link for link in gained if link.key == old.key and may_be_same(old, link)))
+            for old in self.links.lost
+            if old not in self.moved_links
+        }
+        nearest = {old: best[0] for old, links in candidates.items() if len(best := _nearest(old, links)) == 1}
+        claimed = set(nearest.values())
+        for old, links in candidates.items():
+            for link in links:
+                # A link that has an older one of its own is no second candidate.
+                if link == nearest.get(old) or old not in nearest or link not in claimed:
+                    self._add_takers(old, link)
+        for old, link in nearest.items():
+            # Services and stores merge. A provider takes the place of only one other.
+            is_provider = old.targets != link.targets and self._section(link.target) == "externals"
+            if not is_provider or old in _nearest(link, [rival for rival in nearest if nearest[rival] == link]):
+                self.moved_links[old] = link
+
+    def _unexplained(self) -> list[Link]:
+        """Return the gained links that are no older link so far."""
+        moved = set(self.moved_links.values())
+        return [link for link in self.links.gained if link not in moved]
+
+    def _has_other_holder(self, old: Link, new: Link) -> bool:
+        return old.targets == new.targets and old.has_access_of(new)
+
+    def _is_behind_new_service(self, old: Link, new: Link) -> bool:
+        """Return whether the older holder now calls a new service, which has a new store or provider in its place."""
+        sections = {self._section(link.target) for link in (old, new)}
+        if len(sections) > 1 or "services" in sections or not old.has_access_of(new):
+            return False
+        hops = (link for link in self.links.gained if link.holder == old.holder and new.holder in link.targets)
+        return self.is_added(new.holder) and self.is_added(new.target) and any(hops)
+
+    def _has_other_target(self, old: Link, new: Link) -> bool:
+        return old.holder == new.holder and self._has_same_role(old, new)
+
+    def _has_other_ends(self, old: Link, new: Link) -> bool:
+        return new.holder in self.takers.get(old.holder, ()) and self._has_same_role(old, new)
+
+    def _goes_to_provider(self, old: Link, new: Link) -> bool:
+        """Return whether a provider, or another system, may now do what a store did."""
+        is_outside = self._section(new.target) in ("externals", "")
+        return is_outside and old.holder == new.holder and old.has_access_of(new)
+
+    def _has_same_role(self, old: Link, new: Link) -> bool:
+        roles = (_ROLES.get(self._section(link.target), "") for link in (old, new))
+        # One link that reads and writes may replace two, but a read does not do the work of a write.
+        return len(set(roles)) == 1 and (old.has_access_of(new) or new.field.data["access"] != "read")
+
+    def _follow_new_stores(self) -> None:
+        """Follow the work of a split service to new targets, while the rest of the service keeps the old ones."""
+        for link in self._unexplained():
+            for old in self.links.old if self.is_added(link.target) else ():
+                if old.key == link.key and self._has_other_ends(old, link) and self._admit(old, [link]):
+                    self._add_takers(old, link)
+
+    def _follow_dropped_stores(self) -> None:
+        """Follow a removed store to a store that its callers already had: such a merge adds no link."""
+        dropped = [link for link in self.links.lost if link.target not in self.takers and self.is_removed(link.target)]
+        for old in filter(self._is_to_store, dropped):
+            others = [link for link in self.links.new if link.holder == old.holder and self._is_to_store(link)]
+            similar = [link for link in others if _kind_of_target(link) == _kind_of_target(old)]
+            for link in self._admit(old, similar or (others if len(others) == 1 else ())):
+                self._add_takers(old, link)
+
+    def _is_to_store(self, link: Link) -> bool:
+        return self._section(link.target) == "datastores"
+
+    def _add_takers(self, old: Link, new: Link) -> None:
+        self._add_taker(old.holder, new.holder)
+        for target in old.targets:
+            if target not in new.targets:
+                self._add_taker(target, new.target)
+
+    def _add_taker(self, old: Part, new: Part) -> None:
+        if old != new and new not in self.takers.setdefault(old, []):
+            self.takers[old].append(new)
+        if old.broker and new.broker:
+            self._add_taker(old.broker, new.broker)
+
+    def _section(self, part: Part) -> str:
+        """Return the section of a component in either revision, or "" if it is in a manifest that is unchanged."""
+        if part.broker:
+            return "brokers"
+        located = self._pairing.new_parts.get(part) or self._pairing.old_parts.get(self.old_parts.get(part, part))
+        return str(located[1][0]) if located else ""
+
+    def is_added(self, part: Part) -> bool:
+        return part in self._pairing.new_parts and part not in self.old_parts
+
+    def is_removed(self, part: Part) -> bool:
+        return part in self.old_parts and part not in self._pairing.new_parts
+
+
+def _nearest(link: Link, others: Sequence[Link]) -> list[Link]:
+    """Return those of the other links that have the most values in common with this one."""
+    scores = {other: equal_values(link.field, other.field) for other in others}
+    most = max(scores.values(), default=0)
+    return [other for other in others if scores[other] == most]
+
+
+def _entry_of(flow: Field) -> Part | None:
+    entry = flow.inner.get("entry")
+    is_stated = entry is not None and not flow.version.is_drafted(entry.path)
+    return target_of(str(entry.data), COMPONENT, flow.version) if entry and is_stated else None
+
+
+def _kind_of_target(link: Link) -> object:
+    """Return the section and the technology of the link's target, in the link's own revision."""
+    return link.field.version.resolved_kind(str(link.field.data.get("to")))

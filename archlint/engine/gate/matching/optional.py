@@ -1,0 +1,64 @@
+"""Defines which links and components are optional. An optional one never succeeds a required one."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator
+
+from archlint.engine.gate.loading.values import Field, field_at
+from archlint.engine.gate.matching.parts import CALLING_KEYS, Located, Part, references_in
+from archlint.manifest.models import EDGE_KEYS
+
+
+def is_optional(link: Field) -> bool:
+    """Return whether a call or dependency has `required: false`, directly or from `defaults`."""
+    required = link.inner.get("required")
+    return required is not None and required.value is False
+
+
+class Callers:
+    """The callers of each component in one revision. A flow counts as a caller of its entry and its networks."""
+
+    def __init__(self, parts: Located) -> None:
+        self._links: dict[Part, list[tuple[Part, Field]]] = {}
+        for caller, (version, path) in parts.items():
+            field = field_at(version, path)
+            for link in (field,) if caller.namespace == "flows" else _links_in(field):
+                for target in _targets_of(link):
+                    self._links.setdefault(target, []).append((caller, link))
+
+    def links_to(self, part: Part) -> list[tuple[Part, Field]]:
+        """Return each link to a component, with its caller."""
+        return self._links.get(part, [])
+
+    def requiring(self, part: Part) -> set[Part]:
+        """Return the callers with a required link to a component."""
+        return {caller for caller, link in self.links_to(part) if not is_optional(link)}
+
+    def is_optional(self, part: Part, through: Container[Part]) -> bool:
+        """Return whether every path to a component has an optional link. Only callers in `through` are followed."""
+        seen = {part}
+        pending = [part]
+        for current in pending:
+            if current not in through or not self.links_to(current):
+                return False
+            callers = self.requiring(current) - seen
+            seen |= callers
+            pending += callers
+        return any(is_optional(link) for current in seen for _, link in self.links_to(current))
+
+
+def _links_in(holder: Field) -> Iterator[Field]:
+    for key, field in holder.inner.items():
+        if key in EDGE_KEYS:
+            yield from field.items
+        elif key == "operations":
+            for operation in field.inner.values():
+                yield from _links_in(operation)
+
+
+def _targets_of(link: Field) -> Iterator[Part]:
+    for key, target in references_in(link.data, link.version):
+        if key in CALLING_KEYS:
+            yield target
+            if target.broker:
+                yield target.broker

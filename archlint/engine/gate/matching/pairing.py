@@ -1,0 +1,253 @@
+"""Says what each system and each named part of the older revision is in the newer: renamed, moved, or as it was."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from functools import cache, cached_property
+from typing import TYPE_CHECKING, Any
+
+from archlint.engine.findings.fingerprint import COMPONENT, Route, replace_names
+from archlint.engine.gate.loading.values import Field, field_at
+from archlint.engine.gate.matching.items import PairedItem, pair_items
+from archlint.engine.gate.matching.parts import NAMESPACES, Part, part_at, parts_of, references_in, target_of
+from archlint.manifest.text.tree import value_at
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.gate.loading.versions import Version
+    from archlint.engine.gate.matching.drafts import DraftPair
+    from archlint.engine.gate.matching.parts import Located
+
+_SYSTEM_PREFIX = re.compile(r"(?<![A-Za-z0-9_.-])[A-Za-z0-9_.-]+/")
+
+
+class Pairing:
+    """The pairs of systems and parts between two sides. Only the manifests that differ are read for it.
+
+    `old` and `new` have the versions of these, by the name of their system.
+    """
+
+    def __init__(self, before: Side, after: Side) -> None:
+        self.before = before
+        self.after = after
+        self.old = before.versions_unlike(after, before.outside_of(after))
+        self.new = after.versions_unlike(before)
+        self.systems = _pair_systems(self.old, self.new, before.new_system_names(after))
+        self.renamed_others = dict(after.request.others.renamed)
+        self.drafts = cache(self._pair_drafts)
+        self.paired_items = cache(self._pair_items)
+        self.old_field = cache(lambda part: field_at(*self.old_parts[part]))
+        self.new_field = cache(lambda part: field_at(*self.new_parts[part]))
+        self._renamed: dict[Part, Part] = {}
+        self._succeeded: set[Part] = set()
+        self._pair_parts()
+
+    def new_name(self, system: str) -> str:
+        return self.systems.get(system, system)
+
+    def old_name(self, system: str) -> str:
+        return next((old for old, new in self.systems.items() if new == system), system)
+
+    def _pair_drafts(self, old_name: str, name: str) -> DraftPair | None:
+        """Return the drafts of an older and a newer system, or None unless both have one."""
+        old, new = self.old.get(old_name), self.new.get(name)
+        if old is None or new is None or old.draft is None or new.draft is None:
+            return None
+        from archlint.engine.gate.matching.drafts import DraftPair
+
+        return DraftPair(old, new)
+
+    @cached_property
+    def old_parts(self) -> Located:
+        return _located_parts(self.old)
+
+    @cached_property
+    def new_parts(self) -> Located:
+        return _located_parts(self.new)
+
+    @cached_property
+    def former(self) -> dict[Part, Part]:
+        """Return the older part of each newer part that has one."""
+        pairs = ((self.new_part(old), old) for old in self.old_parts)
+        return {new: old for new, old in pairs if new in self.new_parts}
+
+    @property
+    def has_renames(self) -> bool:
+        return bool(self._renamed or self.systems or self.renamed_others)
+
+    @cached_property
+    def may_move_work(self) -> bool:
+        """Return whether an edited manifest no longer has a part, or a reference of one. Most changes only add."""
+        for old, (version, path) in self.old_parts.items():
+            new = self.new_part(old)
+            if not version.is_written or self.is_unchanged(old, new):
+                continue
+            if new not in self.new_parts:
+                return True
+            new_version, new_path = self.new_parts[new]
+            before = references_in(value_at(version.merged, path), version)
+            after = references_in(value_at(new_version.merged, new_path), new_version)
+            if Counter((key, self.new_part(target)) for key, target in before) - Counter(after):
+                return True
+        return False
+
+    def is_stated(self, new: Part) -> bool:
+        """Return whether a changed manifest has a part of the newer revision, and no deployment file."""
+        return new in self.new_parts and _is_stated(new, self.new_parts)
+
+    def renames_in(self, old_system: str) -> Iterator[tuple[Part, Part]]:
+        """Yield each part of an older system that gets another name, with what it becomes."""
+        return ((old, new) for old, new in self._renamed.items() if old.system == old_system and old.name != new.name)
+
+    def is_replacement(self, old: Part, new: Part) -> bool:
+        """Return whether two paired parts are different components, rather than one component under two names."""
+        if old.namespace != COMPONENT:
+            return False
+        before = self.old_field(old)
+        after = self.new_field(new)
+        _, old_technology = before.version.resolved_kind(old.name)
+        _, new_technology = after.version.resolved_kind(new.name)
+        providers = {field.inner["provider"].value for field in (before, after) if "provider" in field.inner}
+        harms = {field.data.get("duplicates") for field in (before, after)}
+        return old in self._succeeded or old_technology != new_technology or len(providers) > 1 or len(harms) > 1
+
+    def _pair_parts(self) -> None:
+        drafted = set()
+        for old_name in self.old:
+            system = self.new_name(old_name)
+            if drafts := self.drafts(old_name, system):
+                drafted.add(system)
+                for (namespace, name), new_name in drafts.renames().items():
+                    self._renamed[Part(old_name, namespace, name)] = Part(system, namespace, new_name)
+        taken = set(map(self.new_part, self.old_parts))
+        removed = [part for part in self.old_parts if self.new_part(part) not in self.new_parts]
+        added = [part for part in self.new_parts if part not in taken]
+        # Where both sides have deployment files, these have said which of their parts are the same.
+        removed = [
+            part for part in removed if self.new_part(part).system not in drafted or _is_stated(part, self.old_parts)
+        ]
+        added = [part for part in added if part.system not in drafted or _is_stated(part, self.new_parts)]
+        if removed and added:
+            from archlint.engine.gate.matching.likeness import Likeness
+
+            likeness = Likeness((self.old_parts, self.new_parts), (removed, added), self._renamed, self.new_part)
+            self._succeeded = likeness.pair()
+
+    def new_part(self, old: Part) -> Part:
+        """Return what an older part is in the newer revision. A removed one keeps its name."""
+        if old in self._renamed:
+            return self._renamed[old]
+        if old.broker is not None:
+            broker = self.new_part(old.broker)
+            return Part(broker.system, old.namespace, f"{broker.name}/{old.name.partition('/')[2]}")
+        return Part(self.new_name(old.system), old.namespace, old.name)
+
+    def reference(self, text: str, namespace: str, version: Version, new_system: str) -> str:
+        """Return a reference of an older version as the system `new_system` must write it now."""
+        if not self.has_renames:
+            return text
+        old = target_of(text, namespace, version)
+        if old.system in self.renamed_others:
+            return f"{self.renamed_others[old.system]}/{old.name}"
+        new = self.new_part(old)
+        if old.system == version.name and old not in self.old_parts and old.broker not in self.old_parts:
+            return text if new.system == old.system or old.name == text else f"{new.system}/{new.name}"
+        names_own_system = old.system == version.name and old.name != text
+        return new.name if new.system == new_system and not names_own_system else f"{new.system}/{new.name}"
+
+    def translated(self, data: Any, key: str | int, version: Version, new_system: str) -> Any:
+        """Return an older value with each reference in it as the system `new_system` must write it now."""
+        if isinstance(data, dict):
+            return {name: self.translated(inner, name, version, new_system) for name, inner in data.items()}
+        if isinstance(data, list | tuple):
+            return [self.translated(item, key, version, new_system) for item in data]
+        if isinstance(data, str) and key in NAMESPACES:
+            return self.reference(data, NAMESPACES[key], version, new_system)
+        return data
+
+    def moved(self, system: str, route: Route) -> tuple[str, Route]:
+        """Return the system and the route that an older route has in the newer revision."""
+        old = part_at(system, route)
+        if old is None:
+            return self.new_name(system), route
+        new = self.new_part(old)
+        return new.system, (*new.route, *self._moved_below(old, new, route[len(old.route) :]))
+
+    def _moved_below(self, old: Part, new: Part, steps: Route) -> Route:
+        """Return the steps below a part, with each list item under the step that it has now."""
+        if len(steps) < 2 or old not in self.old_parts or self.is_unchanged(old, new):
+            return steps
+        before: Field | None = self.old_field(old)
+        after = self.new_field(new) if new in self.new_parts else None
+        moved = []
+        for step in steps:
+            if before is not None and before.is_list:
+                items = self.paired_items(before, after, new.system)
+                item = next((item for item in items if item.old and item.old_step == step), None)
+                before, after, step = (item.old, item.new, item.step) if item else (None, None, step)
+            else:
+                before = before.inner.get(step) if before else None
+                after = after.inner.get(step) if after else None
+            moved.append(step)
+        return tuple(moved)
+
+    def is_unchanged(self, old: Part, new: Part) -> bool:
+        """Return whether nothing is renamed, and both parts are written equally. Most are, and then need no walk."""
+        if self.has_renames or new not in self.new_parts:
+            return False
+        before, after = (value_at(side.merged, path) for side, path in (self.old_parts[old], self.new_parts[new]))
+        return repr(before) == repr(after)  # 1 equals true, but is another value
+
+    def _pair_items(self, old: Field | None, new: Field | None, new_system: str) -> list[PairedItem]:
+        def renamed(text: str) -> str:
+            return self.reference(text, COMPONENT, old.version, new_system) if old else text
+
+        old_items = old.items if old else []
+        new_items = new.items if new else []
+        return list(pair_items(old_items, new_items, renamed))
+
+    def without_changed_names(self, key: str) -> str:
+        """Return the key of a finding with a `*` for each name that a renamed part has on either side.
+
+        A key does not say whether it names a flow or a component, and may name the system too.
+        """
+        systems = {f"{name}/" for name in (*self.old, *self.new, *self.renamed_others, *self.renamed_others.values())}
+        local = _SYSTEM_PREFIX.sub(lambda prefix: "" if prefix[0] in systems else prefix[0], key)
+        return replace_names(local, self._masks)
+
+    @cached_property
+    def _masks(self) -> dict[str, str]:
+        names = (part.name for pair in self._renamed.items() for part in pair if pair[0].name != pair[1].name)
+        return dict.fromkeys((word for name in names for word in name.split("/")), "*")
+
+
+def _located_parts(versions: Mapping[str, Version]) -> Located:
+    return {part: (version, path) for version in versions.values() for part, path in parts_of(version).items()}
+
+
+def _is_stated(part: Part, parts: Located) -> bool:
+    version, path = parts[part]
+    return not version.is_drafted(path)
+
+
+def _pair_systems(old: Mapping[str, Version], new: Mapping[str, Version], drafted: Mapping[str, str]) -> dict[str, str]:
+    """Return the new name of each renamed system: it has the same manifest file, or mostly the same components."""
+    names = {old_name: name for old_name, name in drafted.items() if old_name != name}
+    for is_same in (_is_same_file, _has_same_components):
+        removed = [name for name in old if name not in new and name not in names]
+        added = [name for name in new if name not in old and name not in names.values()]
+        candidates = [(gone, name) for gone in removed for name in added if is_same(old[gone], new[name])]
+        uses = Counter(name for candidate in candidates for name in candidate)
+        names |= {gone: name for gone, name in candidates if uses[gone] == uses[name] == 1}
+    return names
+
+
+def _is_same_file(old: Version, new: Version) -> bool:
+    return old.document.name == new.document.name
+
+
+def _has_same_components(old: Version, new: Version) -> bool:
+    shared = old.kinds.items() & new.kinds.items()
+    return 2 * len(shared) > max(len(old.kinds), len(new.kinds))

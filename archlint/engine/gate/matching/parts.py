@@ -1,0 +1,100 @@
+"""The named parts of systems, such as components, topics and flows, and the references between them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import COMPONENT, Route
+from archlint.engine.gate.loading.versions import mappings_in
+from archlint.manifest.models import SECTIONS
+from archlint.records import NamedTuple
+from archlint.system.build import COMPONENT_SECTIONS
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.loading.versions import Version
+    from archlint.manifest.text.problems import Path
+
+TOPICS = "topics"
+CALLING_KEYS = frozenset({"to", "any_of", "from", "on", "entry", "through"})
+NAMED_SECTIONS = tuple(name for name, section in SECTIONS.items() if section.shape == "named")
+_COMPONENT_KEYS = (
+    "admin_access against any_of backed_by consumers controller dead_letter depends_on deploy entry "
+    "failover_controller fallback for from holders needs of on orchestrator paging primary replica_of rollback runs_on "
+    "shared_with state status_page store targets through to"
+)
+NAMESPACES: Mapping[str | int, str] = {
+    **dict.fromkeys(_COMPONENT_KEYS.split(), COMPONENT),
+    "in": "flows",
+    "flow": "flows",
+    "owner": "teams",
+    "lock": "locks",
+}
+"""The keys whose values may name a part, each with the namespace of that part."""
+
+
+class Part(NamedTuple):
+    """A part of a system. `namespace` is COMPONENT or a section. A topic is a component named `broker/topic`."""
+
+    system: str
+    namespace: str
+    name: str
+
+    @property
+    def route(self) -> Route:
+        broker, _, topic = self.name.partition("/")
+        return (self.namespace, broker, TOPICS, topic) if topic else (self.namespace, self.name)
+
+    @property
+    def broker(self) -> Part | None:
+        """Return the broker of a topic, and None for any other part."""
+        broker, _, topic = self.name.partition("/")
+        return Part(self.system, self.namespace, broker) if topic else None
+
+
+Located = Mapping[Part, tuple["Version", "Path"]]
+
+
+def parts_of(version: Version) -> dict[Part, Path]:
+    """Return the path of each named part of a version, in the order of its manifest."""
+    return dict(_parts_with_paths(version))
+
+
+def _parts_with_paths(version: Version) -> Iterator[tuple[Part, Path]]:
+    for section in filter(NAMED_SECTIONS.__contains__, version.merged):
+        namespace = COMPONENT if section in COMPONENT_SECTIONS else section
+        for name, fields in mappings_in(version.merged[section]):
+            yield Part(version.name, namespace, name), (section, name)
+            for topic, _ in mappings_in(fields.get(TOPICS)) if section == "brokers" else ():
+                yield Part(version.name, namespace, f"{name}/{topic}"), (section, name, TOPICS, topic)
+
+
+def part_at(system: str, route: Route) -> Part | None:
+    """Return the innermost part that a route is in, or None if it is in none."""
+    if len(route) < 2 or (route[0] != COMPONENT and route[0] not in NAMED_SECTIONS):
+        return None
+    is_in_topic = route[0] == COMPONENT and route[2:3] == (TOPICS,) and len(route) > 3
+    return Part(system, route[0], f"{route[1]}/{route[3]}" if is_in_topic else route[1])
+
+
+def target_of(reference: str, namespace: str, version: Version) -> Part:
+    """Return the part that a reference of this version names. A name of its own system wins."""
+    first, _, rest = reference.partition("/")
+    if rest and namespace == "flows" and first in version.kinds:
+        namespace = COMPONENT  # `in` also takes a topic
+    if rest and (namespace != COMPONENT or first not in version.kinds):
+        return Part(first, namespace, rest)
+    return Part(version.name, namespace, reference)
+
+
+def references_in(data: object, version: Version, key: str | int = "") -> Iterator[tuple[str, Part]]:
+    """Yield the key and the target of each value in a tree that may be a reference. A broker's topics are left out."""
+    if isinstance(data, dict):
+        for inner_key, inner in data.items():
+            if inner_key not in (TOPICS, "settings", "origins"):
+                yield from references_in(inner, version, inner_key)
+    elif isinstance(data, list):
+        for item in data:
+            yield from references_in(item, version, key)
+    elif isinstance(data, str) and key in NAMESPACES:
+        yield str(key), target_of(data, NAMESPACES[key], version)

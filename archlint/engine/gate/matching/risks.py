@@ -1,0 +1,199 @@
+"""Compares findings by their risk: a rule and a subject, such as a workload, a call, a host or a limit.
+
+The field, the name and the message are no part of a risk.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
+from archlint.engine.suppression.worsened_findings import Accepted
+from archlint.manifest.models import EDGE_KEYS
+from archlint.manifest.text.tree import value_at
+from archlint.plugin import Trait
+from archlint.records import dataclass
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.loading.versions import Version
+    from archlint.engine.gate.matching.systems import Pair
+    from archlint.traits import LimitKind
+
+_LIMIT_STAGES: Mapping[LimitKind | None, int] = {"future": 0, "near": 1, "quota": 2, "hard": 2, "connections": 2}
+"""The stages of one limit: growth will reach it (0), it is near (1), it is exceeded (2)."""
+_CONNECTIONS = ("connections", "max")
+
+
+@dataclass(frozen=True, slots=True)
+class Risk:
+    """What a finding is about, in the names of the newer revision. `field` is only where the finding is placed.
+
+    `is_of_domain` means that `key` names a zone, region or host. The finding is placed at its first component.
+    """
+
+    system: str
+    rule: str
+    thing: Route
+    key: str
+    field: Route
+    is_of_domain: bool = False
+
+    @property
+    def is_of_twin(self) -> bool:
+        """Return whether it is about a further list item with the same name, such as the second call `db#2`."""
+        return any("#" in step for step in self.thing)
+
+
+def risk_of(finding: ReportedFinding, pair: Pair | None = None) -> Risk:
+    """Return the risk that a finding is about. For an old finding, `pair` translates its names to the newer ones."""
+    system = pair.name if pair else finding.system
+    route = route_steps(finding.path)
+    if pair is not None:
+        route = pair.moved(route)
+    if (address := finding.address) is not None:
+        moved = pair.revisions.new_address(address) if pair and pair.revisions else address
+        if finding.component:
+            return Risk(system, finding.selector, route, finding.key, (moved.identity,))
+        key = finding.key.removeprefix(address.scope).strip()
+        return Risk(system, finding.selector, (moved.identity,), key, (moved.identity,))
+    key = pair.renamed(finding.key) if pair else finding.key
+    is_of_domain = Trait.FAILURE_DOMAIN in finding.traits
+    return Risk(system, finding.selector, _subject_route(finding, route), key, route, is_of_domain)
+
+
+def _subject_route(finding: ReportedFinding, route: Route) -> Route:
+    """Return the route cut to the finding's subject: its component, topic or flow, or a list item such as a call."""
+    if finding.unproven or not finding.harm or route[0] not in (COMPONENT, "flows"):
+        return route
+    if Trait.FAILURE_DOMAIN in finding.traits and finding.key:
+        return ()
+    item, bracket, _ = finding.path.partition(".settings[")[0].rpartition("]")
+    if bracket:
+        return route[: len(route_steps(item + bracket))]
+    return route[:4] if route[2:3] == ("topics",) else route[:2]
+
+
+def without_name_of_domain(risk: Risk) -> Risk:
+    """Return the risk of a zone, region or host keyed by its component and the kind of domain, without its name."""
+    if not risk.is_of_domain:
+        return risk
+    return Risk(risk.system, risk.rule, risk.field[:2], risk.key.partition(" ")[0], (), is_of_domain=True)
+
+
+def is_worse_for_gate(finding: ReportedFinding, before: ReportedFinding) -> bool:
+    """Return whether a finding is worse than the old finding of the same risk.
+
+    It adds to `is_worse` what an edit by hand can do: hand a risk to another check, state a default, or add a doubt.
+    """
+    if finding.code != before.code:
+        return finding.severity > before.severity  # each check has its own measure of exposure
+    if _may_rest_on_default(before) and has_less_exposure(finding, before):
+        return False  # to raise a default is to state it, which turns a warning into an error
+    is_less_certain = _may_rest_on_default(finding) or finding.is_doubted
+    return Accepted.of(before).outgrown_by(finding, even_if_milder=is_less_certain)
+
+
+def _may_rest_on_default(finding: ReportedFinding) -> bool:
+    """Return whether the finding has an assumption, or is about a limit, whose value may be a default."""
+    return bool(finding.assumes) or finding.limit_kind in _LIMIT_STAGES
+
+
+def has_less_exposure(finding: ReportedFinding, other: ReportedFinding) -> bool:
+    """Return whether both findings have an exposure, and that of the first is lower."""
+    return finding.exposure is not None and other.exposure is not None and finding.exposure < other.exposure
+
+
+def is_same_limit(finding: ReportedFinding, other: ReportedFinding) -> bool:
+    """Return whether two findings of different checks on one component are about the same limit."""
+    if finding.code == other.code or not {finding.limit_kind, other.limit_kind} <= _LIMIT_STAGES.keys():
+        return False
+    return _limit_of(finding) == _limit_of(other) or finding.key == other.key
+
+
+def _limit_of(finding: ReportedFinding) -> Route:
+    """Return a key for the limit that a finding is about. All connection limits get the same key."""
+    # Technologies have different names for the limit on connections, and a check of all technologies uses none.
+    is_of_connections = route_steps(finding.path)[-2:] == _CONNECTIONS or "connections" in finding.key
+    return _CONNECTIONS if is_of_connections or finding.limit_kind == "connections" else (finding.key,)
+
+
+def has_more_room(finding: ReportedFinding, before: ReportedFinding) -> bool:
+    """Return whether a finding is further from its limit than the old finding on the same limit."""
+    steps_back = _LIMIT_STAGES[before.limit_kind] - _LIMIT_STAGES[finding.limit_kind]
+    return steps_back > 0 or (steps_back == 0 and has_less_exposure(finding, before))
+
+
+def is_margin_of(finding: ReportedFinding, overload: ReportedFinding) -> bool:
+    """Return whether the finding is about spare capacity, and the other an overload of the same component.
+
+    A component that could not serve its peak had no spare capacity either, but most checks report none then.
+    """
+    return Trait.MARGIN in finding.traits and Trait.OVERLOAD in overload.traits and (overload.exposure or 0) >= 1
+
+
+def is_milder_for_one_instance(finding: ReportedFinding, single_point: ReportedFinding) -> bool:
+    """Return whether the other finding is about a single instance, for which this risk is only information."""
+    return Trait.MILD_FOR_ONE_INSTANCE in finding.traits and _is_single_instance(single_point)
+
+
+def may_be_of_host(finding: ReportedFinding) -> bool:
+    """Return whether another check, or a finding at another component of the host, may report the same risk."""
+    return Trait.WHOLE_HOST in finding.traits or _is_single_instance(finding) or _is_shared_host(finding)
+
+
+def _is_single_instance(finding: ReportedFinding) -> bool:
+    return Trait.SINGLE_INSTANCE in finding.traits
+
+
+def _is_shared_host(finding: ReportedFinding) -> bool:
+    return Trait.FAILURE_DOMAIN in finding.traits and finding.key.startswith("host ")
+
+
+def _may_be_one_risk(finding: ReportedFinding, before: ReportedFinding) -> bool:
+    """Return whether two findings are one risk, if they are about the same host."""
+    if Trait.WHOLE_HOST in finding.traits:
+        return finding.selector == before.selector
+    # A host is a single instance while it runs one, and a failure domain while it runs more.
+    if _is_shared_host(finding):
+        return _is_single_instance(before)
+    return _is_single_instance(finding) and _is_shared_host(before)
+
+
+def is_same_outage(finding: ReportedFinding, before: ReportedFinding, pair: Pair) -> bool:
+    """Return whether both findings are about the loss of one provider. Each stands at one of its callers."""
+    if not _is_single_instance(finding) or finding.selector != before.selector or not finding.lost:
+        return False
+    is_at_caller = not set(route_steps(finding.path)[2:]).isdisjoint(EDGE_KEYS)
+    return is_at_caller and finding.lost == tuple(map(pair.renamed, before.lost))
+
+
+def is_same_risk_of_host(finding: ReportedFinding, before: ReportedFinding, pair: Pair) -> bool:
+    """Return whether a new and an old finding are about the same risk of the same host."""
+    if not _may_be_one_risk(finding, before) or pair.old is None or pair.new is None:
+        return False
+    old_hosts = _values_by_component(pair.old, "domains", "host")
+    hosts = _values_by_component(pair.new, "domains", "host")
+    host = hosts.get(finding.component)
+    if not isinstance(host, str) or host == "none" or host != old_hosts.get(before.component):
+        return False
+    if Trait.WHOLE_HOST in finding.traits:
+        return True
+    guests = {name for name in hosts if hosts[name] == host}
+    old_guests = {pair.renamed(name) for name in old_hosts if old_hosts[name] == host}
+    if f"host {host}" not in (finding.key, before.key) or not guests <= old_guests:
+        return False
+    if _is_shared_host(finding):
+        return True
+    return _instances(pair.old, finding.component) == _instances(pair.new, finding.component)
+
+
+def _instances(version: Version, component: str) -> list[object]:
+    """Return the `replicas` and the `nodes` of a component in this version."""
+    return [_values_by_component(version, field).get(component) for field in ("replicas", "nodes")]
+
+
+def _values_by_component(version: Version, *field: str) -> Mapping[str, object]:
+    """Return the value of one field for each component of the version."""
+    return {name: value_at(version.data, (section, name, *field)) for name, (section, _) in version.kinds.items()}

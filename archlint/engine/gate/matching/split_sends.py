@@ -1,0 +1,52 @@
+"""Finds the risks that a change only redistributes, by splitting or merging the calls or publishes to one target."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Hashable, Iterable, Iterator
+from functools import cache
+from typing import TYPE_CHECKING
+
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.load.send_counts import amounts_of, comparable_totals, pace_of
+from archlint.engine.findings.places import route_of
+from archlint.system.elements import Send
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.gate.matching.pairing import Pairing
+    from archlint.engine.gate.matching.risks import Risk
+
+_Risks = Iterable[tuple["Risk", "ReportedFinding"]]
+
+
+def redistributed(
+    pairing: Pairing, older: _Risks, newer: _Risks
+) -> Iterator[tuple[ReportedFinding, list[ReportedFinding]]]:
+    """Yield each finding on a split or merged send with its older findings, if no more requests have the risk."""
+    old_groups = _by_risk_and_target(pairing.before, older)
+    for key, group in _by_risk_and_target(pairing.after, newer).items():
+        old_group = old_groups.get(key)
+        if not old_group or len(old_group) == len(group):
+            continue
+        old_total, total = comparable_totals(amounts_of(old_group), amounts_of(group))
+        # With fewer findings and a lower total, one of the sends was fixed or deleted.
+        is_partly_gone = len(group) < len(old_group) and exceeds(old_total, total)
+        if not exceeds(total, old_total) and not is_partly_gone:
+            yield from ((finding, list(old_group.values())) for finding in group.values())
+
+
+def _by_risk_and_target(side: Side, risks: _Risks) -> dict[Hashable, dict[Send, ReportedFinding]]:
+    @cache
+    def sends_in(name: str) -> dict[str, Send]:
+        system = side.analyses.systems.get(name)
+        return {route_of(send): send for send in system.sends} if system else {}
+
+    groups: dict[Hashable, dict[Send, ReportedFinding]] = defaultdict(dict)
+    for risk, finding in risks:
+        system, route = finding.subject
+        if send := sends_in(system).get(route):
+            ends = tuple(step.partition("#")[0] for step in risk.thing)
+            groups[risk.system, risk.rule, risk.key, ends, pace_of(send)][send] = finding
+    return groups

@@ -1,0 +1,109 @@
+"""Finds, for the matched findings of two sides, the flows and writes that each has spread to."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from functools import cache, cached_property
+from typing import TYPE_CHECKING
+
+from archlint.analysis.memo import remembering
+from archlint.engine.findings.fingerprint import COMPONENT
+from archlint.engine.findings.priority import can_spread, is_single_point
+from archlint.engine.gate.matching.parts import Part
+from archlint.engine.gate.spread.blast_radius import BlastRadius
+from archlint.engine.gate.spread.newly_affected import Affected, FlowName, NewlyAffected
+
+if TYPE_CHECKING:
+    from archlint.analysis.analyses import Analyses
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.matching.pairing import Pairing
+    from archlint.system.elements import Flow
+
+_Findings = Sequence["ReportedFinding"]
+
+
+class Spreads:
+    """The flows and writes that existing findings newly affect.
+
+    `matches_of` returns the older findings of a newer one, and `gone` are the older findings without a match.
+    """
+
+    def __init__(self, pairing: Pairing, matches_of: Callable[[ReportedFinding], _Findings], gone: _Findings) -> None:
+        self._pairing = pairing
+        self._matches_of = matches_of
+        self._gone = gone
+        self._before = BlastRadius(pairing.before.analyses)
+        self._after = BlastRadius(pairing.after.analyses)
+        self._radius_in = cache(BlastRadius)
+        self._compared_with = cache(lambda after: NewlyAffected(self._before, after, self._new_name))
+
+    @cached_property
+    def by_fingerprint(self) -> dict[str, tuple[Affected, ...]]:
+        """Return what each finding newly affects. That includes the findings it subsumes."""
+        with remembering():
+            findings = self._pairing.after.report.with_subsumed
+            return {finding.fingerprint: self._spread_of(finding, self._after) for finding in findings}
+
+    def in_trial(self, trial: Analyses, finding: ReportedFinding) -> tuple[Affected, ...]:
+        """Return what the finding would newly affect if the newer side were this trial."""
+        with remembering():
+            return self._spread_of(finding, self._radius_in(trial))
+
+    @cached_property
+    def merged_outages(self) -> set[str]:
+        """Return the fingerprints of old outages whose component now fails with another domain of the same kind."""
+        with remembering():
+            return {
+                old.fingerprint
+                for finding in self._pairing.after.report.with_subsumed
+                for old in self._ended_outages_in(finding)
+                if finding.severity >= old.severity and self._has_same_domain_kind(finding, old)
+            }
+
+    def _has_same_domain_kind(self, finding: ReportedFinding, old: ReportedFinding) -> bool:
+        outage = self._after.outage_of(finding)
+        old_outage = self._before.outage_of(old)
+        return bool(outage and old_outage and outage.domain_kinds & old_outage.domain_kinds)
+
+    def _spread_of(self, finding: ReportedFinding, after: BlastRadius) -> tuple[Affected, ...]:
+        affected: list[Affected] = []
+        for risk in (finding, *self._replaced.get((finding.code, finding.system, finding.path), ())):
+            if not can_spread(risk) or not self._matches_of(risk):
+                continue
+            older = [*self._matches_of(risk), *self._ended_outages_in(risk)]
+            found = self._compared_with(after).by(risk, older)
+            # Relinking without guessed calls is expensive, so do it only to confirm a result.
+            if found and after.without_guesses is not after:
+                found = self._compared_with(after.without_guesses).by(risk, older)
+            affected += found
+        return tuple(dict.fromkeys(affected))
+
+    def _ended_outages_in(self, finding: ReportedFinding) -> Iterator[ReportedFinding]:
+        """Yield the former single points of failure among the components that this outage takes down.
+
+        Their flows were already at risk, so a partial fix passes, such as a second replica in the same zone.
+        """
+        outage = self._after.outage_of(finding) if self._ended_outages else None
+        for lost in outage.lost if outage else ():
+            yield from self._ended_outages.get(Part(lost.system.name, COMPONENT, lost.name), ())
+
+    @cached_property
+    def _ended_outages(self) -> dict[Part, list[ReportedFinding]]:
+        by_component = defaultdict(list)
+        for old in filter(is_single_point, filter(can_spread, self._gone)):
+            by_component[self._pairing.new_part(Part(old.system, COMPONENT, old.component))].append(old)
+        return by_component
+
+    @cached_property
+    def _replaced(self) -> dict[tuple[str, str, str], list[ReportedFinding]]:
+        """Return the subsumed findings by the code, system and path of each finding that replaces them."""
+        replaced = defaultdict(list)
+        for finding in self._pairing.after.report.subsumed:
+            for shown in finding.replaced_by:
+                replaced[shown].append(finding)
+        return replaced
+
+    def _new_name(self, flow: Flow) -> FlowName:
+        part = self._pairing.new_part(Part(flow.system.name, "flows", flow.name))
+        return part.system, part.name

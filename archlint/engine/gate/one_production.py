@@ -1,0 +1,160 @@
+"""The steps of the gate, for one production: it compares the workspace at the merge base and as it is now.
+
+Both sides are checked with today's catalogue and date, and with the configuration of the merge base. So a change cannot
+decide which of its findings are ignored.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.gate.cautions.listing import cautions_of
+from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.deciding.existing_suppressions import follow_older_acceptances, narrow_shared_acceptances
+from archlint.engine.gate.deciding.hidden_findings import add_blind_spots
+from archlint.engine.gate.deciding.new_findings import Comparison
+from archlint.engine.gate.deciding.repeated_findings import drop_repeated_findings
+from archlint.engine.gate.edits.edited_sides import SideChecker, SideInput, check_sides
+from archlint.engine.gate.file_coverage.notes import mark_older_notes
+from archlint.engine.gate.loading.sides import system_of
+from archlint.engine.gate.suppression.new_ignores import ChangeAcceptances
+from archlint.engine.suppression.marking import Suppressor, suppressed
+from archlint.files.discovery import Source
+from archlint.files.log import debug
+from archlint.files.old_manifests import old_manifests
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.configuration.settings import SettingsOf
+    from archlint.engine.findings.other_systems import Others, Unread
+    from archlint.engine.findings.results import Report
+    from archlint.engine.gate.teams.authors import Authors
+    from archlint.engine.request import Request
+    from archlint.engine.suppression.baseline import Baseline
+    from archlint.files.revision import Difference, Revision
+
+_COMPARING = "comparing %s (%s) with the working tree: %d files differ"
+
+
+def compare_production(
+    sources: Sequence[Source],
+    request: Request,
+    check_side: SideChecker,
+    settings_of: SettingsOf,
+    baselines: Sequence[Baseline],
+) -> Compared:
+    """Compare one production with the older revision, and return a report in which only new findings count."""
+    revision = request.revision
+    assert revision is not None
+
+    def compare_with(older: Revision) -> Comparison:
+        debug(_COMPARING, older.revision, older.commit[:12], len(older.changed))
+        new_side = replace(request, revision=older, before=older.tree), sources
+        return compare(older, older_side_input(older, sources, request), new_side, check_side, settings_of)
+
+    # 1. Check both revisions, match their findings, and add the findings on the change itself.
+    comparison = compare_with(revision)
+    # 2. Show again what the change adds to another system, if only the team of that system has accepted it.
+    authors = _authors_of(comparison, request)
+    if authors is not None:
+        authors.undo_acceptances_of_others()
+    # 3. In a merge, a finding is new only if no parent has it.
+    for parent in revision.other_parents() if comparison.new else ():
+        comparison.add_parent(compare_with(parent))
+    # 4. Move what is new in another system to the edit behind it. An ignore must stand there, so this comes before 5.
+    report = authors.report() if authors else comparison.after.report
+    # 5. Suppress what a baseline has, what the change accepts, and what is not new. The first that fits is reported.
+    report = comparison.with_former_fingerprints(report)
+    acceptances = ChangeAcceptances(comparison, request)
+    suppressors: list[Suppressor] = [acceptances, comparison]
+    if baselines:
+        from archlint.engine.suppression.baseline_match import BaselineMatch
+
+        suppressors[:0] = (
+            BaselineMatch(baseline, report, request.tree, has_new_harm=comparison.has_new_harm)
+            for baseline in baselines
+        )
+    report = suppressed(report, suppressors)
+    # 6. Say what is worse, fixed or needs a precaution. Each finding that counts gets its edits, and how to accept it.
+    report = comparison.add_edits_and_summary(report, cautions_of(comparison))
+    if report.summary.error or report.summary.warning:
+        from archlint.engine.gate.suppression.suggested_ignores import with_needed_ignores
+
+        report = with_needed_ignores(report, suppressors, acceptances.needed_ignore)
+    # 7. Name the checks that failed on the older side, the notes that are old, and the systems that were not read.
+    report = mark_older_notes(_with_older_faults(report, comparison), comparison)
+    needed = _needed_systems(comparison, request.others)
+    systems = tuple(comparison.matching.pair(system_of(draft)) for draft in comparison.after.drafts.values())
+    unfollowed = comparison.sides.joined.unfollowed if comparison.sides.joined else ()
+    return Compared(report, comparison.before, comparison.after, systems, needed, unfollowed)
+
+
+def compare(
+    revision: Difference, old_side: SideInput, new_side: SideInput, check_side: SideChecker, settings_of: SettingsOf
+) -> Comparison:
+    """Run step 1 of `compare_production`. A merge repeats it for each parent, and a fixture needs no more."""
+    sides = check_sides(old_side, new_side, check_side)
+    comparison = Comparison(revision, sides, new_side[0], settings_of)
+    # These findings need both reports. A manifest that is reported to hide a risk is not reported for that again.
+    hiding_manifests = add_blind_spots(comparison)
+    if any(edit.effect for edit in sides.edits.stated):
+        from archlint.engine.gate.deciding.manifest_findings import ManifestFindings
+
+        comparison.add_findings(ManifestFindings(comparison).findings(hiding_manifests))
+    if sides.edits.may_end_a_consume:
+        from archlint.engine.gate.deciding.lost_consumers import lost_consumers
+
+        comparison.add_findings(list(lost_consumers(comparison)))
+    if sides.joined is not None:
+        from archlint.engine.gate.teams.lost_publishers import lost_publishers
+
+        comparison.add_findings(list(lost_publishers(comparison, sides.joined)))
+    narrow_shared_acceptances(comparison)
+    follow_older_acceptances(comparison)
+    drop_repeated_findings(comparison)  # last: it needs all new findings
+    if comparison.after.drafts:
+        from archlint.engine.gate.suppression.one_edit import join_findings_of_one_edit
+
+        join_findings_of_one_edit(comparison)
+    return comparison
+
+
+def _needed_systems(comparison: Comparison, others: Others) -> tuple[Unread, ...]:
+    """Return the systems that were not read, and without which the change cannot be judged."""
+    linked = [unread for unread in others.unread if not unread.linked_to.isdisjoint(others.touched)]
+    if not linked:
+        return ()
+    from archlint.engine.gate.teams.unread_systems import may_harm
+
+    return tuple(unread for unread in linked if may_harm(comparison.sides.edits, unread))
+
+
+def _authors_of(comparison: Comparison, request: Request) -> Authors | None:
+    """Return the authors of a change among several systems, or None."""
+    if comparison.sides.joined is None:
+        return None
+    from archlint.engine.gate.teams.authors import Authors
+
+    return Authors(comparison, comparison.sides.joined, request)
+
+
+def older_side_input(revision: Revision, sources: Sequence[Source], request: Request) -> SideInput:
+    """Return the request and the manifests for the old side of a comparison."""
+    if revision.commit and request.stand_in is None:
+        names = [source.name for source in sources if not source.is_other]
+        older = old_manifests(revision, request.places, request.exclude, names)
+        sources = [*(source for source in older if source.name not in request.others.replaced), *request.others.copies]
+    if further_manifests := {name for pair in request.productions if not pair.is_first for name in pair.manifests}:
+        sources = [source for source in sources if source.name in further_manifests]
+    # What if: an assumption is about the working tree, and what it brings up is new.
+    plain_request = replace(request, overrides=(), scale_load=None)
+    return replace(plain_request, revision=revision, tree=revision.tree, allow_empty=True), sources
+
+
+def _with_older_faults(report: Report, comparison: Comparison) -> Report:
+    """Return the report with the faults that only the older side has, each with the revision's name in its message."""
+    known = {(fault.kind, fault.name) for fault in report.faults}
+    older = (fault for fault in comparison.before.report.faults if (fault.kind, fault.name) not in known)
+    faults = (replace(fault, message=f"at {comparison.revision.name}: {fault.message}") for fault in older)
+    return replace(report, faults=(*report.faults, *faults))

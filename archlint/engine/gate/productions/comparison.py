@@ -1,0 +1,176 @@
+"""The gate on deployment files: compares each production that a change touches, then gives each file a verdict."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from functools import partial
+
+from archlint.engine.configuration.settings import SettingsOf
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import Report
+from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.file_coverage.changed_files import ChangedFileVerdicts
+from archlint.engine.gate.file_coverage.deleted_values import unread_deletions
+from archlint.engine.gate.file_coverage.missing_history import (
+    mark_uncompared,
+    notes_on_private_inputs,
+    verdicts_without_old_state,
+)
+from archlint.engine.gate.file_coverage.notes import vanished_manifests
+from archlint.engine.gate.file_coverage.partial_clones import account_for_partial_clone
+from archlint.engine.gate.productions.equal import EqualProductions
+from archlint.engine.gate.productions.merging import FurtherComparison, merge_productions, with_environments
+from archlint.engine.gate.productions.pairing import is_touched, pair_productions
+from archlint.engine.gate.productions.unaffected import UnaffectedProductions
+from archlint.engine.live.other_production import states_load
+from archlint.engine.request import Request
+from archlint.files.activity import Activity
+from archlint.files.discovery import Source
+from archlint.files.inventory import ProductionPair
+from archlint.files.live_manifests import is_live
+from archlint.files.log import debug
+from archlint.files.revision import Revision
+from archlint.manifest.text.reader import read
+from archlint.notes import Note
+from archlint.phrases import listed_names
+from archlint.records import replace
+
+Compare = Callable[[Sequence[Source], Sequence[ProductionPair]], Compared]
+
+
+def check_deployments(
+    default: Compared,
+    sources: Sequence[Source],
+    request: Request,
+    compare: Compare,
+    settings_of: SettingsOf,
+    baselined: Collection[str] = (),
+) -> Report:
+    """Return one report for all productions that the change touches, with a verdict on each changed file.
+
+    In the `default` comparison, each side has read the production that a run without `--new-since` reads.
+    `baselined` are the productions that a baseline names.
+    """
+    revision = request.revision
+    assert revision is not None
+    pairs = pair_productions(default, revision)
+    displaced = [pair for pair in pairs if pair.is_first]
+    first = compare(sources, displaced) if displaced else default
+    verdicts = ChangedFileVerdicts(revision, default, [first], request).verdicts() if pairs else {}
+    further = [pair for pair in pairs if not pair.is_first and is_touched(pair, revision, verdicts)]
+    compare_one = partial(_compare_one, compare, sources)
+    if request.spares_productions:
+        equal = EqualProductions(compare_one, revision, settings_of, baselined)
+        others = _compare_further(further, equal.compare, UnaffectedProductions(first, revision, verdicts))
+    else:
+        others = _compare_further(further, compare_one, None)
+    if request.stand_in is None:
+        others += _deleted_systems(vanished_manifests(revision, sources, request, first.report), revision, compare)
+    failed = [pair for pair, other in others if not _has_verdict(other)]
+    others = [(pair, other) for pair, other in others if pair not in failed]
+    comparisons = [first, *(other for _, other in others)]
+    others = [(pair, other if pair.after else _only_losses(other, comparisons, revision)) for pair, other in others]
+    report = (
+        merge_productions(first, _first_production_name(default, displaced), others)
+        if pairs or others
+        else first.report
+    )
+    report = with_environments(report, [pair.after for pair in further if pair.after and pair not in failed])
+    touched = tuple(pair for pair, _ in others if pair.name)
+    since = report.since and replace(report.since, displaced=tuple(displaced), other_productions=touched)
+    report = replace(report, since=since).with_notes(map(Note, _notes_on_load(others, sources)))
+    return account_for_partial_clone(_add_file_verdicts(report, default, comparisons, request), default, revision)
+
+
+def _compare_one(compare: Compare, sources: Sequence[Source], pair: ProductionPair) -> Compared:
+    return compare([source for source in sources if source.name in pair.manifests], [pair])
+
+
+def _compare_further(
+    pairs: Sequence[ProductionPair],
+    compare: Callable[[ProductionPair], Compared],
+    unaffected: UnaffectedProductions | None,
+) -> list[FurtherComparison]:
+    """Compare each production after the first, except the `unaffected`, and tell the progress line which one it is."""
+    comparisons = []
+    try:
+        for number, pair in enumerate(pairs, start=2):
+            Activity.step = f"comparing environment {number} of {len(pairs) + 1}"
+            if unaffected is not None and unaffected.includes(pair):
+                debug("production %s is not drafted: the change leaves its objects as they are", pair.name)
+                continue
+            comparisons.append((pair, compare(pair)))
+    finally:
+        Activity.step = ""
+    return comparisons
+
+
+def _deleted_systems(vanished: Iterable[Source], revision: Revision, compare: Compare) -> Iterator[FurtherComparison]:
+    """Yield a comparison with an empty production for each live manifest that the change deletes."""
+    for manifest in vanished:
+        if is_live(manifest) and not revision.now.has(manifest.name):
+            pair = ProductionPair((manifest.name,), "", None)
+            yield pair, compare([manifest], [pair])
+
+
+def _has_verdict(comparison: Compared) -> bool:
+    """Return whether the comparison has no manifest errors."""
+    return not any(finding.code in MANIFEST_ERRORS for finding in comparison.report.findings)
+
+
+def _first_production_name(default: Compared, displaced: Sequence[ProductionPair]) -> str:
+    """Return the name of the first production, or "" if it is the only one or the run has several systems."""
+    productions = default.report.inventory.productions if default.report.inventory else ()
+    if len(productions) != 1:
+        return ""
+    if displaced:
+        return displaced[0].name
+    return productions[0].first if productions[0].others else ""
+
+
+def _only_losses(removed: Compared, comparisons: Sequence[Compared], revision: Revision) -> Compared:
+    """Return a removed production's comparison with only the findings on what is really deleted.
+
+    The files of such a subject have changed, and it does not appear in another system.
+    """
+    arrived: set[tuple[str, str]] = set()
+    for comparison in comparisons:
+        before, after = (
+            {address for draft in side.drafts.values() for address in draft.addresses.values()}
+            for side in (comparison.before, comparison.after)
+        )
+        arrived |= {(address.type, address.name) for address in after - before} if before else set()
+    changed = set(revision.changed)
+    losses = tuple(
+        finding
+        for finding in removed.report.findings
+        if finding.is_removed and revision.tree.real(finding.file) in changed
+        if finding.address and (finding.address.type, finding.address.name) not in arrived
+    )
+    return replace(removed, report=replace(removed.report, findings=losses))
+
+
+def _notes_on_load(others: Sequence[FurtherComparison], sources: Sequence[Source]) -> Iterator[str]:
+    """Yield a note for each manifest whose load was left out when further productions were checked."""
+    for source in sources:
+        names = [pair.after for pair, _ in others if pair.after and source.name in pair.manifests]
+        if names and states_load(read(source.content, source.name).data or {}):
+            yield f"checked {listed_names(names)} without load, as the load in {source.name} is for one environment"
+
+
+def _add_file_verdicts(report: Report, default: Compared, comparisons: Sequence[Compared], request: Request) -> Report:
+    """Return the report with a verdict on each changed file, and with the deletions that no check evaluated."""
+    revision = request.revision
+    assert revision is not None
+    assert report.since is not None
+    older = [comparison.before for comparison in comparisons]
+    verdicts = ChangedFileVerdicts(revision, default, comparisons, request).verdicts()
+    verdicts |= dict(verdicts_without_old_state(revision, older, verdicts))
+    since = replace(
+        report.since,
+        files=tuple(verdicts[path] for path in sorted(verdicts)),
+        is_same=report.since.is_same and not revision.moved_submodules,
+    )
+    notes = map(Note, notes_on_private_inputs(revision, older))
+    since = replace(since, unread_deletions=unread_deletions(comparisons, replace(report, since=since), revision))
+    return mark_uncompared(replace(report, since=since).with_notes(notes))

@@ -1,0 +1,179 @@
+"""Compares once for productions that have the same objects before a change and after it, but for their names.
+
+An equal edit is not enough: what it does depends on the rest of each system. Nor are equal files: a template may take
+the name apart. So all is rendered, and only the drafts and the checks are saved. In any doubt a production is compared.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Collection, Iterator
+from functools import cached_property
+
+from archlint.engine.configuration.settings import SettingsOf
+from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.edits.comments import is_edited
+from archlint.engine.gate.file_coverage.deleted_values import deletes_values
+from archlint.engine.gate.file_coverage.open_checks import doubts_of
+from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.productions.merging import results_of_further
+from archlint.files.errors import UsageError
+from archlint.files.inventory import Contents, ProductionPair
+from archlint.files.log import debug
+from archlint.files.revision import Revision
+from archlint.importers.importing import Imported
+from archlint.importers.selection.environments import is_same_production
+from archlint.importers.spelling import may_act_on_name, name_pattern, without_name
+from archlint.importers.survey import Survey, reads_only_objects
+from archlint.knowledge.words import word_list
+from archlint.records import replace
+from archlint.version import BUILT_IN
+
+
+class EqualProductions:
+    """Compares further productions. One that is like an earlier one gets the comparison of that.
+
+    A production that a waiver names, or a baseline (`baselined`), is like no other.
+    """
+
+    def __init__(
+        self,
+        compare: Callable[[ProductionPair], Compared],
+        revision: Revision,
+        settings_of: SettingsOf,
+        baselined: Collection[str] = (),
+    ) -> None:
+        self._baselined = baselined
+        self._compare = compare
+        self._revision = revision
+        self._settings_of = settings_of
+        self._originals: list[_Original] = []
+        self._has_failed = False
+
+    def compare(self, pair: ProductionPair) -> Compared:
+        is_baselined = any(is_same_production(name, pair.name) for name in self._baselined)
+        if pair.before != pair.after or self._has_failed or is_baselined:
+            return self._compare(pair)
+        original = next((original for original in self._originals if original.may_be_like(pair)), None)
+        if original is not None and original.has_objects_of(pair):
+            debug("production %s is not drafted: it has the objects of %s", pair.name, original.pair.name)
+            return original.comparison_for(pair)
+        self._has_failed = original is not None  # templates that tell two names apart would waste each further survey
+        comparison = self._compare(pair)
+        self._originals.append(_Original(pair, comparison, self._revision, self._settings_of))
+        return comparison
+
+
+class _Original:
+    """A production that was compared. Its methods take the pair of a later one, which may be a copy of it."""
+
+    def __init__(self, pair: ProductionPair, comparison: Compared, revision: Revision, settings_of: SettingsOf) -> None:
+        self.pair = pair
+        self._comparison = comparison
+        self._revision = revision
+        self._settings_of = settings_of
+        self._sides = (comparison.before, comparison.after)
+        self._trees = (revision.tree, revision.now)
+
+    def may_be_like(self, copy: ProductionPair) -> bool:
+        """Return whether only a survey is missing to show that both productions get the same results."""
+        if copy.manifests != self.pair.manifests or not self._has_files_of(copy):
+            return False
+        manifests = [repr(manifest.content) for side in self._sides for manifest in side.written]
+        results = repr((results_of_further(self._comparison.report), list(doubts_of(self._comparison))))
+        is_named = any(name in text for name in (self.pair.name, copy.name) for text in (*manifests, results))
+        names = (self.pair.name, copy.name)
+        is_waived = any(is_same_production(waived, name) for waived in self._waived for name in names)
+        return not is_named and not is_waived and self._follows_from_objects
+
+    @cached_property
+    def _waived(self) -> set[str]:
+        """Return the productions that the waivers of both revisions name."""
+        manifests = (draft.manifest.data or {} for side in self._sides for draft in side.drafts.values())
+        waivers = (waiver for manifest in manifests for waiver in manifest.get("waivers", ()))
+        return {name for waiver in waivers for name in waiver.get("productions", ())}
+
+    def has_objects_of(self, copy: ProductionPair) -> bool:
+        """Return whether both productions have the same objects in both revisions, but for their names."""
+        return all(objects == survey.without_name(copy.name, copy.names) for survey, objects in self._surveys)
+
+    def comparison_for(self, copy: ProductionPair) -> Compared:
+        """Return the comparison with the files of the copy, so that they are counted and get their verdicts."""
+        report = self._comparison.report
+        sources = {self._renamed(name, copy): text for name, text in report.sources.items()}
+        before, after = (
+            Side(
+                replace(side.report, inventory=self._inventory_for(copy, side)), side.sources, side.drafts, side.request
+            )
+            for side in self._sides
+        )
+        return replace(self._comparison, report=replace(report, sources=sources), before=before, after=after)
+
+    @cached_property
+    def _follows_from_objects(self) -> bool:
+        """Return whether the results depend only on what the surveys show, and not on the letters of the name."""
+        # A merge has a third revision. A plug-in or a rule of the team may look at any name.
+        is_built_in = all(rule.distribution == BUILT_IN for rule in self._comparison.report.rules)
+        if self._revision.other_parents() or not is_built_in or any(len(side.drafts) != 1 for side in self._sides):
+            return False
+        return all(
+            reads_only_objects(imported)
+            and not may_act_on_name(imported.production, self.pair.name)
+            and not any(self._revision.lacks(file.path) for file in imported.drawn_from if file.path)
+            for side in self._sides
+            for imported in _imports_of(side)
+        )
+
+    @cached_property
+    def _surveys(self) -> list[tuple[Survey, tuple[str, ...]]]:
+        """Return a survey of each revision, with what it finds for this production."""
+        sides = zip(self._sides, self._trees, strict=True)
+        surveys = (Survey(imported, tree) for side, tree in sides for imported in _imports_of(side))
+        return [(survey, survey.without_name(self.pair.name, self.pair.names)) for survey in surveys]
+
+    @cached_property
+    def _own_files(self) -> set[str]:
+        return _files_named_after(self.pair.name, self._revision)
+
+    def _has_files_of(self, copy: ProductionPair) -> bool:
+        """Return whether the files that are named after the two productions are equal."""
+        return (
+            bool(self._own_files)
+            and all(self._is_copied(path, copy) for path in sorted(self._own_files))
+            and {self._renamed(path, copy) for path in self._own_files} == _files_named_after(copy.name, self._revision)
+        )
+
+    def _is_copied(self, path: str, copy: ProductionPair) -> bool:
+        """Return whether the copy has this file in both revisions, with the same text but for the name."""
+        revision, copied = self._revision, self._renamed(path, copy)
+        if not (is_edited(path, revision) and is_edited(copied, revision)):
+            return False
+        try:
+            texts = [(tree.content(path).decode(), tree.content(copied).decode()) for tree in self._trees]
+            is_equal = all(without_name(own, self.pair.name) == without_name(text, copy.name) for own, text in texts)
+            has_same_settings = is_equal and self._settings_of(path) is self._settings_of(copied)
+        except (OSError, UnicodeError, UsageError):
+            return False
+        # A deleted value is reported with its own file and line.
+        return has_same_settings and not deletes_values(path, revision)
+
+    def _inventory_for(self, copy: ProductionPair, side: Side) -> Contents:
+        inventory = side.inventory
+        inputs = (self._renamed(path, copy) for path in inventory.inputs)
+        unread = (replace(part, path=self._renamed(part.path, copy)) for part in inventory.unread_inputs)
+        return replace(inventory, environments=(copy.name,), inputs=tuple(inputs), unread_inputs=tuple(unread))
+
+    def _renamed(self, path: str, copy: ProductionPair) -> str:
+        return name_pattern(self.pair.name).sub(lambda _: copy.name, path)
+
+
+def _files_named_after(name: str, revision: Revision) -> set[str]:
+    """Return the files of both revisions that have the name of a production in their path, except documents."""
+    is_named = name_pattern(name).search
+    paths = filter(is_named, (*revision.paths, *map(revision.from_root, revision.changed)))
+    documents = word_list("ending of a document")
+    return {os.path.join(revision.repository.root, *path.split("/")) for path in paths if not path.endswith(documents)}
+
+
+def _imports_of(side: Side) -> Iterator[Imported]:
+    return (draft.imported for draft in side.drafts.values())

@@ -1,0 +1,196 @@
+"""Merges the comparisons of several productions into one report. Only results are merged, never drafts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from archlint.engine.findings.lazy_rows import LazyRows
+from archlint.engine.findings.results import Report, ReportedFinding, Since, Suppressed
+from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.deciding.new_findings import SUPPRESSOR_NAME
+from archlint.engine.suppression.marking import with_findings
+from archlint.files.inventory import ProductionPair
+from archlint.importers.selection.environments import production_of
+from archlint.notes import Note
+from archlint.phrases import listed_names
+from archlint.plugin import ERROR, INFO, Trait
+from archlint.records import replace
+
+FurtherComparison = tuple[ProductionPair, Compared]
+
+
+def merge_productions(first: Compared, name: str, others: Sequence[FurtherComparison]) -> Report:
+    """Return the report of the first production, called `name`, with the results of the `others` added.
+
+    Equal findings appear once, and name the productions that have them.
+    """
+    report = first.report
+    named_findings = list(_findings_of_first(report, name, others))
+    for pair, other in others:
+        named_findings += ((pair.name, finding) for finding in _new_findings_of(pair, other, first))
+        report = _with_results_of(report, pair, other.report)
+    reports = [first.report, *(other.report for _, other in others)]
+    merged = _merge_equal_findings(named_findings)
+    return with_findings(report, (finding for finding in merged if not _is_used_elsewhere(finding, reports)))
+
+
+def with_environments(report: Report, names: Sequence[str]) -> Report:
+    """Return the report with these productions listed as read, and no longer as other environments."""
+    inventory = report.inventory
+    if inventory is None:
+        return report
+    added = [name for name in dict.fromkeys(names) if name not in inventory.environments]
+    others = tuple(name for name in inventory.other_environments if name not in added)
+    inventory = replace(inventory, environments=(*inventory.environments, *added), other_environments=others)
+    return replace(report, inventory=inventory)
+
+
+def results_of_further(report: Report) -> list[object]:
+    """Return what the report of a further production adds to the merged one, as far as that tells results apart."""
+    since = report.since
+    assert since is not None
+    findings = (*report.unsuppressed, *report.newly_accepted, *since.fixed, *since.revealed, *since.accepted_worse)
+    return [*map(_equality_key, findings), *report.new_notes, *report.faults, *report.source_error_records]
+
+
+def _findings_of_first(
+    report: Report, name: str, others: Sequence[FurtherComparison]
+) -> Iterator[tuple[str, ReportedFinding]]:
+    """Yield the findings of the first production's report, each with the name of the production that it is about.
+
+    The first draft also has what only a second production deploys, and the checks of objects see its twins.
+    """
+    for finding in report.findings:
+        reading = (other for other in others if finding.suppressed is None and finding.file in other[1].report.sources)
+        owners = [(pair, other) for pair, other in reading if production_of(finding.file, pair.names) == pair.name]
+        if not owners:
+            yield name, finding
+            continue
+        pair, other = owners[0]
+        if _is_accepted_in(other.report, finding):
+            continue
+        # Only the first has the load, so its findings on real components stay. It may also take the values of
+        # another production for a release of their own: that component does not exist.
+        is_drafted = any(finding.component in draft.addresses for draft in other.after.drafts.values())
+        if finding.address is None and (is_drafted or finding.severity > INFO):
+            yield pair.name, finding
+
+
+def _is_accepted_in(report: Report, finding: ReportedFinding) -> bool:
+    """Return whether a waiver or a baseline for the production of this report accepts a finding of the first draft."""
+    return any(
+        accepted.suppressed.by in ("waiver", "baseline") and accepted.severity >= finding.severity
+        for accepted in report.findings
+        if accepted.suppressed and accepted.order == finding.order
+    )
+
+
+def _new_findings_of(pair: ProductionPair, other: Compared, first: Compared) -> Iterator[ReportedFinding]:
+    """Yield the findings that the change adds, accepts or reveals in a further production."""
+    yield from other.report.since.revealed if other.report.since else ()
+    for finding in (*other.report.unsuppressed, *other.report.newly_accepted):
+        # How well the manifest fits is reported only for the first production.
+        if finding.file in pair.manifests and not finding.harm:
+            continue
+        if pair.before is None and _is_inherited(finding, first.before.report):
+            yield replace(
+                finding, suppressed=Suppressed(SUPPRESSOR_NAME, "the existing production environment has it too")
+            )
+        else:
+            yield finding
+
+
+def _is_inherited(finding: ReportedFinding, older: Report) -> bool:
+    """Return whether the first production already had this finding of a new production, at least as severe.
+
+    A new region inherits what the team lives with in the first, except for an error in another file. It does not
+    inherit an ignore or a waiver: that is a decision on the place that it was made for.
+    """
+    return any(
+        (old.selector, old.component) == (finding.selector, finding.component)
+        and old.severity >= finding.severity
+        and (finding.severity < ERROR or old.file == finding.file)
+        for old in older.unsuppressed
+    )
+
+
+def _merge_equal_findings(named_findings: Sequence[tuple[str, ReportedFinding]]) -> Iterator[ReportedFinding]:
+    """Yield equal findings of several productions once, with the names of these productions in the message."""
+    equal: dict[object, tuple[ReportedFinding, list[str]]] = {}
+    for name, finding in named_findings:
+        key = _equality_key(finding), finding.suppressed
+        first, names = equal.get(key, (finding, []))
+        # In each production it may hide other findings, or share the ignore of another place.
+        needed = tuple(dict.fromkeys((*first.needed_ignores, *finding.needed_ignores)))
+        equal[key] = replace(first, needed_ignores=needed), [*names, name]
+    owners: dict[object, str] = {}
+    for finding, names in equal.values():
+        if finding.suppressed is not None:
+            yield finding
+            continue
+        # Routes are the same in all productions, and must not make one cause of two.
+        owner = names[0]
+        causes = tuple(
+            cause if owners.setdefault(cause, owner) == owner else (owner, *cause) for cause in finding.causes
+        )
+        production_names = list(dict.fromkeys(filter(None, names)))
+        where = f" (in {listed_names(production_names)})" if production_names else ""
+        yield replace(finding, causes=causes, message=finding.message + where)
+
+
+def _equality_key(finding: ReportedFinding) -> tuple[object, ...]:
+    """Return a key that is equal for findings with the same place, key, severity and message."""
+    return *finding.order, finding.system, finding.key, finding.severity, finding.message
+
+
+def _is_used_elsewhere(finding: ReportedFinding, reports: Sequence[Report]) -> bool:
+    """Return whether the finding reports an unused ignore or waiver that another production does use."""
+    if Trait.UNUSED_ACCEPTANCE not in finding.traits:
+        return False
+    reading = (report for report in reports if finding.file in report.sources)
+    return not all(any(other.order[:4] == finding.order[:4] for other in report.findings) for report in reading)
+
+
+def _with_results_of(report: Report, pair: ProductionPair, other: Report) -> Report:
+    """Return the report with everything of a further production's report added, except its findings."""
+    assert report.since is not None
+    assert other.since is not None
+    is_paired = pair.before is not None and pair.after is not None
+    notes = other.new_notes if is_paired else ()
+    files = report.summary.files + len(other.sources.keys() - report.sources.keys())
+    components = report.summary.components + other.summary.components
+    return replace(
+        report,
+        summary=replace(report.summary, files=files, components=components) if pair.after else report.summary,
+        since=_merge_since(report.since, other.since) if is_paired else report.since,
+        sources={**other.sources, **report.sources},
+        note_records=tuple(dict.fromkeys((*report.note_records, *notes))),
+        faults=tuple(dict.fromkeys((*report.faults, *other.faults))),
+        source_error_records=tuple(dict.fromkeys((*report.source_error_records, *_new_errors(other, report)))),
+    )
+
+
+def _new_errors(other: Report, first: Report) -> list[Note]:
+    """Return the file errors of a further production that are not already notes of the first.
+
+    A file that was broken before is such a note, even if a new production reads it.
+    """
+    return [error for error in other.source_error_records if error not in first.note_records]
+
+
+def _merge_since(since: Since, other: Since) -> Since:
+    return replace(
+        since,
+        worse=since.worse | other.worse,
+        fixed=_union(since.fixed, other.fixed),
+        revealed=_union(since.revealed, other.revealed),
+        documented=since.documented | other.documented,
+        accepted_worse=_union(since.accepted_worse, other.accepted_worse),
+        cautions=tuple(dict.fromkeys((*since.cautions, *other.cautions))),
+        edits=LazyRows(lambda: dict.fromkeys((*since.edits, *(edit for edit in other.edits if not edit.is_stated)))),
+    )
+
+
+def _union(first: Sequence[ReportedFinding], second: Sequence[ReportedFinding]) -> tuple[ReportedFinding, ...]:
+    """Return the findings of both sequences, with equal ones only once."""
+    return tuple({_equality_key(finding): finding for finding in (*first, *second)}.values())

@@ -1,0 +1,164 @@
+"""Pairs the productions of two revisions, and says which of them a change touches."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator, Mapping, Sequence
+from posixpath import basename
+
+from archlint.engine.findings.results import FileVerdict
+from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.edits.lines import ChangedFile
+from archlint.engine.gate.file_coverage.unused_files import with_folders
+from archlint.files.inventory import Contents, ProductionPair, Productions, Variant
+from archlint.files.revision import Revision
+from archlint.importers.selection.environments import PRODUCTION, production_of, read_path
+from archlint.importers.selection.productions import choose_production
+from archlint.importers.selection.purposes import purpose_of
+from archlint.importers.selection.record import Choice
+from archlint.knowledge.words import word_list
+
+_RENAMED_SHARE = 0.5
+"""The share of its lines that a production keeps when it gets another name."""
+
+
+def pair_productions(default: Compared, revision: Revision) -> list[ProductionPair]:
+    """Return the pairs of productions that remain to compare after the `default` comparison.
+
+    In that comparison each side has read its first production. A pair that `is_first` replaces it, because its two
+    sides have read different productions.
+    """
+    before = default.before.inventory
+    after = default.after.inventory
+    older = {productions.manifest: productions for productions in before.productions}
+    removed_manifests = older.keys() - {productions.manifest for productions in after.productions}
+    pairs: list[ProductionPair] = []
+    for new in after.productions:
+        old = older.get(new.manifest) or (older[min(removed_manifests)] if len(removed_manifests) == 1 else new)
+        if old.others or new.others:
+            plain_pairs = list(_pairs_of_manifest(old, new, _paths_in(before), _paths_in(after), revision))
+            pairs += (*plain_pairs, *_pairs_of_variants(old, new, plain_pairs))
+    return pairs
+
+
+def _pairs_of_manifest(
+    old: Productions, new: Productions, old_paths: Sequence[str], new_paths: Sequence[str], revision: Revision
+) -> Iterator[ProductionPair]:
+    """Yield the pairs of one manifest's old and new productions: kept, renamed, removed or added."""
+    names = _names_of_both(old, new)
+    # A folder is listed only while it repeats another one, so a name that is not listed may be there all the same.
+    old_names = {*old.names, *(production_of(path, names) for path in old_paths)}
+    new_names = {*new.names, *(production_of(path, names) for path in new_paths)}
+    added = [name for name in new.names if name and name not in old_names]
+    manifests = (old.manifest, new.manifest)
+    first = old.first
+    for name in old.names:
+        is_first = name == first
+        successor = name if name in new_names else _successor(name, added, names, revision)
+        if successor is None and is_first and new.first not in old.others:
+            successor = new.first
+        added = [other for other in added if other != successor]
+        if is_first and successor is None:
+            first = new.first  # the next one takes its place
+            yield ProductionPair(manifests, name, None, names)
+        elif name == old.first and successor not in new.others:
+            added = [other for other in added if other != new.first]  # the usual comparison holds
+        else:
+            yield ProductionPair(manifests, name, successor, names, is_first)
+    for name in new.names:
+        if name in added:
+            yield ProductionPair(manifests, None, name, names)
+        elif name in new.others and name in old_names and name not in old.names:
+            yield ProductionPair(manifests, name, name, names)
+
+
+def _pairs_of_variants(old: Productions, new: Productions, pairs: Sequence[ProductionPair]) -> Iterator[ProductionPair]:
+    """Yield the pairs of one manifest's variants. They follow the `pairs` of their folders and environments."""
+    names = _names_of_both(old, new)
+    manifests = (old.manifest, new.manifest)
+    successors = {old.first: new.first} if new.variants else {}
+    successors |= {pair.before: pair.after for pair in pairs if pair.before and pair.after}
+    removed = {pair.before for pair in pairs if pair.after is None}
+    added = {pair.after for pair in pairs if pair.before is None}
+    unpaired = list(new.variants)
+    # A folder is listed only while it repeats another one, so a variant that is not listed may be there all the same.
+    for variant in old.variants:
+        successor = Variant(*(successors.get(name, name) for name in (variant.folder, variant.environment)))
+        is_unlisted = successor.folder not in new.names and variant.folder not in removed
+        is_kept = successor in new.variants or is_unlisted
+        yield ProductionPair(manifests, variant.name, successor.name if is_kept else None, names)
+        unpaired = [other for other in unpaired if other != successor]
+    for variant in unpaired:
+        was_unlisted = variant.folder not in {*old.names, *added}
+        yield ProductionPair(manifests, variant.name if was_unlisted else None, variant.name, names)
+
+
+def _names_of_both(old: Productions, new: Productions) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(filter(None, (*old.names, *new.names))))
+
+
+def _successor(name: str, added: Sequence[str], names: Sequence[str], revision: Revision) -> str | None:
+    """Return the added production that has most of the lines of a removed one, or None."""
+    if not added:
+        return None
+    old_lines: set[str] = set()
+    new_lines: dict[str, set[str]] = {other: set() for other in added}
+    for path in revision.changed:
+        owner = production_of(revision.from_root(path), names) or ""
+        if owner == name:
+            old_lines.update(ChangedFile(path, revision).old)
+        elif owner in new_lines:
+            new_lines[owner].update(ChangedFile(path, revision).new)
+    shared_counts = {other: len(old_lines & lines) for other, lines in new_lines.items()}
+    best = max(shared_counts, key=shared_counts.__getitem__, default=None)
+    return best if best and shared_counts[best] > _RENAMED_SHARE * len(old_lines) else None
+
+
+def _paths_in(inventory: Contents) -> list[str]:
+    """Return the paths of the inventory's entries that deploy or are unread."""
+    return [entry.path for entry in inventory.of("deploys", "unread")]
+
+
+def is_touched(pair: ProductionPair, revision: Revision, verdicts: Mapping[str, FileVerdict]) -> bool:
+    """Return whether the change may affect this production.
+
+    It does not only if each changed file deploys nothing, or belongs to another production or environment.
+    """
+    if pair.before != pair.after:
+        return True
+    choice = choose_production(Choice(), pair.name, pair.names)
+    for path in revision.changed:
+        name = revision.from_root(path)
+        # A path may name two productions, a folder and an environment. It is then for both.
+        owner = production_of(name, (choice.production, *choice.other_productions))
+        if owner == choice.production and not name.endswith(word_list("ending of a document")):
+            return True
+        # `values-prod.yaml` may be the layer below `values-prod-us.yaml`.
+        is_shared = owner is None or (owner in basename(name) and owner in str(pair.after))
+        if is_shared and _may_deploy(path, revision, verdicts.get(path)):
+            return True
+    return False
+
+
+def _may_deploy(path: str, revision: Revision, verdict: FileVerdict | None) -> bool:
+    """Return whether a changed file may be read by a further production, even if the first does not know it."""
+    name = revision.from_root(path)
+    if verdict is not None:
+        # What the first production leaves to "another environment" without naming it may be for a second one.
+        return verdict.status != "other-environment" or not _names_stage(name)
+    # JSON files are mostly for other tools.
+    is_data = name.endswith(word_list("ending of a deployment file")) and not name.endswith(".json")
+    # A template can read each file of its chart.
+    is_in_chart = not name.endswith(word_list("ending of a document")) and bool(charts_around(path, revision))
+    return (is_data or is_in_chart) and purpose_of(name) is None
+
+
+def charts_around(path: str, revision: Revision) -> list[str]:
+    """Return the folders of the charts that contain a file in the newer revision."""
+    return [folder for folder in with_folders(path) if revision.now.is_file(os.path.join(folder, "Chart.yaml"))]
+
+
+def _names_stage(name: str) -> bool:
+    """Return whether the path names tests, examples or the like, or an environment other than production."""
+    label = read_path(name).label
+    return purpose_of(name) is not None or (label is not None and label.kind != PRODUCTION)

@@ -1,0 +1,124 @@
+"""Proves, without a draft, that a change leaves the objects of a production as they are.
+
+That holds if each changed file is a document, differs only in comments, or is a file of a chart whose releases in that
+production get the same values and give the same objects. In any doubt the production is drafted.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Container, Mapping
+from functools import cache, cached_property
+
+from archlint.engine.findings.results import FileVerdict
+from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.edits.comments import changes_only_comments, is_edited, may_accept_findings
+from archlint.engine.gate.file_coverage.unused_files import with_folders
+from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.productions.pairing import charts_around
+from archlint.files.discovery import shown_path
+from archlint.files.inventory import Contents, ProductionPair, Role
+from archlint.files.revision import Revision
+from archlint.importers.selection.environments import read_path
+from archlint.importers.selection.rules import UNNAMED
+from archlint.importers.survey import Survey, Surveyed, reads_charts_as_releases
+from archlint.knowledge.words import word_list
+
+_FILES_OF_CHART = ("Chart.yaml", "values", f"templates{os.sep}")
+"""How the paths in a chart begin that only releases read."""
+
+
+class UnaffectedProductions:
+    """Tells which further productions need no comparison. `verdicts` are those of the `first` production."""
+
+    def __init__(self, first: Compared, revision: Revision, verdicts: Mapping[str, FileVerdict]) -> None:
+        self._first = first
+        self._revision = revision
+        self._compared = {path for path, verdict in verdicts.items() if verdict.status == "compared"}
+        self._surveys = cache(self._surveys_of)
+
+    def includes(self, pair: ProductionPair) -> bool:
+        """Return whether the production certainly has the same objects in both revisions."""
+        if pair.before != pair.after or self._revision.moved_submodules:
+            return False
+        if not self._edited_files:
+            return True
+        surveys = self._surveys(*pair.manifests)
+        if surveys is None:
+            return False
+        older, newer = surveys
+        before = older.of(pair.name, pair.names, self._idle_files)
+        if self._is_about_edits(before, self._first.before):
+            return False
+        after = newer.of(pair.name, pair.names, self._idle_files)
+        # An edit can reach a release in other ways: as a value of a helmfile, or by which chart a values file fits.
+        is_same = after.deployed == before.deployed and after.contents.inputs == before.contents.inputs
+        return is_same and not self._is_about_edits(after, self._first.after)
+
+    @cached_property
+    def _edited_files(self) -> set[str]:
+        """Return the changed files that may change an object."""
+        paths = {path for path in self._revision.changed if not path.endswith(word_list("ending of a document"))}
+        # A file that the first production does not read needs another one for its verdict, even for a comment.
+        return paths - {path for path in paths & self._compared if changes_only_comments(path, self._revision)}
+
+    @cached_property
+    def _idle_files(self) -> set[str]:
+        """Return the edited files that the first production reads without any effect, such as an overridden default.
+
+        Only their releases are rendered. Where the first differs, the others mostly do too, and are drafted at once.
+        """
+        if _deployed_by(self._first.before) != _deployed_by(self._first.after):
+            return set()
+        return {path for path in self._edited_files & self._compared if not may_accept_findings(path, self._revision)}
+
+    def _is_about_edits(self, surveyed: Surveyed, first: Side) -> bool:
+        """Return whether an edited file may reach what is not surveyed, or get another verdict than the first has."""
+        contents = surveyed.contents
+        rendered = set() if surveyed.has_other_formats else self._idle_files
+        if not (self._edited_files - rendered).isdisjoint(contents.inputs):
+            return True
+        unread = {unread.path for unread in contents.unread_inputs}
+        read = self._edited_files.intersection(contents.inputs)
+        if not unread.isdisjoint((*self._edited_files, *(place for path in read for place in with_folders(path)))):
+            return True
+        # The verdict on a file that no production reads follows from the roles of the file and of its folders.
+        places = {shown_path(place) for path in self._edited_files - self._compared for place in with_folders(path)}
+        return not _roles_at(places, contents) <= _roles_at(places, first.inventory)
+
+    def _surveys_of(self, old_manifest: str, new_manifest: str) -> tuple[Survey, Survey] | None:
+        """Return a survey of each revision for one system, or None if surveys cannot decide."""
+        old = self._first.before.drafts.get(old_manifest)
+        new = self._first.after.drafts.get(new_manifest)
+        if old is None or new is None or not reads_charts_as_releases(new.imported):
+            return None
+        if not all(_is_edit_of_chart(path, self._revision) for path in self._edited_files):
+            return None
+        if any(map(self._is_for_all_productions, self._edited_files & self._compared - self._idle_files)):
+            return None
+        return Survey(old.imported, self._revision.tree), Survey(new.imported, self._revision.now)
+
+    def _is_for_all_productions(self, path: str) -> bool:
+        """Return whether a file names no environment, and nothing chooses its chart. A survey would be in vain."""
+        inventory = self._first.after.inventory
+        unchosen = {entry.path for entry in inventory.of("deploys") if entry.rule == UNNAMED}
+        is_shared = read_path(self._revision.from_root(path)).label is None
+        return is_shared and not unchosen.isdisjoint(map(shown_path, with_folders(path)))
+
+
+def _deployed_by(side: Side) -> list[object]:
+    """Return the objects of a side, and the values of its releases."""
+    productions = [draft.production for draft in side.drafts.values()]
+    objects = (item.part.value for production in productions for item in production.objects)
+    return [*objects, *(inputs.values.value for production in productions for inputs in production.inputs)]
+
+
+def _roles_at(places: Container[str], contents: Contents) -> set[tuple[str, Role, str]]:
+    """Return the path, the role and the environment of each entry for one of the places."""
+    return {(entry.path, entry.role, entry.environment) for entry in contents.listed if entry.path in places}
+
+
+def _is_edit_of_chart(path: str, revision: Revision) -> bool:
+    """Return whether a file is the metadata, a values file or a template of a chart, in both revisions."""
+    starts = tuple(os.path.join(chart, name) for chart in charts_around(path, revision) for name in _FILES_OF_CHART)
+    return path.startswith(starts) and is_edited(path, revision)

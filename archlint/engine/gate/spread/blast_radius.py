@@ -1,0 +1,157 @@
+"""Finds whom the findings of one revision affect: the flows they reach, and the writes they duplicate."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import cache, cached_property
+from typing import TYPE_CHECKING
+
+from archlint.analysis.requests.flow_reach import FlowReach, WriteReach
+from archlint.analysis.requests.units import units_of
+from archlint.analysis.technology import behaves
+from archlint.engine.findings.places import route_of
+from archlint.engine.findings.priority import exceeds_a_limit, is_single_point, loses_data
+from archlint.engine.trials import analyses_without_figures
+from archlint.plugin import Trait
+from archlint.records import dataclass
+from archlint.system.elements import Cache, Component, Datastore, Element, Flow, Send, System
+
+if TYPE_CHECKING:
+    from archlint.analysis.analyses import Analyses
+    from archlint.analysis.duplicates.repeated_writes import RepeatedWrites
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.spread.outages import ReportedOutage
+
+
+@dataclass(frozen=True, slots=True)
+class FlowImpact:
+    """One way in which a finding affects flows. `harmed` and `reached` are bit masks over `Units.origins`.
+
+    A flow is newly affected if it is `harmed` now, and was not `reached` in the base commit. Of these, only the flows
+    that `matters_to` accepts are reported.
+    """
+
+    harmed: int
+    reached: int
+    blocks: bool
+    matters_to: Callable[[Flow], bool] = lambda _: True
+
+
+class BlastRadius:
+    """The flows and writes that findings affect in one linked workspace, which has at least one system."""
+
+    def __init__(self, analyses: Analyses) -> None:
+        self._analyses = analyses
+        systems = analyses.systems.values()
+        self.units = units_of(next(iter(systems)))
+        self.flows = [flow for system in systems for flow in system.flows.values()]
+        self._reach = FlowReach(self.units, self.flows)
+        self._write_reach = WriteReach(self.units, self.flows)
+        self._elements_of = cache(_elements_by_route)
+
+    @cached_property
+    def without_guesses(self) -> BlastRadius:
+        """Return the blast radius without the calls that an importer only guessed."""
+        from archlint.engine.running.origins import Origins
+
+        guessed = Origins(self._analyses.systems.values()).guessed
+        certain = analyses_without_figures(self._analyses, guessed) if guessed else None
+        return BlastRadius(certain) if certain else self
+
+    @cached_property
+    def writes(self) -> RepeatedWrites:
+        from archlint.analysis.duplicates.repeated_writes import RepeatedWrites
+
+        return RepeatedWrites(self._analyses)
+
+    def subject_of(self, finding: ReportedFinding) -> Element | None:
+        """Return the component, call, publish or consumer that a finding is about, or None if it is not linked."""
+        name, route = finding.subject
+        system = self._analyses.systems.get(name)
+        return None if system is None else self._elements_of(system).get(route)
+
+    def outage_of(self, finding: ReportedFinding) -> ReportedOutage | None:
+        subject = self.subject_of(finding)
+        if not is_single_point(finding) or not isinstance(subject, Component):
+            return None
+        from archlint.engine.gate.spread.outages import ReportedOutage
+
+        return ReportedOutage(finding, subject, self._analyses)
+
+    def impacts_of(self, finding: ReportedFinding, newer: ReportedFinding) -> list[FlowImpact]:
+        """Return how the finding affects flows. Findings of one risk list the same kinds, in the same order.
+
+        `newer` is the finding in the newer revision. It decides for both which access a limit counts.
+        """
+        subject = self.subject_of(finding)
+        if subject is None or not self.flows:
+            return []
+        if outage := self.outage_of(finding):
+            return self._of_outage(outage)
+        if loses_data(finding):
+            return self._of_data_loss(subject)
+        if Trait.IRREVERSIBLE in finding.traits:
+            return self._of_writes(subject)
+        needing = self._reach.needing(subject)
+        counted = self._counted_by_limit(newer, subject)
+        impacts = [FlowImpact(counted, counted, blocks=exceeds_a_limit(finding))]
+        # Reads and writes usually share machines, so a flow that the limit doesn't count may still be slowed down.
+        if isinstance(subject, Component) and not behaves(subject, "limits-reads-and-writes-apart"):
+            impacts.append(FlowImpact(needing & ~counted, needing, blocks=False))
+        return impacts
+
+    def _counted_by_limit(self, finding: ReportedFinding, subject: Element) -> int:
+        """Return the flows that need the subject, without those whose access the finding's limit doesn't count."""
+        if Trait.WRITE_LIMIT in finding.traits:
+            return self._write_reach.needing(subject)
+        if Trait.READ_LIMIT in finding.traits and isinstance(subject, Component):
+            return self._reach.needing_reads(subject)
+        return self._reach.needing(subject)
+
+    def _of_outage(self, outage: ReportedOutage) -> list[FlowImpact]:
+        """Return the flows that the outage takes down, then those whose queued work it holds up."""
+        stopped = waiting = self._reach.waiting_for(outage.lost)
+        if outage.points:
+            # Hits are exact: they also cover read replicas, expiring fallbacks and alternatives that fail together.
+            hit = self.units.origins.of(*outage.hit_flows)
+            stopped = (hit & self._with_own_hits) | (waiting & ~self._with_own_hits)
+        needing = 0
+        for component in outage.lost:
+            needing |= self._reach.needing(component)
+        return [
+            FlowImpact(stopped, stopped, blocks=True, matters_to=outage.is_significant_for),
+            FlowImpact(needing & ~waiting, needing | stopped, blocks=True, matters_to=outage.breaks_later_work_of),
+        ]
+
+    def _of_data_loss(self, subject: Element) -> list[FlowImpact]:
+        """Return the flows that write the data at risk. A former reader, or one without `access`, doesn't block."""
+        if not isinstance(subject, Datastore | Cache):
+            return self._of_writes(subject)
+        # A flow that already read the data was exposed to its loss, but a new reader puts no more data at risk.
+        using = self._reach.using(subject)
+        writing = self._write_reach.accessing(subject, "write")
+        may_write = writing | self._write_reach.accessing(subject, None)
+        return [FlowImpact(writing, using, blocks=True), FlowImpact(may_write, may_write, blocks=False)]
+
+    def _of_writes(self, subject: Element) -> list[FlowImpact]:
+        """Return the flows whose writes or messages are lost or duplicated, then those that get there by a read."""
+        working = self._working_with(subject)
+        writing = self._write_reach.using(subject)
+        return [
+            FlowImpact(working & writing, writing, blocks=True),
+            FlowImpact(working & ~writing, self._reach.using(subject), blocks=False),
+        ]
+
+    def _working_with(self, subject: Element) -> int:
+        return self._reach.making(subject) if isinstance(subject, Send) else self._reach.sending_work_to(subject)
+
+    @cached_property
+    def _with_own_hits(self) -> int:
+        from archlint.engine.gate.spread.outages import flows_with_own_hits
+
+        return self.units.origins.of(*flows_with_own_hits(self._analyses))
+
+
+def _elements_by_route(system: System) -> dict[str, Element]:
+    elements = (*system.components.values(), *system.sends, *system.consumes)
+    return {route_of(element): element for element in elements}

@@ -1,0 +1,99 @@
+"""Compares the blast radius of a finding with the one it had in the base commit."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from archlint.analysis.requests.slo_scope import is_best_effort
+from archlint.plugin import Trait
+from archlint.records import dataclass
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.spread.blast_radius import BlastRadius, FlowImpact
+    from archlint.system.elements import Flow
+
+FlowName = tuple[str, str]
+"""The names of a system and of one of its flows."""
+
+
+@dataclass(frozen=True, slots=True)
+class Affected:
+    """A flow that a finding newly reaches, or the target of a harmful write that it newly duplicates."""
+
+    name: str
+    is_write: bool
+    blocks: bool
+
+
+class NewlyAffected:
+    """Finds what findings affect only `after` a change. `new_name` returns the name that an older flow has then."""
+
+    def __init__(self, before: BlastRadius, after: BlastRadius, new_name: Callable[[Flow], FlowName]) -> None:
+        self._before = before
+        self._after = after
+        self._new_name = new_name
+
+    def by(self, finding: ReportedFinding, older: Sequence[ReportedFinding]) -> list[Affected]:
+        """Return the flows and writes that the finding affects but its `older` matches didn't."""
+        older = [old for old in older if self._before.subject_of(old) is not None]
+        return [*self._flows(finding, older), *self._writes(finding, older)] if older else []
+
+    def _flows(self, finding: ReportedFinding, older: Sequence[ReportedFinding]) -> Iterator[Affected]:
+        old_impacts = [impacts for old in older if (impacts := self._before.impacts_of(old, finding))]
+        for kind, impact in enumerate(self._after.impacts_of(finding, finding)):
+            spared = self._existing_flows
+            for impacts in old_impacts:
+                # An older finding with other traits may have fewer kinds of impact.
+                old_impact = impacts[min(kind, len(impacts) - 1)]
+                spared &= ~self._renumbered(old_impact.reached)
+            # A new flow loses nothing that it had, so even a critical one is only listed.
+            for flows, blocks in ((spared, impact.blocks), (self._new_critical_flows, False)):
+                yield from self._harmed(flows, impact, finding, blocks=blocks)
+
+    def _harmed(self, flows: int, impact: FlowImpact, finding: ReportedFinding, *, blocks: bool) -> Iterator[Affected]:
+        for flow in self._after.units.flows_in(impact.harmed & flows):
+            if not is_best_effort(flow) and impact.matters_to(flow):
+                name = flow.name if flow.system.name == finding.system else flow.label
+                yield Affected(name, is_write=False, blocks=blocks)
+
+    def _writes(self, finding: ReportedFinding, older: Sequence[ReportedFinding]) -> list[Affected]:
+        subject = self._after.subject_of(finding)
+        if subject is None or Trait.IRREVERSIBLE not in finding.traits:
+            return []
+        from archlint.engine.gate.spread.added_writes import added_writes
+
+        old_subjects = list(filter(None, map(self._before.subject_of, older)))
+        added = added_writes(self._before.writes, old_subjects, self._after.writes, subject)
+        return [Affected(write.name or write.called, is_write=True, blocks=True) for write in added]
+
+    @cached_property
+    def _existing_flows(self) -> int:
+        return self._renumbered(self._before.units.origins.of(*self._before.flows))
+
+    @cached_property
+    def _new_critical_flows(self) -> int:
+        critical = (flow for flow in self._after.flows if flow.spec.tier == "critical")
+        return self._after.units.origins.of(*critical) & ~self._existing_flows
+
+    def _renumbered(self, old_flows: int) -> int:
+        """Return a mask of the older flows with the bits that they have in the newer revision."""
+        flows = 0
+        for shift, group in self._flows_by_shift.items():
+            moved = old_flows & group
+            flows |= moved << shift if shift >= 0 else moved >> -shift
+        return flows
+
+    @cached_property
+    def _flows_by_shift(self) -> dict[int, int]:
+        """Return the older flows, grouped by how far their bits move. Most changes leave one or two groups."""
+        new_bits = {(flow.system.name, flow.name): self._after.units.origins.of(flow) for flow in self._after.flows}
+        groups: dict[int, int] = defaultdict(int)
+        for flow in self._before.flows:
+            if new_bit := new_bits.get(self._new_name(flow)):
+                old_bit = self._before.units.origins.of(flow)
+                groups[new_bit.bit_length() - old_bit.bit_length()] |= old_bit
+        return groups

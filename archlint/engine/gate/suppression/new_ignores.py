@@ -1,0 +1,230 @@
+"""Applies the ignores and waivers that a change adds for findings of the checks of changes.
+
+The subject of such a finding may be deleted, and so have no line for a comment. Neither has one in JSON, or in another
+system. The ignore may therefore be in any file that the change touches, if its reason names the subject. Such an ignore
+or waiver holds only for the change that adds it.
+"""
+
+from __future__ import annotations
+
+import datetime
+import os
+import re
+from collections.abc import Iterable, Iterator
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.needed_ignores import PLACEHOLDER, NeededIgnore
+from archlint.engine.findings.results import EvidenceRow, ReportedFinding, Suppressed
+from archlint.engine.findings.sites import Site
+from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS
+from archlint.engine.running.worse import has_worsened
+from archlint.engine.suppression.admission import not_counted_row
+from archlint.engine.suppression.reach import Reach, is_inside, reach_of_file
+from archlint.manifest.text.credentials import without_credentials
+from archlint.plugin import Trait
+from archlint.records import dataclass, replace
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.gate.loading.versions import Data, Version
+    from archlint.engine.request import Request
+
+_WITHOUT_HASH_COMMENTS = (".json", ".jsonc", ".bicep", ".bicepparam", ".xml", ".js", ".ts", ".go", ".java", ".cs")
+
+
+@dataclass(frozen=True, slots=True)
+class _NewAcceptance:
+    """An ignore or a waiver that the change adds. `lines` has the file and line that a comment acts on."""
+
+    checks: tuple[str, ...]
+    text: str
+    how: Suppressed
+    file: str
+    lines: tuple[tuple[str, int], ...] = ()
+    productions: tuple[str, ...] = ()
+
+
+class ChangeAcceptances:
+    """The ignores and waivers that a change adds for the checks of changes, as a Suppressor."""
+
+    def __init__(self, comparison: Comparison, request: Request) -> None:
+        self._comparison = comparison
+        self._request = request
+        self._codes = comparison.codes_of_changes
+
+    def suppress(self, finding: ReportedFinding) -> Suppressed | None:
+        """Return how a new ignore or waiver with a reason suppresses the finding. None without --allow-new-ignores."""
+        acceptances = self._acceptances_of(finding) if self._request.allow_new_ignores else ()
+        return next(
+            (_redact_reason(acceptance.how, finding) for acceptance in acceptances if _has_reason(acceptance, finding)),
+            None,
+        )
+
+    def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
+        """Yield an evidence row if a new ignore or waiver names the finding but does not count."""
+        if any(self._acceptances_of(finding)):
+            yield not_counted_row("ignored", "not-exact" if self._request.allow_new_ignores else "not-allowed")
+
+    def needed_ignore(self, finding: ReportedFinding) -> NeededIgnore | None:
+        """Return the ignore that would accept a new finding, or None if no ignore can."""
+        if not self._request.allow_new_ignores or not self._can_be_ignored(finding):
+            return None
+        if finding.code in self._codes or self._has_no_own_line(finding):
+            line = 0 if finding.is_removed else finding.place.line
+            return NeededIgnore((finding.selector,), finding.file, line, _subject_name(finding))
+        if takes_no_comment(finding):
+            return NeededIgnore((finding.selector,), subject=_name_in_its_file(finding))
+        return NeededIgnore((finding.selector,), *self._line_for_ignore(finding))
+
+    def _can_be_ignored(self, finding: ReportedFinding) -> bool:
+        if finding.code in MANIFEST_ERRORS:
+            return bool(finding.elsewhere)
+        return Trait.NOT_IGNORABLE not in finding.traits and finding.code not in self._codes_of_acceptances
+
+    @cached_property
+    def _codes_of_acceptances(self) -> frozenset[str]:
+        return self._comparison.after.report.codes_visiting(*ACCEPTANCE_SUBJECTS)
+
+    def _line_for_ignore(self, finding: ReportedFinding) -> tuple[str, int]:
+        """Return the file and line above which an ignore accepts the finding, and as few others as possible."""
+        if finding.elsewhere and finding.ignorable_at:  # there it also holds in later runs
+            return finding.ignorable_at[0]
+        own = finding.file, finding.place.line
+        # An ignore in a module would hold for its old callers too.
+        for file, line in (own, *finding.ignorable_at):
+            is_hcl = file.endswith((".tf", ".tofu", ".hcl"))
+            if is_hcl and line in self._comparison.file(file).replaced:
+                return file, line
+        return own
+
+    def _has_no_own_line(self, finding: ReportedFinding) -> bool:
+        """Return whether the finding has moved from another system to a deleted line, or is a broken reference."""
+        if not finding.elsewhere or finding.ignorable_at:
+            return False
+        return not finding.harm or finding.place.line not in self._comparison.file(finding.file).replaced
+
+    def _acceptances_of(self, finding: ReportedFinding) -> Iterator[_NewAcceptance]:
+        """Yield the new ignores and waivers of the finding's check that are on its line or name its subject."""
+        may_be_named = finding.code in self._codes or finding.elsewhere or takes_no_comment(finding)
+        for acceptance in self._acceptances if may_be_named else ():
+            is_on_line = not finding.is_removed and (finding.file, finding.place.line) in acceptance.lines
+            if finding.names.isdisjoint(acceptance.checks):
+                continue
+            if has_worsened(finding.exposure, acceptance.how.at):
+                continue
+            if acceptance.how.by == "inline" and Trait.NOT_IGNORABLE in finding.traits:
+                continue
+            if is_on_line or (_subject_pattern(finding).search(acceptance.text) and self._reaches(acceptance, finding)):
+                yield acceptance
+
+    def _reaches(self, acceptance: _NewAcceptance, finding: ReportedFinding) -> bool:
+        """Return whether an ignore or a waiver is for the finding's project and production. Names repeat in others."""
+        if acceptance.file == finding.file and not acceptance.productions:
+            return True
+        report = self._comparison.after.report
+        sites = report.scope.own_sites
+        site = sites.get(report.deciding_system(finding))
+        if site is None:  # the change has removed its system
+            return True
+        if _owner_of(acceptance.file, site, sites.values()) is not site:
+            return False
+        is_waiver = acceptance.how.by == "waiver"
+        reach = Reach(productions=acceptance.productions) if is_waiver else reach_of_file(acceptance.file, site)
+        return reach.covers(site)
+
+    @cached_property
+    def _acceptances(self) -> list[_NewAcceptance]:
+        """Return all ignore comments and waivers that the change adds."""
+        return [*self._new_comments(), *self._new_waivers(self._request.today)]
+
+    def _new_comments(self) -> Iterator[_NewAcceptance]:
+        """Yield the ignore comments in the changed files that none of these files had before."""
+        from archlint.engine.suppression.ignore_syntax import written_ignores
+
+        for name in self._comparison.changed:
+            for ignore in written_ignores(self._comparison.file(name).new):
+                if ignore.text not in self._old_comment_lines:
+                    suppression = Suppressed("inline", ignore.reason, is_new=True)
+                    yield _NewAcceptance(ignore.names, ignore.reason, suppression, name, ((name, ignore.acts_on),))
+
+    @cached_property
+    def _old_comment_lines(self) -> str:
+        """Return the old lines with archlint comments of all changed files, so that a moved comment is not new."""
+        files = map(self._comparison.file, self._comparison.changed)
+        return "\n".join(line for file in files for line in file.old if "archlint:" in line)
+
+    def _new_waivers(self, today: datetime.date) -> Iterator[_NewAcceptance]:
+        for system, version in self._comparison.after.versions.items():
+            if system not in self._comparison.after.report.scope.systems:
+                continue
+            for waiver in added_waivers(self._comparison.matching.pair(system).old, version, today):
+                reason = str(waiver.get("reason", ""))
+                suppression = Suppressed("waiver", reason, str(waiver["until"]), is_new=True, at=waiver.get("at"))
+                text = f"{waiver.get('path', '')} {reason}"
+                productions = tuple(waiver.get("productions", ()))
+                checks = (str(waiver["check"]),)
+                yield _NewAcceptance(checks, text, suppression, version.document.name, (), productions)
+
+
+def added_waivers(old: Version | None, new: Version, today: datetime.date) -> Iterator[Data]:
+    """Yield the waivers that only the newer version has, if they are filled in and have not ended."""
+    for waiver in new.data.get("waivers", ()):
+        is_new = old is None or waiver not in old.data.get("waivers", ())
+        is_filled_in = waiver.get("owner") and waiver.get("reason") != PLACEHOLDER
+        if is_new and is_filled_in and str(waiver.get("until", "")) >= today.isoformat():
+            yield waiver
+
+
+def _owner_of(file: str, site: Site, sites: Iterable[Site]) -> Site:
+    """Return `site` unless it does not read the file, and another project is nearer to that."""
+    if file in site.files:
+        return site
+    around = [other for other in (site, *sites) if is_inside(file, other.project)]
+    return max(around, key=lambda other: (file in other.files, len(os.path.realpath(other.project))), default=site)
+
+
+def takes_no_comment(finding: ReportedFinding) -> bool:
+    """Return whether the finding stands in a deployment file in which `#` starts no comment."""
+    return finding.excerpt is not None and finding.file.endswith(_WITHOUT_HASH_COMMENTS)
+
+
+def _subject_name(finding: ReportedFinding) -> str:
+    """Return the address of the finding's subject, or the finding's key if it has no address.
+
+    What lies in another system goes by its name there.
+    """
+    if finding.elsewhere:
+        return finding.elsewhere
+    return finding.key if finding.address is None else str(finding.address)
+
+
+def _name_in_its_file(finding: ReportedFinding) -> str:
+    """Return a name such as `stack.json/orders`. An ignore for a name of this form is never reported as unused."""
+    name = finding.component or str(finding.address or finding.path)
+    return re.sub(r"[^\w./-]+", "-", f"{os.path.basename(finding.file)}/{name}")
+
+
+def _subject_pattern(finding: ReportedFinding) -> re.Pattern[str]:
+    """Return a pattern that finds the finding's address or route as a whole name in a text.
+
+    `db.orders` matches neither `db.orders2` nor `module.a.db.orders`.
+    """
+    names = (_subject_name(finding), *([finding.path] if finding.path else ()))
+    if takes_no_comment(finding):
+        names += (_name_in_its_file(finding),)
+    return re.compile(rf"(?<![\w./-])({'|'.join(map(re.escape, filter(None, names)))})(?![\w\[/-]|\.\w)")
+
+
+def _has_reason(acceptance: _NewAcceptance, finding: ReportedFinding) -> bool:
+    """Return whether the text of an ignore or a waiver says more than the subject's name and the placeholder."""
+    return re.findall(r"\w+", _subject_pattern(finding).sub("", acceptance.text)) not in ([], [PLACEHOLDER])
+
+
+def _redact_reason(suppression: Suppressed, finding: ReportedFinding) -> Suppressed:
+    """Return the suppression without credentials in its reason."""
+    # Redact the parts around the subject's name separately: the reason after `db_password:` is no password.
+    return replace(
+        suppression, reason="".join(map(without_credentials, _subject_pattern(finding).split(suppression.reason or "")))
+    )

@@ -1,0 +1,55 @@
+"""Makes one decision of an edit that takes a safeguard from several things, such as a probe in a shared template."""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice
+from archlint.engine.findings.results import Cause, ReportedFinding
+from archlint.engine.suppression.one_cause import AcceptedCauses
+from archlint.plugin import Trait
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.deciding.new_findings import Comparison
+
+
+def join_findings_of_one_edit(comparison: Comparison) -> None:
+    """Give these findings their edit as a cause. They are then shown as one, and one new ignore accepts them."""
+    findings = comparison.after.report.findings
+    lost = [finding for finding in findings if _is_lost_safeguard(finding) and comparison.is_new(finding)]
+    counts = Counter(map(_safeguard, lost))
+    joined = {
+        finding.fingerprint: replace(finding, causes=(*finding.causes, cause))
+        for finding in lost
+        if counts[_safeguard(finding)] > 1 and (cause := _edit_as_cause(finding, comparison))
+    }
+    causes = AcceptedCauses(finding for finding in joined.values() if finding.suppressed and finding.suppressed.is_new)
+    extended = {fingerprint: causes.extend_to(finding) for fingerprint, finding in joined.items()}
+    comparison.set_findings(extended.get(finding.fingerprint, finding) for finding in findings)
+
+
+def _is_lost_safeguard(finding: ReportedFinding) -> bool:
+    """Return whether a finding in deployment files is on a weakening or a practice. Data is decided store by store."""
+    if finding.excerpt is None or finding.harm >= LOSS_OF_DATA:
+        return False
+    return Trait.WEAKENING in finding.traits or is_practice(finding)
+
+
+def _safeguard(finding: ReportedFinding) -> tuple[str, str, str]:
+    return finding.system, finding.selector, finding.key
+
+
+def _edit_as_cause(finding: ReportedFinding, comparison: Comparison) -> Cause | None:
+    """Return the key of the one edit that the finding follows from, or None if that is not known."""
+    edits = comparison.with_edits(replace(finding, suppressed=None)).edits
+    lines = {(edit.file, edit.line) for edit in edits if edit.file in comparison.changed}
+    lines = {(file, line) for file, line in lines if comparison.file(file).values}
+    if not lines:  # a switch in the values leaves no trace in what a template prints
+        read = comparison.after.report.scope.sites[finding.system].files
+        lines = {(file, line) for file in comparison.changed if file in read for line in comparison.file(file).values}
+    if len(lines) != 1:
+        return None
+    ((file, line),) = lines
+    return *_safeguard(finding), f"edit of {file}:{line}"

@@ -1,0 +1,47 @@
+"""Removes spent ignores. An ignore of a check of changes is spent once the default branch has it."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Container
+from pathlib import Path
+
+from archlint.engine.live.ignore_comments import comments_in
+from archlint.engine.suppression.ignore_syntax import written_ignores
+from archlint.files.discovery import Source
+from archlint.files.errors import UsageError
+from archlint.files.git import repository_around
+from archlint.importers.reading.files import ParsedFile
+from archlint.manifest.text.decoding import decode_text, encoded_like
+
+_LINE = re.compile(r"[^\r\n]*(?:\r\n|\r|\n)|[^\r\n]+")
+
+
+def without_spent_ignores(source: Source, names: Container[str]) -> Source:
+    """Return the file without the ignore comments of these checks that the default branch already has.
+
+    `names` are the codes and slugs of the checks of changes.
+    """
+    text, problem = decode_text(source.content)
+    lines = [] if problem else _LINE.findall(text)  # bytes that are no text would be lost
+    ignores = [ignore for ignore in written_ignores(lines) if all(name in names for name in ignore.names)]
+    comments = comments_in(ParsedFile(source.name, text)) if ignores else []
+    commented = {comment.place.line for comment in comments}  # in a heredoc or a block of text, it is data
+    merged_text = _text_in_default_branch(source.name) if ignores else ""
+    spent = [ignore for ignore in ignores if ignore.line in commented and ignore.text in merged_text]
+    for ignore in spent:
+        line = lines[ignore.line - 1]
+        code = line.partition(ignore.text)[0].rstrip()
+        lines[ignore.line - 1] = code and code + line[len(line.rstrip("\r\n")) :]
+    return Source(source.name, encoded_like(source.content, "".join(lines))) if spent else source
+
+
+def _text_in_default_branch(name: str) -> str:
+    """Return the text of the file in the default branch, or "" if it cannot be read there."""
+    path = Path(os.path.realpath(name))
+    try:
+        repository = repository_around(path.parent)
+        return decode_text(repository.content_in_default_branch(path.relative_to(repository.root).as_posix()))[0]
+    except UsageError:
+        return ""

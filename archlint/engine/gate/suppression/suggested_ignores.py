@@ -1,0 +1,103 @@
+"""Says what to write so that a stopped change passes in the next run.
+
+That run also shows what the accepted findings had replaced. So the ignores of those are named now.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
+
+from archlint.engine.findings.needed_ignores import PLACEHOLDER, NeededIgnore, merge_ignores
+from archlint.engine.findings.priority import by_urgency
+from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
+from archlint.engine.reporting.causes import repeats_by_main_finding
+from archlint.engine.suppression.marking import Suppressor, suppressed
+from archlint.engine.suppression.one_cause import AcceptedCauses
+from archlint.engine.suppression.shared_values import reason_for_all
+from archlint.plugin import WARNING
+from archlint.records import replace
+
+IgnoreFinder = Callable[[ReportedFinding], NeededIgnore | None]
+_TO_WRITE = Suppressed("inline", PLACEHOLDER, is_new=True)
+
+
+class _AcceptAll:
+    """A Suppressor that accepts each warning and error, as if its ignore were written."""
+
+    def suppress(self, finding: ReportedFinding) -> Suppressed | None:
+        return _TO_WRITE if finding.severity >= WARNING and finding.suppressed is None else None
+
+    def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
+        return iter(())
+
+
+def with_needed_ignores(report: Report, suppressors: Sequence[Suppressor], ignore_for: IgnoreFinder) -> Report:
+    """Return the report of one production with the ignores that each stopping finding needs, also for what it hides.
+
+    `suppressors` have already been applied to the report.
+    """
+    accepted = suppressed(report, [*suppressors, _AcceptAll()])
+    stopping = [finding for finding in accepted.findings if finding.suppressed is _TO_WRITE]
+    shown = {finding.fingerprint for finding in report.findings}
+    ignores = _fewest_ignores(stopping, shown, ignore_for)
+
+    def with_ignores(finding: ReportedFinding) -> ReportedFinding:
+        if finding.suppressed is not None or finding.severity < WARNING:
+            return finding
+        risks = _with_hidden(finding, stopping)
+        needed = tuple(filter(None, (ignores.get(risk.fingerprint) for risk in risks)))
+        return replace(finding, needed_ignores=needed, waiver_advice=_waiver_advice(risks))
+
+    return replace(report, findings=tuple(map(with_ignores, report.findings)))
+
+
+def _fewest_ignores(
+    stopping: Sequence[ReportedFinding], shown: Container[str], ignore_for: IgnoreFinder
+) -> dict[str, NeededIgnore]:
+    """Return the ignore that accepts each finding, by fingerprint. The places of one cause share that of the worst."""
+    ignores: dict[str, NeededIgnore] = {}
+    causes = AcceptedCauses()
+    for finding in sorted(stopping, key=lambda finding: (finding.is_consequence, by_urgency(finding))):
+        if finding.waiver_advice:
+            continue
+        if covering := next(causes.covering(finding), None):
+            ignores[finding.fingerprint] = ignores[covering.fingerprint]
+        elif ignore := ignore_for(finding):
+            if not ignore.subject and (reason := reason_for_all(finding, stopping)):
+                ignore = replace(ignore, reason=reason)
+            if finding.fingerprint not in shown:
+                ignore = replace(ignore, hidden=(f"{finding.selector}: {finding.message}",))
+            ignores[finding.fingerprint] = ignore
+            causes.add(replace(finding, suppressed=replace(_TO_WRITE, reason=ignore.reason)))
+    return ignores
+
+
+def _with_hidden(finding: ReportedFinding, stopping: Sequence[ReportedFinding]) -> list[ReportedFinding]:
+    """Return the finding, then those that it hides, and those that these hide."""
+    risks = [finding]
+    hidden = [other for other in stopping if other.hidden_by]
+    for risk in risks:
+        place = risk.code, risk.system, risk.path
+        risks += [other for other in hidden if place in other.hidden_by]
+        hidden = [other for other in hidden if place not in other.hidden_by]
+    return risks
+
+
+def with_hints(report: Report) -> Report:
+    """Return the report in which each shown finding also has the ignores and waivers that its repeats need."""
+    repeats = repeats_by_main_finding(report.findings)
+    repeat_ids = {id(repeat) for group in repeats.values() for repeat in group}
+
+    def with_hint(finding: ReportedFinding) -> ReportedFinding:
+        if finding.suppressed or id(finding) in repeat_ids:
+            return replace(finding, needed_ignores=(), waiver_advice=())
+        group = (finding, *repeats.get(id(finding), ()))
+        ignores = merge_ignores([ignore for member in group for ignore in member.needed_ignores])
+        return replace(finding, needed_ignores=ignores, waiver_advice=_waiver_advice(group))
+
+    return replace(report, findings=tuple(map(with_hint, report.findings)))
+
+
+def _waiver_advice(findings: Iterable[ReportedFinding]) -> tuple[str, ...]:
+    blocking = (finding for finding in findings if finding.severity >= WARNING)
+    return tuple(dict.fromkeys(sentence for finding in blocking for sentence in finding.waiver_advice))

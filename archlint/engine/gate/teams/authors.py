@@ -1,0 +1,283 @@
+"""Reports what a change adds in any system at the edit behind it, and drops what only lies in another team's."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import cache, cached_property
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.between_systems import link_towards, routes_around, subject_of
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.places import place_of_field
+from archlint.engine.findings.results import Edit, RelatedPlace, Report, ReportedFinding, Suppressed
+from archlint.engine.gate.edits.rollback_advice import advise_rollback
+from archlint.engine.gate.matching.risks import has_less_exposure, is_worse_for_gate
+from archlint.engine.gate.teams.broken_references import broken_by_change, reference_of, removal_edits
+from archlint.engine.gate.teams.own_waivers import advise_waiver, find_accepting_waiver
+from archlint.engine.suppression.ignore_syntax import written_ignores
+from archlint.engine.suppression.marking import with_findings
+from archlint.engine.teams.moving import is_their_own_matter, moved, remark_on_other_teams, with_other_teams
+from archlint.engine.teams.own_suppressions import waivers_of, ways_between
+from archlint.manifest.text.credentials import without_credentials
+from archlint.manifest.text.problems import Place
+from archlint.notes import Note
+from archlint.plugin import WARNING
+from archlint.records import replace
+from archlint.system.elements import Component
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.gate.loading.added_loads import JoinedSystems
+    from archlint.engine.request import Request
+    from archlint.system.elements import Element
+
+
+class Authors:
+    """The systems that a change edits, among those that references join with them."""
+
+    def __init__(self, comparison: Comparison, joined: JoinedSystems, request: Request) -> None:
+        self._comparison = comparison
+        self._joined = joined
+        self._others = request.others
+        self._copies = {source.name for source in comparison.after.sources if source.is_other}
+        self._joint_edits = cache(lambda system: comparison.find_edits(system, joined.link_with))
+
+    def undo_acceptances_of_others(self) -> None:
+        """Show again what the change adds to another system, if only that system's past or its team has accepted it."""
+        report = self._comparison.after.report
+        for finding in report.findings:
+            if self._newly_stops_an_author(finding) or self._outgrows_a_waiver(finding):
+                self._comparison.count_as_new(finding)
+        findings = (
+            replace(finding, suppressed=None) if self._is_accepted_by_others(finding) else finding
+            for finding in report.findings
+        )
+        self._comparison.set_findings(findings)
+
+    def _is_accepted_by_others(self, finding: ReportedFinding) -> bool:
+        if finding.suppressed is None:
+            return False
+        if self._newly_stops_an_author(finding) or self._outgrows_a_waiver(finding):
+            return True
+        return not self._comparison.matching.existed_before(finding) and self._is_bystander(finding.system)
+
+    def _outgrows_a_waiver(self, finding: ReportedFinding) -> bool:
+        """Return whether a risk in another system passes the `at` of an author's waiver, by however small a step."""
+        before = self._comparison.matching.old.get(finding.fingerprint)
+        if before is None or not has_less_exposure(before, finding) or not self._is_bystander(finding.system):
+            return False
+        today = self._comparison.request.today
+        return any(
+            any(waivers_of(before, ways, today)) and not any(waivers_of(finding, ways, today))
+            for ways in self._ways_of_authors(finding)
+        )
+
+    def _ways_of_authors(self, finding: ReportedFinding) -> list[list[Element]]:
+        """Return for each edited system the elements by which it causes the finding."""
+        workspace = self._joined.after.workspace
+        subject = subject_of(finding, workspace) if finding.harm else None
+        return [ways_between(workspace.systems[author], subject) for author in self._authors]
+
+    def _newly_stops_an_author(self, finding: ReportedFinding) -> bool:
+        """Return whether an old finding on an outage in another system now names a changed system, and did not before.
+
+        To their team it is no worse. But the change has added the dependency.
+        """
+        before = self._comparison.matching.old.get(finding.fingerprint)
+        if before is None or not finding.lost or finding.severity < WARNING or not self._others.joined:
+            return False
+        gained = {place.file for place in finding.related} - {place.file for place in before.related}
+        # A manifest that has only moved has no older file of its name.
+        edited = gained & self._others.touched & self._comparison.before.report.sources.keys()
+        return bool(edited) and self._is_bystander(finding.system)
+
+    def report(self) -> Report:
+        """Return the newer report with each new finding at its author's line, and without the others' old findings."""
+        report = self._comparison.after.report
+        placed = filter(None, map(self._place_for_author, report.findings))
+        # What has not moved out of a copy is the other team's alone.
+        findings = [finding for finding in placed if finding.file not in self._copies]
+        notes = dict.fromkeys((*report.note_records, *filter(None, map(self._note_on_old_error, report.findings))))
+        subsumed = tuple(self._place_hidden(report))
+        return replace(with_findings(report, findings), note_records=tuple(notes), subsumed=subsumed)
+
+    def _place_hidden(self, report: Report) -> Iterator[ReportedFinding]:
+        """Yield the subsumed findings. Those that an ignore can uncover are placed as the shown ones are."""
+        for finding in report.subsumed:
+            placed = self._place_for_author(finding) if finding.hidden_by else finding
+            if placed is not None:
+                yield replace(placed, hidden_by=()) if placed.file in self._copies else placed
+
+    @cached_property
+    def _files(self) -> dict[str, str]:
+        """Return the manifest of each system after the change."""
+        return {name: version.document.name for name, version in self._comparison.after.versions.items()}
+
+    def _is_bystander(self, system: str) -> bool:
+        """Return whether the change leaves the system as it is."""
+        file = self._files.get(system)
+        return file in self._copies or (file not in self._others.touched and not self._comparison.edits(system).fields)
+
+    @cached_property
+    def _authors(self) -> list[str]:
+        return [name for name in self._joined.after.workspace.systems if not self._is_bystander(name)]
+
+    @cached_property
+    def _own_files(self) -> set[str]:
+        return {self._files[name] for name in self._authors}
+
+    def _place_for_author(self, finding: ReportedFinding) -> ReportedFinding | None:
+        """Return the finding as the change's author sees it, or None if it is none of the author's doing."""
+        if finding.code in MANIFEST_ERRORS:
+            return None if self._is_excused(finding) else self._at_removal(finding)
+        if finding.suppressed or not self._follows_from_change(finding):
+            return finding
+        if not self._is_joined(finding.system):
+            return self._with_added_load(finding)
+        if finding.address is None and finding.code in self._comparison.codes_of_changes:  # it is at its edit
+            return finding
+        if not self._is_bystander(finding.system):
+            return self._in_edited_system(self._with_added_load(finding))
+        if finding.address is not None:  # its check reads only the files of its own system
+            return finding
+        if is_their_own_matter(finding) and not self._puts_own_data_at_risk(finding):
+            return None
+        return self._in_bystander(self._with_added_load(finding))
+
+    def _follows_from_change(self, finding: ReportedFinding) -> bool:
+        """Return whether the finding is new, or is documented in another system and so needs the author's line."""
+        is_documented = self._comparison.is_documented(finding) and self._is_bystander(finding.system)
+        return is_documented or self._comparison.is_new(finding)
+
+    def _puts_own_data_at_risk(self, finding: ReportedFinding) -> bool:
+        """Return whether the finding spreads to a flow, and an edited system writes directly to its datastore."""
+        store = subject_of(finding, self._joined.after.workspace)
+        if not isinstance(store, Component) or not self._comparison.matching.has_blocking_new_harm(finding):
+            return False
+        return any(call.writes and call.system.name in self._authors for call in store.incoming_calls)
+
+    def _is_joined(self, system: str) -> bool:
+        """Return whether the system is valid, and references join it with one that the change edits."""
+        is_near = self._files.get(system) in self._others.joined
+        return is_near and system in self._joined.after.workspace.systems and bool(self._authors)
+
+    def _with_added_load(self, finding: ReportedFinding) -> ReportedFinding:
+        loads = (load for load in self._joined.added_loads if load.system == finding.system)
+        remarks = [load.remark for load in loads if load.component == finding.component]
+        return replace(finding, remarks=(*finding.remarks, *remarks))
+
+    def _in_edited_system(self, finding: ReportedFinding) -> ReportedFinding:
+        """Return a finding in a system that the change edits: with its edits there, or else at those of another."""
+        if finding.harm and finding.address is None:
+            if edits := self._proven_edits(finding, [finding.system]):
+                finding = replace(finding, edits=edits)
+            elif edits := self._proven_edits(finding, [name for name in self._authors if name != finding.system]):
+                return self._at_edits(finding, edits)
+        workspace = self._joined.after.workspace
+        finding = with_other_teams(finding, workspace, self._own_files)
+        lines = [(edit.file, edit.line) for edit in finding.edits]
+        if lines and (finding.file, finding.place.line) not in lines and remark_on_other_teams(finding, workspace):
+            return self._at_own_edit(finding)
+        return finding
+
+    def _at_own_edit(self, finding: ReportedFinding) -> ReportedFinding:
+        """Return an own finding that affects another system at its first edit. Its ignore belongs where it was."""
+        edit = finding.edits[0]
+        return replace(
+            finding,
+            file=edit.file,
+            place=_place_of(edit, self._comparison.file(edit.file).new),
+            excerpt=None if edit.file in self._own_files else "",
+            elsewhere=f"{finding.system}/{finding.component}",
+            related=(RelatedPlace(finding.file, finding.place, "a full check reports it here"), *finding.related),
+            ignorable_at=((finding.file, finding.place.line),),
+        )
+
+    def _in_bystander(self, finding: ReportedFinding) -> ReportedFinding:
+        """Return a finding in an unchanged system at the edits that cause it, or else at the nearest own line."""
+        if edits := self._proven_edits(finding, self._authors) or self._nearest_edits(finding):
+            return self._at_edits(finding, edits)
+        # A new system has no edits, and neither has a run with `--set`.
+        workspace = self._joined.after.workspace
+        subject = subject_of(finding, workspace)
+        link = (subject and link_towards(subject, self._authors)) or workspace.systems[self._authors[0]]
+        file = link.system.document.name
+        return self._apply_own_acceptances(moved(finding, file, place_of_field(link, ""), workspace, self._own_files))
+
+    def _proven_edits(self, finding: ReportedFinding, systems: Sequence[str]) -> tuple[Edit, ...]:
+        """Return the edits of these systems without which the finding is gone or milder."""
+        return tuple(edit for system in systems for edit in self._joint_edits(system).proven_causes(finding))
+
+    def _nearest_edits(self, finding: ReportedFinding) -> tuple[Edit, ...]:
+        """Return the edits of what sends to the finding's subject or is needed by it; without any, the first edits."""
+        subject = subject_of(finding, self._joined.after.workspace)
+        for is_near in (True, False):
+            for system in self._authors:
+                routes = routes_around(subject, system) if subject and is_near else [()]
+                if edits := self._comparison.edits(system).at_routes(routes, finding):
+                    return edits
+        return ()
+
+    def _at_edits(self, finding: ReportedFinding, edits: Sequence[Edit], own_fix: str = "") -> ReportedFinding:
+        """Return the finding at the first of its edits. By default, its Fix begins with taking that edit back."""
+        edit = edits[0]
+        place = _place_of(edit, self._comparison.file(edit.file).new)
+        workspace = self._joined.after.workspace
+        finding = moved(finding, edit.file, place, workspace, self._own_files, own_fix or advise_rollback(edit))
+        return self._apply_own_acceptances(replace(finding, edits=tuple(edits)))
+
+    def _apply_own_acceptances(self, finding: ReportedFinding) -> ReportedFinding:
+        """Return the finding suppressed if a waiver holds, or if it is new and its line had an ignore for it.
+
+        An ignore has no size, so it covers no risk that has become worse. `ChangeAcceptances` decides on new ignores.
+        """
+        comparison = self._comparison
+        ways = self._ways_of_authors(finding)
+        for own_ways in ways:
+            if suppression := find_accepting_waiver(finding, own_ways, comparison):
+                return replace(finding, suppressed=suppression)
+        way = next((way for own_ways in ways for way in own_ways), None)
+        before = comparison.matching.old.get(finding.fingerprint)
+        has_grown = before is not None and before.severity >= WARNING and is_worse_for_gate(finding, before)
+        if way is not None and (has_grown or self._outgrows_a_waiver(finding)):
+            return replace(finding, waiver_advice=(advise_waiver(finding, way, comparison.request.today),))
+        file = comparison.file(finding.file)
+        for ignore in written_ignores(file.new):
+            is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding)
+            if is_here and any(ignore.text in line for line in file.old):
+                return replace(finding, suppressed=Suppressed("inline", without_credentials(ignore.reason) or None))
+        return finding
+
+    def _is_excused(self, error: ReportedFinding) -> bool:
+        """Return whether a manifest error is old, and either another team's or a reference that their change broke."""
+        if not self._comparison.matching.existed_before(error):
+            return False
+        return self._is_bystander(error.system) or reference_of(error, self._comparison.after) is not None
+
+    def _note_on_old_error(self, finding: ReportedFinding) -> Note | None:
+        """Return the note that replaces an excused error of a manifest in the repository, or None."""
+        if finding.code not in MANIFEST_ERRORS or finding.file in self._copies or not self._is_excused(finding):
+            return None
+        return Note(f"{finding.message} (this error predates the change)", finding.file, finding.place.line)
+
+    def _at_removal(self, error: ReportedFinding) -> ReportedFinding:
+        """Return a reference to another system at the edit that breaks it, and any other error as it is."""
+        reference = reference_of(error, self._comparison.after)
+        if reference is None or error.system not in self._joined.after.workspace.systems:
+            return error
+        edits = removal_edits(error, reference, self._comparison, self._others)
+        if not edits:
+            return error
+        finding, own_fix = broken_by_change(error, reference)
+        return replace(self._at_edits(finding, edits, own_fix), elsewhere=reference.text)
+
+
+def _place_of(edit: Edit, lines: Sequence[str]) -> Place:
+    """Return the place of the edit's key in its line, or else that of the line's text."""
+    text = "".join(lines[edit.line - 1 : edit.line])
+    key = edit.name.rpartition(".")[2]
+    start = text.find(f"{key}:") if text.count(f"{key}:") == 1 else -1
+    if start >= 0:
+        return Place(edit.line, start + 1, edit.line, start + len(key) + 1)
+    indent = len(text) - len(text.lstrip())
+    return Place(edit.line, indent + 1, edit.line, max(indent, len(text.partition(" #")[0].rstrip())) + 1)

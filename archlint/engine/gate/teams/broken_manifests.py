@@ -1,0 +1,62 @@
+"""Sets aside the manifests of a repository that were broken before a change which does not touch them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.other_systems import Unread
+from archlint.engine.teams.copies import why_invalid
+from archlint.engine.teams.links import Described
+from archlint.files.shell import shell_words
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.deciding.change import Compared
+    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.request import Request
+    from archlint.files.discovery import Source
+
+
+def without_broken_manifests(
+    compared: Compared, sources: Sequence[Source], request: Request
+) -> tuple[Request, list[Source]] | None:
+    """Return the request and the manifests without those that neither side can read, or None if there are none.
+
+    A run whose manifests are all broken has nothing else to say, so these stay.
+    """
+    others = request.others
+    own = [Described(source) for source in sources if not source.is_other]
+    broken = [
+        manifest
+        for manifest in own
+        if manifest.file not in others.touched and _is_unread(manifest, compared.after, compared.before)
+    ]
+    if not broken or len(broken) == len(own):
+        return None
+    files = {manifest.file for manifest in broken}
+    unread = (
+        replace(
+            _why_unread(manifest),
+            linked_to=others.touched if manifest.file in others.joined else frozenset(),
+            uses=manifest.references,
+        )
+        for manifest in broken
+    )
+    others = replace(others, unread=(*others.unread, *unread), replaced=others.replaced | files)
+    return replace(request, others=others), [source for source in sources if source.name not in files]
+
+
+def _is_unread(manifest: Described, *sides: Side) -> bool:
+    """Return whether no side has a system from the manifest, or one in which anything is deployed."""
+    for side in sides:
+        draft = side.drafts.get(manifest.file)
+        if manifest.name in side.report.scope.codes_of and not (draft and draft.gap):
+            return False
+    return all(any(source.name == manifest.file for source in side.sources) for side in sides)
+
+
+def _why_unread(manifest: Described) -> Unread:
+    reason = f"the deployment files of {manifest.file} don't describe a complete system"
+    advice = f"run `archlint check {shell_words(manifest.file)}` for details"
+    return why_invalid(manifest) or Unread(manifest.name, reason, advice)

@@ -1,0 +1,100 @@
+"""Finds the edit that removes or renames what another system refers to."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import COMPONENT
+from archlint.engine.findings.results import THERE, Edit, ReportedAlternative, ReportedFinding
+from archlint.manifest.routes import RouteError, parse_route, resolve
+from archlint.manifest.text.tree import value_at
+from archlint.records import dataclass, replace
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.other_systems import Others, RemovedSystem
+    from archlint.engine.gate.deciding.change import JudgedChange
+    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.gate.matching.systems import Pair
+
+
+@dataclass(frozen=True, slots=True)
+class Reference:
+    """A reference to a component or topic of another system."""
+
+    system: str
+    target: str
+
+    @property
+    def text(self) -> str:
+        return f"{self.system}/{self.target}"
+
+
+def reference_of(error: ReportedFinding, side: Side) -> Reference | None:
+    """Return the reference to another system at which a manifest error stands, or None if it stands elsewhere."""
+    version = side.versions.get(error.system)
+    if version is None or error.system not in side.report.scope.codes_of:
+        return None
+    try:
+        value = value_at(version.data, resolve(parse_route(error.path), version.data, absent=True))
+    except RouteError:
+        return None
+    system, _, target = value.partition("/") if isinstance(value, str) else ("", "", "")
+    return Reference(system, target) if target and system != error.system and system in side.versions else None
+
+
+def removal_edits(
+    error: ReportedFinding, reference: Reference, change: JudgedChange, others: Others
+) -> tuple[Edit, ...]:
+    """Return the edits that take the target of a reference away, followed by those that may give it its new name."""
+    for removed in others.removed:
+        if removed.name == reference.system:
+            return (_removal_of_system(removed, change),)
+    edits = change.edits(reference.system)
+    name, _, topic = reference.target.partition("/")
+    route = (COMPONENT, name, "topics", topic) if topic else (COMPONENT, name)
+    pair = change.matching.pair(reference.system)
+    if pair.old is None or name not in pair.old.kinds:
+        return ()  # it never was there
+    removals = edits.at_routes([route], error)
+    added = [other for other, field in edits.fields.items() if field.old is None and other[:-1] == route[:-1]]
+    if removals:
+        removal = Edit(removals[0].file, removals[0].line, reference.target, THERE)
+        return removal, *(edit for edit in edits.at_routes(added, error) if not edit.before)
+    # To its own system, what a draft has renamed is the same thing, and so no field differs.
+    is_renamed = pair.moved(route) != route or (pair.new is not None and name not in pair.new.kinds)
+    return (_renaming(reference, pair),) if is_renamed else ()
+
+
+def _renaming(reference: Reference, pair: Pair) -> Edit:
+    """Return the edit that gives the target of a reference another name, at the line that declares it now."""
+    assert pair.new is not None
+    new_name = pair.renamed(reference.target)
+    component, _, topic = new_name.partition("/")
+    section, _ = pair.new.kinds.get(component, ("", ""))
+    path = (section, component, "topics", topic) if topic else (section, component)
+    file, line = pair.new.line_of(path) or (pair.new.document.name, 1)
+    return Edit(file, line, new_name, reference.target)
+
+
+def _removal_of_system(removed: RemovedSystem, change: JudgedChange) -> Edit:
+    """Return the edit that renames a system, or that deletes its manifest."""
+    names = {source.name for source in change.before.sources}
+    for version in change.after.versions.values():
+        document = version.document
+        is_new_file = document.name not in names and document.name != removed.stub.name
+        if document.name == removed.old.name or (is_new_file and removed.old.name not in change.after.report.sources):
+            return Edit(document.name, document.spans.nearest(("system", "name"))[1].line, "system.name", removed.name)
+    return Edit(removed.old.name, 1, "the file", THERE)
+
+
+def broken_by_change(error: ReportedFinding, reference: Reference) -> tuple[ReportedFinding, str]:
+    """Return the error in the words for the author of the removal, and the Fix that is in their hands."""
+    user = f"{error.system}/{error.component}" if error.component else error.system
+    theirs = ReportedAlternative(f"Stop using `{reference.text}`.")
+    finding = replace(
+        error,
+        message=f"'{user}' uses '{reference.text}', which this change removes or renames",
+        summary=f"'{user}' loses '{reference.text}'",
+        alternatives=(theirs,),
+    )
+    return finding, f"Keep `{reference.text}` until nothing uses it."

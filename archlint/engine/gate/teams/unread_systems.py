@@ -1,0 +1,117 @@
+"""Decides whether a change can harm a system that was not read. Only then is the change not judged."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.between_systems import needed_by, senders
+from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
+from archlint.engine.findings.places import route_of
+from archlint.engine.gate.edits.fields import ChangedField, overlap
+from archlint.engine.gate.matching.parts import part_at
+from archlint.system.elements import Component, Dependency, Element, Outside, Service, System, stated
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.other_systems import Unread
+    from archlint.engine.gate.edits.stated_edits import JudgedEdit, StatedEdits
+    from archlint.engine.gate.matching.systems import Pair
+
+_LABELS = frozenset({"description", "owner", "tags", "documented", "origins"})
+_SENDING_FIELDS = ("load", "operations", "rate_limit", "reconnect", "requests_per_start", "retries", "settings")
+"""The fields of a service, next to its links, that decide what it sends."""
+_INSTANCE_FIELDS = ("replicas", "capacity")
+"""They count too where each instance has its own connections, timer or consumers."""
+_SIZES = frozenset({"replicas", "nodes", "partitions", "capacity", "connections", "rate_limit", "retention"})
+"""The fields whose users may suffer if they are lowered."""
+
+
+def may_harm(edits: StatedEdits, unread: Unread) -> bool:
+    """Return whether the change alters what a link to the system carries, or takes away what the system uses."""
+    for pair in edits.pairs:
+        changes = [edit for edit in edits.of(pair) if _is_of_fact(edit)]
+        if unread.is_path:  # any system may be in there
+            is_harmful = bool(changes) or bool(_lost_parts(pair))
+        else:
+            is_harmful = _alters_a_link(pair, changes, unread) or _takes_away(pair, changes, unread)
+        if is_harmful:
+            return True
+    return False
+
+
+def _is_of_fact(edit: JudgedEdit) -> bool:
+    return edit.change.has_other_value and _LABELS.isdisjoint(edit.owner.keys) and edit.change.route[0] != "waivers"
+
+
+def _alters_a_link(pair: Pair, changes: list[JudgedEdit], unread: Unread) -> bool:
+    routes = list(_routes_towards(pair.new.system, unread)) if pair.new else []
+    routes += map(pair.moved, _routes_towards(pair.old.system, unread) if pair.old else ())
+    return any(overlap(edit.change.route, route) for edit in changes for route in routes)
+
+
+def _routes_towards(system: System | None, unread: Unread) -> Iterator[Route]:
+    """Yield the routes of the system's fields that decide what reaches the unread one."""
+    for edge in system.dependencies if system else ():
+        if not any(_leads_to(target, edge, unread) for target in (*edge.targets, *filter(None, edge.fallbacks))):
+            continue
+        if edge.item is not edge.source:
+            yield _route(edge.item)
+        if edge.kind == "consume" or any(stated(edge.item.spec, field) for field in ("pool", "every")):
+            yield from ((*_route(edge.source), field) for field in _INSTANCE_FIELDS)
+        for sender in senders(edge.source) if edge.kind != "consume" else ():
+            yield from _routes_of_sender(sender) if sender.system is system else ()
+
+
+def _leads_to(target: Component, edge: Dependency, unread: Unread) -> bool:
+    """Return whether the target is in the unread system or on the way there, or is a topic that it consumes."""
+    name = target.name if isinstance(target, Outside) else f"{target.system.name}/{target.name}"
+    if name.partition("/")[0] in (unread.name, *unread.reached_through):
+        return True
+    return edge.kind == "publish" and name in (unread.uses or ())
+
+
+def _routes_of_sender(sender: Component) -> Iterator[Route]:
+    """Yield the routes of what brings work to the component, and of its fields that decide how much it passes on."""
+    yield from map(_route, sender.entered_by)
+    incoming = (edge for edge in sender.incoming if edge.source.system is sender.system)
+    yield from (_route(edge.item) for edge in incoming if edge.kind in ("call", "publish"))
+    if isinstance(sender, Service):
+        yield from map(_route, sender.consumes)
+        yield from ((*_route(sender), field) for field in _SENDING_FIELDS)
+    else:
+        yield _route(sender)
+
+
+def _route(element: Element) -> Route:
+    return route_steps(route_of(element))
+
+
+def _takes_away(pair: Pair, changes: list[JudgedEdit], unread: Unread) -> bool:
+    """Return whether the change removes or renames a part that the system uses, or cuts what that part needs."""
+    if pair.old is None or pair.old.system is None:
+        return False
+    components = pair.old.system.components
+    used = [name for name in components if unread.uses is None or f"{pair.old_name}/{name}" in unread.uses]
+    if not _lost_parts(pair).isdisjoint(used):
+        return True
+    needed = {pair.renamed(part.name) for name in used for part in needed_by(components[name])}
+    return any(_is_cut_of(edit, needed) for edit in changes)
+
+
+def _lost_parts(pair: Pair) -> set[str]:
+    """Return the names of the components and topics that other systems can no longer reach under their old name."""
+    parts = (part for part in pair.pairing.old_parts if (part.system, part.namespace) == (pair.old_name, COMPONENT))
+    return {part.name for part in parts if part not in pair.pairing.new_parts}
+
+
+def _is_cut_of(edit: JudgedEdit, components: Container[str]) -> bool:
+    part = part_at(edit.pair.name, edit.change.route)
+    if part is None or part.name not in components:
+        return False
+    is_of_size = not _SIZES.isdisjoint(edit.owner.keys[:1])
+    return edit.effect is not None or (is_of_size and any(map(_is_lowered, edit.change.leaves())))
+
+
+def _is_lowered(change: ChangedField) -> bool:
+    old, new = (field.value if field else None for field in (change.old, change.new))
+    return isinstance(old, int | float) and (not isinstance(new, int | float) or new < old)

@@ -1,0 +1,475 @@
+"""Decides what is never asked: a field that stated figures answer or rule out, and a field that a team cannot know."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from functools import partial
+
+from archlint.analysis.duplicates.harm import Harm, harm_of_call
+from archlint.analysis.duplicates.resending import resend_of
+from archlint.analysis.limits.slow_answers import asked_through
+from archlint.analysis.load.callers import calls_to
+from archlint.analysis.load.consumers import keeps_order
+from archlint.analysis.load.dead_letters import dead_letter_topics
+from archlint.analysis.load.hot_keys import is_cached, is_spread_by_key, partitions_of
+from archlint.analysis.load.instances import estimated_rate, zones
+from archlint.analysis.load.key_data import lacks_largest_value, record_size, size_limits
+from archlint.analysis.load.offered_load import Load, load_of
+from archlint.analysis.load.partition_keys import key_of
+from archlint.analysis.load.rising_keys import place_with_most_writes
+from archlint.analysis.load.row_locks import lane_of_any_row
+from archlint.analysis.machines import has_nodes, is_managed
+from archlint.analysis.operations.settable import can_be_set
+from archlint.analysis.orchestration import is_scheduled
+from archlint.analysis.primitives.effects import effects_of
+from archlint.analysis.primitives.guards import suggested_guard
+from archlint.analysis.primitives.idempotency import is_guard
+from archlint.analysis.replication.counts import is_sharded, least_instances
+from archlint.analysis.replication.failover import fails_over_itself, provider_fails_over, spreads_itself
+from archlint.analysis.replication.topology import (
+    fits_topology,
+)
+from archlint.analysis.technology import (
+    behaves,
+    dead_letters_at,
+    keeps_objects,
+    known_technology,
+    mode_of,
+    tier_of,
+)
+from archlint.analysis.timing.usual_times import usual_time
+from archlint.analysis.values import Known
+from archlint.engine.questions.open_loads import LOAD_FIELDS, gets_load_from_flows
+from archlint.engine.questions.wording import is_consumer_only, key_name_at
+from archlint.knowledge.conditions import Setting
+from archlint.system.elements import (
+    NONE,
+    Broker,
+    Cache,
+    Call,
+    Component,
+    Consume,
+    Datastore,
+    Element,
+    Job,
+    Network,
+    Publish,
+    Service,
+    Topic,
+    stated,
+)
+
+_NODE_FIELDS = ("nodes", "replicas", "zones", "failover", "replication_factor")
+_OF_MACHINES = (
+    "replication.factor",
+    "replication.mode",
+    "on_partition",
+    "disk.size",
+    "voters",
+    "failover.scope",
+    "domains",
+)
+_OF_SEVERAL_NODES = ("failover", "voters", "on_partition", "replication.", "min_insync_replicas")
+_OF_ONE_INSTANCE = ("capacity.per_replica", "capacity.concurrency", "queue", "memory.working_set", "autoscaling")
+_NOT_OF_BUCKETS = ("capacity.", "load.", "replication.", "connections.", "consistency", "growth")
+_NOT_OF_CONTROLLERS = ("capacity.", "load.", "connections.", "disk.", "size", "growth")
+_NOT_OF_CONSUMERS = ("queue", "latency.", "rate_limit")
+_UPPER_BOUNDS = {
+    "duration_max": ("timeout",),
+    "processing.mean": ("processing.p99", "processing.p999", "timeout"),
+    "capacity.service_time": ("latency.p99", "latency.p999", "timeout"),
+}
+"""For a field, the fields of its element or component that it cannot exceed."""
+
+
+def is_worth_asking(element: Element, field: str, load: Load) -> bool:
+    """Return whether to ask for a field: no other field answers it, and the team can know the answer."""
+    # A check may name a field whose stated number is not enough for it.
+    if field.isidentifier() and isinstance(getattr(element.spec, field, None), int):
+        return False
+    if field.startswith(_OF_SEVERAL_NODES) and _is_lone_node(element):
+        return False
+    follows_from_others = _FOLLOWS_FROM_OTHERS.get(field)
+    if follows_from_others is not None and follows_from_others(element):
+        return False
+    if field == "partition_key.hottest" and isinstance(element, Datastore) and _may_have_hot_row(element, load):
+        return True
+    return _team_knows(element, field)
+
+
+def is_out_of_reach(element: Element, field: str, threshold: float) -> bool:
+    """Return whether a stated figure keeps the field at or below the value at which its finding begins."""
+    specs = [owner.spec for owner in (element, element.component) if owner is not None]
+    bounds = [stated(spec, bound) for spec in specs for bound in _UPPER_BOUNDS.get(field, ())]
+    return any(isinstance(bound, int | float) and bound <= threshold for bound in bounds)
+
+
+def _states_any(element: Element, *fields: str) -> bool:
+    """Return whether the element states one of the fields with a value other than `none`."""
+    return any(stated(element.spec, field) not in (None, NONE) for field in fields)
+
+
+def _states_its_speed(consume: Element) -> bool:
+    """Return whether a consume states how fast a message is handled, or its service does and has no other work."""
+    if not isinstance(consume, Consume):
+        return False
+    if _states_any(consume, "per_instance", "processing.mean", "processing.p50"):
+        return True
+    service = consume.consumer
+    if not is_consumer_only(service):
+        return False
+    return usual_time(service) is not None or _states_any(service, "capacity.per_replica")
+
+
+def _has_known_rate(service: Element) -> bool:
+    """Return whether the rate that a service can handle can be estimated from stated figures."""
+    return isinstance(service, Component) and isinstance(estimated_rate(service), Known)
+
+
+def _has_known_time(service: Element) -> bool:
+    """Return whether a service's time per request is stated, or follows from its capacity and concurrency."""
+    if isinstance(service, Component) and usual_time(service) is not None:
+        return True
+    return _states_any(service, "capacity.per_replica") and _states_any(service, "capacity.concurrency")
+
+
+def _has_several_nodes(store: Element) -> bool:
+    """Return whether a store's zones or replication show that it has more than one node."""
+    zones = stated(store.spec, "zones")
+    if zones not in (None, NONE) and len(zones) > 1:
+        return True
+    return _states_any(store, "replication.mode") or _is_above_one(stated(store.spec, "replication.factor"))
+
+
+def _is_lone_node(element: Element) -> bool:
+    """Return whether a component, or a topic's broker, has one node and declares no failover or replication."""
+    if not isinstance(element, Component) or stated(element.host.spec, "nodes") != 1:
+        return False
+    return not _states_any(element.host, "failover", "replication", "replica_of")
+
+
+def _has_one_busy_key(element: Element) -> bool:
+    """Return whether one value of the partition key gets all the load."""
+    return bool(stated(element.spec, "partition_key.hottest") == 1)
+
+
+def _has_known_copies(topic: Element) -> bool:
+    """Return whether a topic's replication factor follows from its broker or from `min_insync_replicas`."""
+    if not isinstance(topic, Topic):
+        return False
+    technology = known_technology(topic.broker)
+    if technology is not None and "cache" in technology.kinds:
+        return True  # Redis copies whole nodes, not single queues
+    return topic.broker.spec.nodes == 1 or _is_above_one(topic.spec.min_insync_replicas)
+
+
+def _is_above_one(count: object) -> bool:
+    return isinstance(count, int) and count > 1
+
+
+def _has_known_spread(element: Element) -> bool:
+    """Return whether other fields of the partition key already tell how the load spreads over its values."""
+    if not isinstance(element, Component):
+        return False
+    key = key_of(element)
+    hot = place_with_most_writes(key)
+    # Another part of a key that rises may spread its writes, or not.
+    has_open_part = len(key.parts) > 1 and (hot is None or hot.is_least or bool(hot.assumes))
+    is_only_rising = key.rises and not has_open_part
+    return key.values == 1 or is_only_rising or _states_any(element, "partition_key.zipf") or _has_unique_key(element)
+
+
+def _cannot_rise_into_one_unit(element: Element) -> bool:
+    """Return whether neither the first part of a key in order, nor a period in its name, may get all writes."""
+    if not isinstance(element, Component):
+        return True
+    key = key_of(element)
+    may_fill_last_range = key.is_in_order and (key.begins_with_rising_part or len(key.parts) == 1)
+    return not may_fill_last_range and not any(part.kind == "period" for part in key.parts)
+
+
+def _has_known_largest_value(store: Element) -> bool:
+    """Return whether no limit bounds the data under one key, or stated figures tell how much the largest has."""
+    if not isinstance(store, Datastore) or not size_limits(store) or _has_unique_key(store):
+        return True
+    return not lacks_largest_value(store, load_of(store.system.workspace))
+
+
+def _has_known_item_size(store: Element) -> bool:
+    """Return whether the size of a store's items follows from its records, or its writes are asked for theirs."""
+    if not isinstance(store, Datastore):
+        return False
+    payloads = [call.spec.payload for call in calls_to(store) if call.writes]
+    return record_size(store) is not None or not payloads or None in payloads
+
+
+def _has_unique_key(element: Element) -> bool:
+    """Return whether the partition key is also the ID by which its readers or writers recognise a duplicate."""
+    key = key_name_at(element.system, (*element.path, "partition_key")) or _key_of_all_publishers(element)
+    if key is None or not isinstance(element, Component):
+        return False
+    if isinstance(element, Topic):
+        consumes = list(element.consumers)
+        calls = [call for consume in consumes for call in consume.consumer.calls]
+    else:
+        calls = list(calls_to(element))
+        consumes = [consume for call in calls if isinstance(call.caller, Service) for consume in call.caller.consumes]
+    ids = [stated(consume.spec, "dedupe.by") for consume in consumes]
+    ids += [stated(call.spec, "idempotency.key") for call in calls]
+    return key in ids
+
+
+def _key_of_all_publishers(topic: Element) -> str | None:
+    keys = {publish.spec.key for publish in topic.publishers} if isinstance(topic, Topic) else set()
+    return keys.pop() if len(keys) == 1 else None
+
+
+def _is_only_accessed_by(access: str, store: Element) -> bool:
+    """Return whether a store states no load, and all its calls have this access."""
+    if not isinstance(store, Datastore) or _states_any(store, "load") or is_cached(store):
+        return False
+    return {call.access for call in calls_to(store)} == {access}
+
+
+def _is_stated_harmless(call: Element) -> bool:
+    """Return whether the manifest states that a duplicate of the call does no harm."""
+    return isinstance(call, Call) and harm_of_call(call) is Harm.HARMLESS
+
+
+def _may_be_guarded(call: Element) -> bool:
+    """Return whether a resent request ends before the call if a guard is confirmed, which is then the question."""
+    if not isinstance(call, Call) or resend_of(call) is not None or call.caller.consumes:
+        return False
+    return suggested_guard(call) is not None and not isinstance(call.caller, Job) and call.trigger == "request"
+
+
+def _guards_nothing(call: Element) -> bool:
+    """Return whether no later write or publish of the caller would be behind this call as a guard."""
+    if not isinstance(call, Call) or not is_guard(call):
+        return True
+    sends: list[Call | Publish] = [*effects_of(call.caller), *call.caller.publishes]
+    return all(suggested_guard(send) is not call for send in sends)
+
+
+def _has_known_size(topic: Element) -> bool:
+    """Return whether the topic has publishers and all of them state the size of their messages."""
+    if not isinstance(topic, Topic) or not topic.publishers:
+        return False
+    return all(_states_any(publish, "size") for publish in topic.publishers)
+
+
+def _has_sized_topic(publish: Element) -> bool:
+    topic = publish.topic if isinstance(publish, Publish) else None
+    return topic is not None and _states_any(topic, "message_size")
+
+
+def _has_no_queue_for_dead_letters(consume: Element) -> bool:
+    """Return whether the broker keeps what has failed in its history, as a workflow engine does."""
+    topic = consume.topic if isinstance(consume, Consume) else None
+    dead_letters = None if topic is None else dead_letters_at(topic)
+    return dead_letters is not None and dead_letters.to == "history"
+
+
+def _has_no_failover(store: Element) -> bool:
+    return not _states_any(store, "failover")
+
+
+def _is_scheduled(component: Element) -> bool:
+    return isinstance(component, Component) and is_scheduled(component)
+
+
+def _is_before_no_service(network: Element) -> bool:
+    """Return whether the element is a network that passes only connections to stores, and so sees no requests."""
+    return isinstance(network, Network) and not any(isinstance(target, Service) for target in asked_through(network))
+
+
+def _is_kept_apart(component: Element) -> bool:
+    """Return whether the instances cannot share a machine, or there is only one."""
+    count = least_instances(component) if isinstance(component, Component) else None
+    if not isinstance(component, Component) or not isinstance(count, Known) or count.value < 2:
+        return True
+    if _states_any(component, "scheduling.anti_affinity", "scheduling.spread"):
+        return True
+    # A scheduler may ignore the zones of its cluster. Elsewhere, two zones are two machines.
+    return not is_scheduled(component) and len(zones(component)) > 1
+
+
+def _has_no_choice_of_hosts(component: Element) -> bool:
+    """Return whether a provider places the instances, or they are known not to share a host."""
+    if not isinstance(component, Component) or _is_kept_apart(component):
+        return True
+    # Pods in several zones are asked for their anti-affinity instead.
+    return is_managed(component) or len(zones(component)) > 1
+
+
+def _cannot_run_timers(service: Element) -> bool:
+    """Return whether the service is a function, or a product such as a proxy that runs none of the team's code."""
+    if not isinstance(service, Component):
+        return False
+    technology = known_technology(service)
+    is_product = technology is not None and technology.kinds[0] in ("network", "broker", "cache", "datastore")
+    return is_product or behaves(service, "runs-requests-apart")
+
+
+def _waits_before_retries(call: Element) -> bool:
+    """Return whether the call states a base or a maximum delay for its retries."""
+    return _states_any(call, "retries.base", "retries.max")
+
+
+def _has_connections_by_plan(store: Element) -> bool:
+    """Return whether the catalogue has the connections of the store's plan, or asks for the plan instead."""
+    technology = known_technology(store) if isinstance(store, Component) else None
+    if not isinstance(store, Component) or technology is None or not technology.plans.names:
+        return False
+    setting = Setting(mode_of(store), None, tier_of(store))
+    by_plan = [limit for limit in technology.limits if limit.measure == "connections" and limit.condition.tier]
+    return any(limit.condition.holds(setting) is not False for limit in by_plan)
+
+
+_FOLLOWS_FROM_OTHERS: Mapping[str, Callable[[Element], bool]] = {
+    **dict.fromkeys(LOAD_FIELDS, gets_load_from_flows),
+    "per_instance": _states_its_speed,
+    "processing.mean": _states_its_speed,
+    "capacity.per_replica": _has_known_rate,
+    "capacity.service_time": _has_known_time,
+    "capacity.writes": partial(_is_only_accessed_by, "read"),
+    "capacity.reads": partial(_is_only_accessed_by, "write"),
+    "connections.max": _has_connections_by_plan,
+    "nodes": _has_several_nodes,
+    "replication_factor": _has_known_copies,
+    "partition_key.hottest": _has_known_spread,
+    "partition_key.cardinality": lambda element: _has_unique_key(element) or _has_one_busy_key(element),
+    "partition_key.grows": _cannot_rise_into_one_unit,
+    "partition_key.largest": _has_known_largest_value,
+    "entry_size": _has_known_item_size,
+    "message_size": _has_known_size,
+    "retries.backoff": _waits_before_retries,
+    "idempotency": lambda call: _is_stated_harmless(call) or _may_be_guarded(call),
+    "guard": _guards_nothing,
+    "idempotency.ttl": lambda call: not _states_any(call, "idempotency.key"),
+    "dedupe.ttl": lambda consume: not _states_any(consume, "dedupe.by"),
+    "instances": lambda consume: isinstance(consume, Consume) and behaves(consume.consumer, "runs-requests-apart"),
+    "dead_letter": _has_no_queue_for_dead_letters,
+    "redrive": lambda consume: not _states_any(consume, "dead_letter"),
+    "size": _has_sized_topic,
+    "failover.automatic": _has_no_failover,
+    "failover.time": _has_no_failover,
+    "deploy.max_surge": lambda service: not stated(service.spec, "singleton"),
+    "domains": _has_no_choice_of_hosts,
+    "singleton": _cannot_run_timers,
+    "scheduling.anti_affinity": lambda component: not _is_scheduled(component) or _is_kept_apart(component),
+    "scheduling.disruption_budget": lambda component: not _is_scheduled(component),
+    "deploy.strategy": lambda component: not _is_scheduled(component),
+    "retries": _is_before_no_service,
+    "fallback.to": lambda call: stated(call.spec, "fallback.use") not in ("alternate", "queue"),
+    "buffer": lambda publish: stated(publish.spec, "on_failure") != "buffer",
+}
+"""For a field, whether other fields of an element answer it, or rule out the answer that would be a finding."""
+
+
+def _team_knows(element: Element, field: str) -> bool:
+    """Return whether the field has an answer that the team decides or can look up."""
+    if field.startswith("partition_key"):
+        return _team_chose_a_key(element) and not _is_one_partition(element) and not _takes_dead_letters(element)
+    if field.startswith(_NOT_OF_BUCKETS) and isinstance(element, Datastore) and keeps_objects(element):
+        return False
+    if field.startswith(_NOT_OF_CONTROLLERS) and _only_controls_failovers(element):
+        return False
+    if not can_be_set(element, field):
+        return False
+    if isinstance(element, Datastore | Cache | Broker | Topic) and not fits_topology(element, field):
+        return False
+    if field == "shards" and isinstance(element, Datastore) and mode_of(element) == "serverless":
+        return False
+    if field == "nodes" and _is_rented_nat_gateway(element):
+        return False  # it has one in each of its zones
+    if field.startswith(_NOT_OF_CONSUMERS) and is_consumer_only(element):
+        return False
+    if field.startswith("capacity.") and isinstance(element, Datastore) and spreads_itself(element):
+        return False  # its quotas are known
+    if field.startswith(_OF_ONE_INSTANCE) and isinstance(element, Component) and _has_no_own_instances(element, field):
+        return False
+    if field not in (*_NODE_FIELDS, *_OF_MACHINES) or not isinstance(element, Component):
+        return True
+    if _is_part_of_another(element.host):
+        return False
+    if field == "failover" and stated(element.spec, "kind") in ("resolver", "cdn"):
+        return True  # to a second provider
+    if field == "failover" and fails_over_itself(element):
+        return False
+    if field == "zones" and _zones_are_decided(element):
+        return False
+    return not spreads_itself(element) and has_nodes(element)
+
+
+def _is_part_of_another(component: Component) -> bool:
+    """Return whether the component has no instances of its own: a queue in a table or a process, or worker threads."""
+    hosts = (host for edge in component.outgoing if edge.kind == "runs_on" for host in edge.targets)
+    if isinstance(component, Broker):
+        return any(isinstance(host, Datastore) or _is_an_application(host) for host in hosts)
+    return isinstance(component, Service) and bool(component.consumes) and any(map(_is_an_application, hosts))
+
+
+def _is_an_application(host: Component) -> bool:
+    """Return whether the host is a service that gets requests or messages itself, unlike a machine or a cluster."""
+    return isinstance(host, Service) and bool(host.entered_by or host.incoming_calls or host.consumes)
+
+
+def _only_controls_failovers(store: Element) -> bool:
+    """Return whether the only use of a store is to decide on failovers, which takes next to no load or data."""
+    return isinstance(store, Datastore) and {edge.kind for edge in store.incoming} == {"failover_controller"}
+
+
+def _is_rented_nat_gateway(element: Element) -> bool:
+    return isinstance(element, Network) and "nat-gateway" in str(element.spec.technology)
+
+
+def _team_chose_a_key(element: Element) -> bool:
+    """Return whether a key of the team may decide the partition. Indexes and buckets need none."""
+    if isinstance(element, Datastore) and not _states_any(element, "partition_key"):
+        is_index = stated(element.spec, "model") == "search" or behaves(element, "asks-all-shards")
+        return not is_index and not keeps_objects(element)
+    if isinstance(element, Topic) and not _states_any(element, "partition_key", "key", "partitions"):
+        # Only a log has partitions by nature. A queue has keys only to keep an order.
+        return is_spread_by_key(element) and (known_technology(element.broker) is None or _has_lanes(element))
+    return is_spread_by_key(element)
+
+
+def _has_lanes(topic: Topic) -> bool:
+    return keeps_order(topic) or behaves(topic, "is-read-by-partition")
+
+
+def _takes_dead_letters(element: Element) -> bool:
+    """Return whether the element is a dead letter topic."""
+    return isinstance(element, Topic) and element in dead_letter_topics(element.system)
+
+
+def _is_one_partition(store: Element) -> bool:
+    """Return whether one node has all the data, and the manifest names no key that could spread it."""
+    if not isinstance(store, Datastore | Cache) or _states_any(store, "partition_key", "shards"):
+        return False
+    return behaves(store, "has-one-leader") and not is_sharded(store) and not partitions_of(store)
+
+
+def _may_have_hot_row(store: Datastore, load: Load) -> bool:
+    """Return whether a relational store gets more writes than one row takes."""
+    lane = lane_of_any_row(store, load)
+    return lane is not None and lane.load > lane.limit
+
+
+def _zones_are_decided(component: Component) -> bool:
+    """Return whether a component has one instance or one host, or is known to fail over to another zone."""
+    count = stated(component.spec, "nodes") or stated(component.spec, "replicas")
+    if count == 1 or isinstance(stated(component.spec, "domains.host"), str):
+        return True
+    if stated(component.spec, "failover.scope") in ("zone", "region"):
+        return True
+    return provider_fails_over(component) and stated(component.spec, "replication.mode") == "sync"
+
+
+def _has_no_own_instances(component: Component, field: str) -> bool:
+    """Return whether the platform starts an instance for each request, or the team sees no instance at all."""
+    if behaves(component, "runs-requests-apart"):
+        return True
+    # The data of a cache must fit its plan too.
+    return not has_nodes(component) and not (isinstance(component, Cache) and field == "memory.working_set")

@@ -1,0 +1,71 @@
+"""Finds which answers of a trial led to a finding. A trial puts its answer in many places at once."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.places import concrete_path
+from archlint.engine.questions.specific import flows_behind, is_webhook
+from archlint.system.elements import Call, Datastore, Element, Path, Topic
+
+if TYPE_CHECKING:
+    from archlint.engine.running.outcomes import Raised
+
+
+def answers_behind(raised: Raised, paths: Sequence[Path]) -> list[Path]:
+    """Return the paths whose answer leads to the finding: the finding's field, else a field of the nearest element."""
+    finding = raised.finding
+    if paths[0][0] == "flows" and isinstance(finding.at, Call):
+        return _paths_of_flows_to(finding.at, paths)
+    finding_field = concrete_path(finding.at, finding.field)
+    if finding_field in paths:
+        return [finding_field]
+    for elements in _nearest_first(raised):
+        if nearest := [path for element in elements for path in paths if path[: len(element.path)] == element.path]:
+            return nearest if len(elements) > 1 else nearest[:1]
+    return [paths[0]] if paths[0][0] == "flows" else []  # the requests of a flow reach far
+
+
+def all_answers_behind(raised: Raised, paths: Sequence[Path]) -> list[Path]:
+    """Return `answers_behind`, then the paths at the other components in the finding, such as all on one host."""
+    named = {element.path for element in _named_elements(raised)}
+    return list(dict.fromkeys((*answers_behind(raised, paths), *(path for path in paths if path[:-1] in named))))
+
+
+def _named_elements(raised: Raised) -> list[Element]:
+    finding = raised.finding
+    related = (place.at for place in (finding.caused_by, *finding.related) if place is not None)
+    return [finding.at, raised.subject, *related, *finding.concerns]
+
+
+def _paths_of_flows_to(call: Call, paths: Sequence[Path]) -> list[Path]:
+    """Return the paths of all flows that lead to the call, a webhook first."""
+    path_of = {flow: path for path in paths if (flow := call.system.flows.get(str(path[1])))}
+    flows = sorted(flows_behind([call], path_of), key=is_webhook, reverse=True)
+    return [path_of[flow] for flow in flows]
+
+
+def _nearest_first(raised: Raised) -> Iterator[Sequence[Element]]:
+    """Yield the elements that the finding names, then their neighbours. Those of one group add up to the finding."""
+    finding = raised.finding
+    named = _named_elements(raised)
+    yield [finding.at]
+    if isinstance(finding.at, Datastore):  # a service that the finding names may also call other stores
+        yield finding.at.incoming_calls
+    yield from ([element] for element in named[1:])
+    for element in named:
+        if isinstance(element, Call):
+            yield from ([target] for target in element.targets)
+            yield element.through
+        if isinstance(element, Topic):
+            yield from ([consume] for consume in element.consumers)
+            yield element.publishers
+        yield [topic for field in ("topic", "dead_letter") if (topic := getattr(element, field, None))]
+        if element.component is not None:
+            yield [element.component]
+    if (component := finding.at.component) is not None:
+        # The call comes before its caller, which may also call other targets.
+        yield [edge.item for edge in component.incoming if edge.call is not None]
+        yield from ([edge.source] for edge in component.incoming)
+        yield from ([target] for edge in component.outgoing for target in edge.targets)

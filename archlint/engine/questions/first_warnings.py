@@ -1,0 +1,109 @@
+"""Moves the threshold of a question to the value at which the first warning begins.
+
+A threshold says where something is full. Other checks warn sooner: of too little reserve, or of an uneven load.
+So each threshold is tried again, with an answer that is just on its safe side.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from typing import TYPE_CHECKING
+
+from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most
+from archlint.engine.findings.places import concrete_path
+from archlint.engine.questions.attribution import answers_behind
+from archlint.engine.questions.example_values import unit_of
+from archlint.engine.questions.examples import Stake
+from archlint.plugin import INFO, Check, Trait, quantity
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.questions.gaps import CandidateAnswer
+    from archlint.engine.running.outcomes import Raised
+    from archlint.system.elements import Path
+
+_MOST_TRIALS = 2
+"""One warning can replace another that begins even sooner."""
+_STEP = 1.02
+"""The factor by which the answer stays away from its threshold."""
+
+
+def may_warn_sooner(check: Check) -> bool:
+    return check.limit_kind == "near" or Trait.MARGIN in check.traits or Trait.PARTITION_LOAD in check.traits
+
+
+def first_warnings(
+    candidate: CandidateAnswer,
+    stakes: Mapping[Path, Stake],
+    findings_with: Callable[[Iterable[CandidateAnswer]], Iterable[Raised]],
+) -> dict[Path, Stake]:
+    """Return the stakes at whose places a warning begins before their threshold, each with that value."""
+    sooner: dict[Path, Stake] = {}
+    moved = stakes
+    for _ in range(_MOST_TRIALS):
+        if answers := _safe_answers(candidate, moved):
+            moved = _sooner_stakes(stakes, answers, findings_with(answers.values()))
+            sooner.update(moved)
+    return sooner
+
+
+def _safe_answers(candidate: CandidateAnswer, stakes: Mapping[Path, Stake]) -> dict[Path, CandidateAnswer]:
+    """Return an answer just on the safe side for each stake with a threshold. Counts have no such side."""
+    unit = unit_of(candidate.value)
+    answers = {}
+    for path, stake in stakes.items() if unit and not candidate.partner else ():
+        if stake.least:
+            answers[path] = replace(candidate, paths=(path,), value=at_least(stake.least * _STEP, unit).text)
+        elif stake.most:
+            answers[path] = replace(candidate, paths=(path,), value=at_most(stake.most / _STEP, unit).text)
+    return answers
+
+
+def _sooner_stakes(
+    stakes: Mapping[Path, Stake], answers: Mapping[Path, CandidateAnswer], findings: Iterable[Raised]
+) -> dict[Path, Stake]:
+    """Return the stakes whose safe answer gave one of these warnings, each with the value at which that begins."""
+    starts: dict[Path, list[tuple[float, Raised]]] = {}
+    for raised in (raised for raised in findings if raised.severity > INFO):
+        for path in answers_behind(raised, list(answers)):
+            if start := _start_of(raised, path, quantity(answers[path].value), stakes[path]):
+                starts.setdefault(path, []).append((start, raised))
+    return {path: _moved(stakes[path], found, unit_of(answers[path].value)) for path, found in starts.items()}
+
+
+def _start_of(raised: Raised, path: Path, answer: float, stake: Stake) -> float | None:
+    """Return the answer at which the finding begins, or None if the finding does not show that."""
+    finding = raised.finding
+    for clear in finding.clears:
+        if concrete_path(clear.at or finding.at, clear.field) == path and not isinstance(clear.value, str):
+            return clear.value
+    # At the element of the field, what the finding compares is in proportion to the answer.
+    is_own = path[: len(finding.at.path)] == finding.at.path
+    excess = (finding.exposure or 0) / (NEAR if raised.check.limit_kind == "near" else 1)
+    if not is_own or excess <= 1:
+        return None
+    return answer * excess if stake.least else answer / excess
+
+
+def _moved(stake: Stake, starts: list[tuple[float, Raised]], unit: str) -> Stake:
+    """Return the stake with the start that an answer reaches first."""
+    first_reached = max if stake.least else min
+    start, raised = first_reached(starts, key=lambda pair: (pair[0], pair[1].check.code))
+    moved = replace(stake, least=start) if stake.least else replace(stake, most=start)
+    effect = _effect_of(raised) or stake.effect
+    return replace(
+        moved, effect=effect, sentence=f"{moved.threshold_in(unit)}, {effect} ({raised.check.code}). {stake.sentence}"
+    )
+
+
+def _effect_of(raised: Raised) -> str | None:
+    """Return the consequence that a finding on a limit, margin or partition warns of, or None for any other."""
+    check, source = raised.check, raised.finding.source
+    if check.limit_kind:
+        limit = f"the `{source.limit}` limit" if source and source.limit else "a limit"
+        return f"it is close to {limit}" if check.limit_kind == "near" else f"it may exceed {limit}"
+    if Trait.MARGIN in check.traits:
+        return "it has too little headroom"
+    if Trait.PARTITION_LOAD in check.traits:
+        return "a backlog may build up" if Trait.OVERLOAD in check.traits else "you risk a hot partition"
+    return None

@@ -1,0 +1,555 @@
+"""Finds what one system does not state: the fields that checks missed, and fields with a known ordinary answer."""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from functools import cache, cached_property
+from itertools import islice
+from typing import TYPE_CHECKING
+
+from archlint.analysis.memo import remembering
+from archlint.analysis.operations.derived_data import fills_again
+from archlint.analysis.technology import runs
+from archlint.engine.findings.answer_line import AnswerLine
+from archlint.engine.findings.lazy_rows import LazyRows
+from archlint.engine.findings.places import concrete_path
+from archlint.engine.findings.priority import reach
+from archlint.engine.findings.results import Question
+from archlint.engine.findings.scope import Unevaluated
+from archlint.engine.questions.answered import is_worth_asking
+from archlint.engine.questions.capacities import needed_capacity
+from archlint.engine.questions.open_loads import LOAD_FIELDS, open_loads, publishes_without_share
+from archlint.engine.questions.scope import QuestionScope
+from archlint.engine.questions.specific import elements_pointing_to_risk
+from archlint.engine.questions.unlikely import is_typical_at, needs_no_objective
+from archlint.engine.questions.wording import question_at, route_pattern, stated_at
+from archlint.engine.running.subjects import subjects_of
+from archlint.knowledge.questions import FieldQuestion, OrdinaryAnswer, field_questions, ordinary_answers
+from archlint.manifest.absent import present
+from archlint.manifest.models import SECTIONS
+from archlint.manifest.routes import RouteError, parse_route, resolve
+from archlint.manifest.text.tree import ABSENT, value_at
+from archlint.plugin import Check, Trait
+from archlint.records import dataclass, field, replace
+from archlint.system.elements import (
+    NONE,
+    Call,
+    Component,
+    Datastore,
+    Element,
+    Path,
+    Service,
+    System,
+    Topic,
+    stated,
+)
+
+if TYPE_CHECKING:
+    from archlint.analysis.analyses import Analyses
+
+_MAX_CANDIDATES = 100
+"""Among at most this many components without a field, the question names the most important."""
+_LIST_FIELDS = ("ceilings", "counters")
+"""Lists for which a check names a field of the items, but not the item."""
+_WHERE_TO_FIND_CALLS = "addresses in the configuration, or traces"
+_UNJUDGED = "A flow may have a dependency that hasn't been checked."
+_OVERLOADED = "The topic may receive more messages than its partitions or consumers can handle."
+_UNTIL_STATED = "Until the call is declared, archlint can't tell that a flow depends on it."
+_CALLER = FieldQuestion(
+    kind="caller",
+    text="which service calls {name}?",
+    found=_WHERE_TO_FIND_CALLS,
+    example="",
+    stake=_UNJUDGED,
+    harm=3,
+    when=2,
+    who="code",
+    explanation="Replace CALLER with its name.",
+)
+_CALLEES = FieldQuestion(
+    kind="callees",
+    text="what does {name} call?",
+    found=_WHERE_TO_FIND_CALLS,
+    example="",
+    stake=_UNJUDGED,
+    harm=5,
+    when=4,
+    who="code",
+    explanation="List every dependency.",
+)
+_MAY_WARN_SOONER = "Warnings may start above that threshold."
+_IF_USED = "If not, list the topics that it does use. If so:"
+_SAME = "SAME or "
+_OBJECTIVE = "flows.*.slo.availability"
+
+
+@dataclass(frozen=True, slots=True)
+class Missed:
+    """A field that checks missed, at the component where it matters most. `key` is the same in all systems.
+
+    `has_threshold` means that the question names the value at which its finding begins. `is_specific` means that a
+    figure of this system is beyond that value for one of the answers.
+    """
+
+    key: str
+    question: Question
+    weight: float
+    has_threshold: bool = False
+    is_specific: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class CandidateAnswer:
+    """The unstated places at which one ordinary answer can be tried, the most important first.
+
+    `answer` is its index in `ordinary_answers()`. `partner` has the answer that is tried together with it. `specific`
+    are the paths at which something stated in this system points to the risk. `value` is the answer, as YAML.
+    `may_have_threshold` means that its question may name the value at which the finding begins.
+    `raised_by` is that of the answer, or `few` once the system has answered a question that is asked only once.
+    """
+
+    answer: int
+    file: str
+    components: int
+    paths: tuple[tuple[str | int, ...], ...]
+    reach: int
+    partner: CandidateAnswer | None = None
+    specific: tuple[tuple[str | int, ...], ...] = ()
+    value: str = ""
+    may_have_threshold: bool = False
+    raised_by: str = ""
+
+    @property
+    def with_partner(self) -> tuple[CandidateAnswer, ...]:
+        """Return this candidate, and its partner if it has one."""
+        return (self,) if self.partner is None else (self, self.partner)
+
+
+@dataclass(frozen=True, slots=True)
+class Gaps:
+    """All that one system does not state and that can become a question.
+
+    `objective` asks for an objective if no flow has one. `calls` asks what an entry without dependencies calls.
+    `topics` asks who publishes and consumes, if the files only show that a service needs the broker.
+    `load` asks for the peak of a flow if nothing has a load.
+    `plans` ask for the plans that decide whether a stated figure fits.
+    `deadlines` ask how late the work of each flow with a consumer may end.
+    `guess` asks for the guessed call or figure that decides the worst risk.
+    """
+
+    objective: Question | None
+    calls: Question | None
+    missed: Sequence[Missed]
+    candidates: tuple[CandidateAnswer, ...]
+    topics: Question | None = None
+    load: Question | None = None
+    plans: tuple[Question, ...] = ()
+    deadlines: tuple[Question, ...] = ()
+    guess: Question | None = None
+    of_plugins: tuple[Question, ...] = ()
+    is_drafted: bool = False
+
+
+@dataclass(slots=True)
+class _MissedField:
+    """One missed field of one kind of component, at the component that matters most."""
+
+    path: Path
+    reach: int
+    codes: set[str] = field(default_factory=set)
+    count: int = 1
+
+
+class GapFinder:
+    """Finds the gaps of one system. `checks` are those that ran, `unused` is what nothing calls.
+
+    `not_production` names the components that may belong to another environment.
+    """
+
+    def __init__(
+        self,
+        system: System,
+        unknown: Unevaluated,
+        analyses: Analyses,
+        checks: Sequence[Check],
+        unused: Sequence[Element],
+        not_production: Container[str],
+    ) -> None:
+        self._system = system
+        self._unknown = unknown
+        self._analyses = analyses
+        self._checks = checks
+        self._codes = {check.code for check in checks}
+        self._codes_of_unused = [check.code for check in checks if Trait.UNUSED_COMPONENT in check.traits]
+        self._scope = QuestionScope(system, not_production)
+        self._flows = list(filter(self._scope.includes, system.flows.values()))
+        components = (element for element in filter(self._scope.includes, unused) if isinstance(element, Component))
+        self._unused = [component for component in components if not isinstance(component, Topic)]
+        self._reach = cache(lambda element: reach(element, analyses.objectives))
+        self._importance = cache(lambda element: (self._reach(element), _keeps_data(element)))
+
+    def gaps(self) -> Gaps:
+        """Return the system's missed fields, the places where answers can be tried, and its basic questions."""
+        with remembering():
+            return Gaps(
+                objective=self._question_on_objective(),
+                calls=self._question_on_calls(),
+                missed=LazyRows(self._missed_fields),  # the first questions need none
+                candidates=self._candidates(),
+                topics=self._question_on_topics(),
+                load=self._question_on_load(),
+                plans=self._questions_on_plans(),
+                deadlines=self._questions_on_deadlines(),
+                is_drafted=self._system.drafted,
+            )
+
+    def _missed_fields(self) -> list[Missed]:
+        with remembering():
+            return list(self._missed())
+
+    def _missed(self) -> Iterator[Missed]:
+        """Yield a question for each field that checks missed, and one on who calls an unused component."""
+        by_route: dict[str, _MissedField] = {}
+        for (code, fields), elements in self._unknown.items():
+            included = list(filter(self._scope.includes, elements))
+            for name in fields:
+                self._add_missed(by_route, code, name, included)
+                if name in LOAD_FIELDS:
+                    self._add_missed(by_route, code, "share", publishes_without_share(included, self._analyses.load))
+        by_route.pop(_OBJECTIVE, None)
+        for route, place in by_route.items():
+            words = field_questions()[route]
+            if stake := needed_capacity(self._system, place.path, self._analyses):
+                words = replace(stake.applied_to(words), stake=f"{stake.sentence} {_MAY_WARN_SOONER}")
+            question = question_at(self._system, place.path, words, place.reach, place.codes, place.count)
+            yield Missed(route, question, _weight(words, place.reach), has_threshold=stake is not None)
+        for load in open_loads(self._system, self._analyses, self._checks):
+            if not self._scope.includes(load.at):
+                continue
+            path, importance = concrete_path(load.at, load.field), self._reach(load.at)
+            question = question_at(self._system, path, load.words, importance, load.codes)
+            question = replace(question, in_short=question.matters_at)
+            weight = _weight(load.words, importance)
+            yield Missed(route_pattern(path), question, weight, has_threshold=True, is_specific=load.is_specific)
+        if callee := self._callee():
+            words = replace(_CALLER, example=f"[{callee.name}]")
+            question = question_at(self._system, callee.path, words, 1, self._codes_of_unused, len(self._unused))
+            line = AnswerLine("services.CALLER.calls", words.example, words.explanation)
+            question = replace(question, answer_lines=(line,), at_stake=_UNTIL_STATED)
+            yield Missed(words.kind, question, _weight(words, 1))
+
+    def _add_missed(self, by_route: dict[str, _MissedField], code: str, name: str, elements: Sequence[Element]) -> None:
+        """Record that a check missed a field of these elements, at the most important element of each kind."""
+        for same_kind in _by_kind(elements):
+            path = _path_of_field(same_kind[0], name)
+            if "*" in path:  # the field of any component
+                continue
+            route = route_pattern(path)
+            if route not in field_questions():
+                continue
+            # A check that misses the field of a neighbour may name it at an element that states it.
+            unstated = (element for element in islice(same_kind, _MAX_CANDIDATES) if not _states(element, name))
+            candidates = [element for element in unstated if is_worth_asking(element, name, self._analyses.load)]
+            if not candidates:
+                continue
+            element = max(candidates, key=self._importance)
+            place = by_route.setdefault(route, _MissedField(_path_of_field(element, name), self._reach(element)))
+            if self._reach(element) > place.reach:
+                place.path = _path_of_field(element, name)
+                place.reach = self._reach(element)
+            place.codes.add(code)
+            place.count = max(place.count, len(same_kind))
+
+    def _candidates(self) -> tuple[CandidateAnswer, ...]:
+        """Return a candidate for each ordinary answer that can be tried. Paired answers become one candidate."""
+        candidates: dict[int, CandidateAnswer] = {}
+        for position, answer in enumerate(ordinary_answers()):
+            if not answer.is_paired:
+                if candidate := self._candidate(position, answer):
+                    candidates[position] = candidate
+                continue
+            first = candidates.pop(position - 1, None)
+            if first and (partner := self._candidate(position, answer)):
+                candidates[position - 1] = replace(first, partner=partner)
+        return tuple(candidates.values())
+
+    def _candidate(self, position: int, answer: OrdinaryAnswer) -> CandidateAnswer | None:
+        """Return the places at which this answer can be tried, or None if there are none or its checks do not run."""
+        if not any(code in self._codes for code in answer.codes):
+            return None
+        if answer.topic == "overload" and not self._has_load:
+            return None  # no capacity is too small for no load
+        places = list(islice(self._open_places(answer), _MAX_CANDIDATES))
+        if not places:
+            return None
+        places.sort(key=lambda place: self._importance(place[0]), reverse=True)
+        specific_elements = elements_pointing_to_risk(answer, [element for element, _ in places])
+        return CandidateAnswer(
+            answer=position,
+            file=self._system.document.name,
+            components=len(self._system.components),
+            paths=tuple(path for _, path in places),
+            reach=self._reach(places[0][0]),
+            specific=tuple(path for element, path in places if element in specific_elements),
+            value=self._value_of(answer),
+            may_have_threshold=self._may_have_threshold(answer, [path for _, path in places]),
+            raised_by="few" if answer.is_asked_once and self._has_written(answer) else answer.raised_by,
+        )
+
+    def _has_written(self, answer: OrdinaryAnswer) -> bool:
+        """Return whether the manifest sets the answer's field anywhere. Deployment files answer no question."""
+        document = self._system.document
+        drafted = document.layers.drafted if document.layers else {}
+        elements = _elements(self._system, answer.subject)
+        paths = (
+            (*element.path, answer.field) for element in elements if stated(element.spec, answer.field) is not None
+        )
+        return any(path not in drafted for path in paths)
+
+    def _may_have_threshold(self, answer: OrdinaryAnswer, paths: Sequence[Path]) -> bool:
+        """Return whether stated figures may give the answer a threshold: of a ceiling, a capacity or its finding."""
+        if answer.topic == "partition" or answer.risky_side:
+            return True
+        return any(needed_capacity(self._system, path, self._analyses) for path in paths)
+
+    def _value_of(self, answer: OrdinaryAnswer) -> str:
+        """Return the answer to try. For `SAME`, it is what another element states; of a list, its first item."""
+        if not answer.value.startswith(_SAME):
+            return answer.value
+        paths = ((*element.path, answer.field) for element in _elements(self._system, answer.subject))
+        values = [value for path in paths if (value := stated_at(self._system.document, path))]
+        if not values:
+            return answer.value.removeprefix(_SAME)
+        # An element with one zone shows best where others may be too.
+        value = min(reversed(values), key=lambda value: len(value) if isinstance(value, list) else 1)
+        return json.dumps(value[:1] if isinstance(value, list) else value)
+
+    def _open_places(self, answer: OrdinaryAnswer) -> Iterator[tuple[Element, Path]]:
+        """Yield each element, with the path of its unstated field, at which the answer can be tried."""
+        load = self._analyses.load
+        for element in filter(self._scope.includes, self._elements_to_try(answer)):
+            if not _runs(element, answer.technologies) or not is_worth_asking(element, answer.field, load):
+                continue
+            if not is_typical_at(element, answer):
+                continue
+            for path in self._unstated_paths(element, answer.field):
+                if route_pattern(path) in field_questions():
+                    yield element, path
+
+    def _unstated_paths(self, element: Element, field: str) -> Iterable[Path]:
+        """Return the paths at which the element does not state the field. An empty mapping states nothing."""
+        # The name of a setting may have dots.
+        steps = field.split(".", 1) if field.startswith("settings.") else field.split(".")
+        path = (*element.path, *steps)
+        value = value_at(self._system.document.data, path)
+        if value == {} or (steps[0] == "settings" and value in (None, ABSENT)):
+            return [path]
+        return () if steps[0] == "settings" else _open_paths(element.path, element.spec, field)
+
+    @cached_property
+    def _has_load(self) -> bool:
+        """Return whether any component of the system has a load."""
+        load = self._analyses.load
+        components = self._system.components.values()
+        return any(stated(component.spec, "load") or load.at_least(component) for component in components)
+
+    def _elements_to_try(self, answer: OrdinaryAnswer) -> Iterable[Element]:
+        """Return the elements on which one of the answer's checks missed its field; all if it is always tried."""
+        elements = _elements(self._system, answer.subject)
+        if answer.is_always_tried:
+            return elements
+        missed = [pair for code in answer.codes for pair in self._missed_by_check.get(code, ())]
+        if any(name.endswith(f".{answer.field}") for name, _ in missed):
+            return elements  # a derived figure does not say whose field it needs
+        unjudged = {element for name, subjects in missed if name == answer.field for element in subjects}
+        return (element for element in elements if element in unjudged) if unjudged else ()
+
+    @cached_property
+    def _missed_by_check(self) -> Mapping[str, list[tuple[str, Sequence[Element]]]]:
+        """Return by code each field that the check missed, with the subjects that it could not evaluate."""
+        missed: dict[str, list[tuple[str, Sequence[Element]]]] = defaultdict(list)
+        for (code, fields), elements in self._unknown.items():
+            missed[code] += [(name, elements) for name in fields]
+        return missed
+
+    def _callee(self) -> Component | None:
+        """Return the unused component that is most likely called, or None. Prefer a service that calls nothing."""
+        return min(
+            self._unused, key=lambda unused: (not isinstance(unused, Service), bool(unused.outgoing)), default=None
+        )
+
+    def _question_on_calls(self) -> Question | None:
+        """Return the question what an entry calls, if it calls nothing while other components are unused."""
+        entries = (flow.entry for flow in self._flows if isinstance(flow.entry, Service))
+        isolated_entry = next((entry for entry in entries if not entry.outgoing and entry.system is self._system), None)
+        if isolated_entry is None or (callee := self._callee()) is None:
+            return None
+        words = replace(_CALLEES, example=f"[{callee.name}]")
+        question = question_at(self._system, (*isolated_entry.path, "calls"), words, 2, self._codes_of_unused)
+        return replace(question, at_stake=_UNTIL_STATED)
+
+    def _question_on_topics(self) -> Question | None:
+        """Return the question whether the busiest service that needs a broker uses a topic that has no known use."""
+        codes = [check.code for check in self._checks if check.asks == "consumes"]
+        if not self._system.drafted or not codes:
+            return None
+        topics = (topic for topic in self._system.topics.values() if topic not in self._analyses.dead_letters.topics)
+        users = [
+            (service, topic) for topic in filter(self._scope.includes, topics) for service in _unexplained_users(topic)
+        ]
+        if not users:
+            return None
+        service, topic = max(users, key=lambda pair: self._analyses.load.at_least(pair[0]))
+        role, verb = ("consumes", "consume from") if topic.publishers else ("publishes", "publish to")
+        text = f"does {{name}} {verb} '{topic.name}'?"
+        found = "code: producers and consumers"
+        kind = f"{role} {topic.name}"
+        words = FieldQuestion(kind, text, found, f"[{topic.name}]", _OVERLOADED, 3, 4, "code", _IF_USED)
+        question = question_at(self._system, (*service.path, role), words, 2, codes, len(users))
+        return replace(question, at_stake="If so, archlint can check its load against the topic's limits.")
+
+    def _questions_on_plans(self) -> tuple[Question, ...]:
+        """Return the questions for the plans that a check of limits has missed."""
+        missed_codes = {code for code, fields in self._unknown if any(name.startswith("settings.") for name in fields)}
+        checks = [check for check in self._checks if check.code in missed_codes]
+        if not checks:
+            return ()
+        from archlint.engine.questions.plans import questions_on_plans
+
+        return tuple(questions_on_plans(self._system, self._analyses, checks))
+
+    def _questions_on_deadlines(self) -> tuple[Question, ...]:
+        codes = [check.code for check in self._checks if check.asks == "slo.completion"]
+        if not codes or not self._system.consumes:
+            return ()
+        from archlint.engine.questions.deadlines import questions_on_deadlines
+
+        return tuple(questions_on_deadlines(self._system, self._analyses, codes))
+
+    def _question_on_load(self) -> Question | None:
+        """Return the question for the peak of the most important flow, or None if something has a load."""
+        flows = [flow for flow in self._flows if flow.entry is not None and flow.spec.peak is None]
+        if not flows or self._has_load:
+            return None
+        path = (*max(flows, key=self._reach).path, "peak")
+        question = question_at(self._system, path, field_questions()[route_pattern(path)], 2, count=len(flows))
+        return replace(question, at_stake="Without a peak load, archlint can't check capacity or limits.")
+
+    def _question_on_objective(self) -> Question | None:
+        """Return the question for an availability objective, or None if a flow already has an objective."""
+        system = self._system
+        promises = self._analyses.promises
+        if any(flow.entry is not None and promises.objective(flow) is not None for flow in system.flows.values()):
+            return None
+        flow = next(iter(self._flows), None)
+        path: Path = ("flows",) if flow is None else (*flow.path, "slo", "availability")
+        words = field_questions()[route_pattern(path)]
+        count = max(1, len(system.flows))
+        if flow is None:
+            example = f"{{entry: {self._likely_entry()}, slo: 99.9%}}"
+            question = question_at(system, path, replace(words, example=f"{{main: {example}}}"), 2, count=count)
+            # A pasted `flows: ...` would be valid as it is, so `--fix` couldn't flag its example values.
+            question = replace(question, answer_lines=(AnswerLine("flows.main", example),))
+        else:
+            question = question_at(system, path, words, 2, count=count)
+        if present(system.spec.slo) is not None:
+            at_stake = "Until a flow sets `entry`, archlint can't tell which components users depend on."
+        else:
+            at_stake = "Without an SLO, single points of failure are only reported as info."
+        is_general = needs_no_objective(system)
+        return replace(question, at_stake=at_stake, in_short=at_stake, is_general=is_general)
+
+    def _likely_entry(self) -> str:
+        """Return the name of the service with the most dependencies that no other service calls, or a placeholder."""
+        services = filter(self._scope.includes, self._system.services.values())
+        entry = max(filter(_may_be_entry, services), key=lambda service: len(service.outgoing), default=None)
+        return "SERVICE" if entry is None else entry.name
+
+
+def _may_be_entry(service: Service) -> bool:
+    return not service.consumes and not any(isinstance(call.caller, Service) for call in service.incoming_calls)
+
+
+def _weight(words: FieldQuestion, reach: int) -> float:
+    """Return how important a question is, from its reach, its harm and how soon the harm comes."""
+    return reach + (words.harm + words.when) / 4
+
+
+def _by_kind(elements: Iterable[Element]) -> Iterable[list[Element]]:
+    """Return the elements in groups of the same class and section."""
+    # A call of a client and one of a service are asked for different things.
+    kinds: dict[tuple[type[Element], object], list[Element]] = {}
+    for element in elements:
+        kinds.setdefault((type(element), element.path[:1]), []).append(element)
+    return kinds.values()
+
+
+def _unexplained_users(topic: Topic) -> Iterator[Service]:
+    """Yield the services that need a topic's broker, but neither publish nor consume there.
+
+    Yield nothing if the topic has both a load and a consumer.
+    """
+    if (topic.publishers or topic.spec.load) and topic.consumers:
+        return
+    for edge in (*topic.incoming, *topic.broker.incoming):
+        service = edge.source
+        if edge.kind == "depends_on" and isinstance(service, Service) and service.system is topic.system:
+            used = [*(publish.topic for publish in service.publishes), *(consume.topic for consume in service.consumes)]
+            if not any(other is not None and other.broker is topic.broker for other in used):
+                yield service
+
+
+def _elements(system: System, subject: str) -> Iterable[Element]:
+    """Return the subjects of a kind that checks visit, or the items of a section that has none, such as `changes`."""
+    if subject not in SECTIONS:
+        return subjects_of(system, subject)
+    return (Element(system, name, (subject, name), spec) for name, spec in getattr(system.manifest, subject).items())
+
+
+def _runs(element: Element, technologies: Sequence[str]) -> bool:
+    """Return whether the element's component, topic or target runs one of the technologies. True if none is given."""
+    components = (element.component, getattr(element, "topic", None), getattr(element, "target", None))
+    return not technologies or any(runs(component, *technologies) for component in filter(None, components))
+
+
+def _open_paths(path: Path, spec: object, name: str) -> Iterator[Path]:
+    """Yield each path at which the field is not stated, and not inside a `none`. `*` means each item of a list."""
+    items, star, rest = name.partition(".*.")
+    value = stated(spec, items)
+    if not star and value is None:
+        yield (*path, *name.split("."))
+    for index, item in enumerate(value if star and value not in (None, NONE) else ()):
+        yield from _open_paths((*path, *items.split("."), index), item, rest)
+
+
+def _keeps_data(element: Element) -> bool:
+    """Return whether the element is a store of record, or a call to one. Questions matter most there."""
+    stores = element.targets if isinstance(element, Call) else (element,)
+    return any(isinstance(store, Datastore) and not fills_again(store) for store in stores)
+
+
+def _states(element: Element, name: str) -> bool:
+    """Return whether the manifest has a value for a field that a check missed."""
+    value = stated_at(element.system.document, _path_of_field(element, name))
+    if name == "technology":
+        return "@" in str(value)  # the check may miss only the version
+    return value is not None
+
+
+def _path_of_field(element: Element, name: str) -> Path:
+    """Return the path of a field that a check missed.
+
+    It is relative to the element, unless it starts with a section.
+    """
+    first, _, rest = name.partition(".")
+    if first in _LIST_FIELDS and rest.isidentifier():
+        items = enumerate(getattr(element.spec, first, None) or ())
+        return (*element.path, first, next((index for index, item in items if stated(item, rest) is None), 0), rest)
+    if first not in SECTIONS:
+        return concrete_path(element, name)
+    try:
+        return resolve(parse_route(name), element.system.document.data, absent=True)
+    except RouteError:
+        return tuple(name.split("."))

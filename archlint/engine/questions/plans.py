@@ -1,0 +1,69 @@
+"""Asks for the plan or size of a component, where a stated figure fits only some of them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from archlint.analysis.technology import may_have_limits, tier_in
+from archlint.engine.questions.wording import question_at
+from archlint.knowledge.questions import FieldQuestion
+from archlint.plugin import Check, show
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.analysis.analyses import Analyses
+    from archlint.analysis.limits.comparison import Breach
+    from archlint.engine.findings.results import Question
+    from archlint.system.elements import Component, System
+
+_KIND_OF_LEVEL = {"hard": "hard", "quota": "quota", "beyond": "recommended"}
+_SYMBOLS = {"bytes": "B", "seconds": "s", "per_second": "/s", "bytes_per_second": "B/s", "fraction": "fraction"}
+
+
+def questions_on_plans(system: System, analyses: Analyses, checks: Sequence[Check]) -> list[Question]:
+    """Return a question for each component whose plan decides whether a figure fits, the largest excess first.
+
+    Leave out a question if none of the `checks` would judge its answer.
+    """
+    comparisons = map(analyses.measures.compare, filter(may_have_limits, system.components.values()))
+    breaches = [breach for comparison in comparisons if comparison for breach in comparison.beyond_some_plan]
+    worst: dict[Component, Breach] = {}
+    for breach in sorted(breaches, key=lambda breach: (-breach.exposure, -breach.measured.value)):
+        holder = breach.subject.plan_holder
+        if tier_in(holder, breach.subject.technology) is None:  # else it states a plan that the catalogue does not have
+            worst.setdefault(holder, breach)
+    questions = (_question(component, breach, checks) for component, breach in worst.items())
+    return [question for question in questions if question.codes]
+
+
+def _question(component: Component, breach: Breach, checks: Sequence[Check]) -> Question:
+    technology = breach.subject.technology
+    plans, stake = technology.plans, _stake(breach)
+    example = _usual_plan(breach)
+    text = f"which {technology.name} {plans.key.replace('_', ' ')} does {{name}} use?"
+    kind = f"plan {technology.slug}"
+    found = "provider console or invoice"
+    words = FieldQuestion(kind, text, found, example, stake, 3, 4, "provider")
+    path = (*component.path, "settings", plans.key)
+    codes = [check.code for check in checks if check.limit_kind == _KIND_OF_LEVEL[breach.level]]
+    return replace(question_at(component.system, path, words, 2, codes), at_stake=stake, in_short=stake)
+
+
+def _usual_plan(breach: Breach) -> str:
+    """Return the plan that a team with this figure is likely to have: one in which it fits, or else the next larger."""
+    if breach.larger_plan is not None:
+        return str(breach.larger_plan.condition.tier)
+    names = breach.subject.technology.plans.names
+    too_small = str(breach.bound.limit.condition.tier)
+    return names[names.index(too_small) + 1] if too_small in names[:-1] else too_small
+
+
+def _stake(breach: Breach) -> str:
+    """Return a sentence with the figure, and the limit of the largest plan that is too small for it."""
+    limit = breach.bound.limit
+    unit = _SYMBOLS.get(limit.bounds.dimension, "") if limit.bounds else ""
+    allowed = "lower (and unpublished)" if limit.is_set_by_account else show(breach.bound.usable, unit)
+    needed = show(breach.measured.value, unit)
+    what, name = limit.id.replace("_", " "), breach.subject.component.label
+    return f"'{name}' needs {needed}, but the {what} limit on the {limit.condition.tier} plan is {allowed}."

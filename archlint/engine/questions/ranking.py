@@ -1,0 +1,390 @@
+"""Ranks the questions of a run, and tells those that the system raises from those that would fit any system."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Container, Hashable, Iterable, Iterator, Sequence
+from enum import IntEnum, auto
+from functools import cache, cached_property
+from itertools import chain, filterfalse, groupby, zip_longest
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.lazy_rows import LazyRows
+from archlint.engine.findings.results import Question
+from archlint.engine.running.trial_budget import FOR_QUESTIONS, TrialBudget
+from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answers
+from archlint.phrases import listed
+from archlint.plugin import INFO
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.questions.gaps import CandidateAnswer, Gaps, Missed
+    from archlint.engine.questions.trials import AnswerTrials, Confirmed, Place
+
+_MAX_PLACES = 5
+"""The most places that one question names."""
+
+
+class Stage(IntEnum):
+    """The ranks of questions, in order. Each rank is the reason why a question comes where it does."""
+
+    SPECIFIC = auto()  # something stated points to one of the three risks, or gives it a threshold
+    MORE_SPECIFIC = auto()  # an earlier one is about the same risk of the same call or component
+    USUAL = auto()  # an ordinary answer gives one of the three risks, as in most systems with such a part
+    THRESHOLD = auto()  # of another topic, with a value at which its finding begins
+    GENERAL = auto()  # from here on, any system would get the question
+    SAME_SUBJECT = auto()  # an earlier one is about the same risk of the same call or component
+    OTHER_TOPIC = auto()
+    INFORMATION = auto()  # its finding would be no warning
+    INCLUDED = auto()  # a joint question asks for it, or an earlier one for the same field elsewhere
+    OCCASIONAL = auto()  # some systems have the answer that is a risk
+    RARE = auto()  # few systems have the answer that is a risk
+
+
+_LATE_STAGES = {"some": Stage.OCCASIONAL, "few": Stage.RARE}
+
+
+class Questions(LazyRows[Question]):
+    """The questions of a run, the most important first."""
+
+    def __init__(
+        self, systems: Sequence[str], gaps_of: Callable[[str], Gaps], trials: Callable[[], AnswerTrials]
+    ) -> None:
+        super().__init__(self._all)
+        self._systems = systems
+        self.gaps_of = gaps_of
+        self._trials = cache(trials)
+
+    def rounds(self) -> Iterator[list[Question]]:
+        """Yield the questions that the screen may show, in rounds. The trials of a round run only if it is needed."""
+        asked: set[tuple[str, str]] = set()
+        shown: set[tuple[str, str]] = set()
+        for number, questions in enumerate(self._rounds_with_repeats()):
+            new = [question for question in _merge_duplicates(questions) if _field_of(question) not in asked]
+            asked.update(map(_field_of, new))
+            new = [question for question in new if not self._is_left_to_scheduler(question)]
+            shown.update(map(_field_of, new))
+            new = [question for question in new if not _waits_for_zones(question, shown)]
+            yield [replace(question, turn=(number, position)) for position, question in enumerate(new)]
+
+    def _rounds_with_repeats(self) -> Iterator[list[Question]]:
+        """Yield the basic questions, those that decide the three risks, the routine ones, and then the rest."""
+        yield [question for question in self._basic_questions if not question.is_general]
+        candidates = list(filter(_is_for_screen, self._affordable))
+        risks = [candidate for candidate in candidates if _topic(candidate.answer) in RISKS]
+        others = [candidate for candidate in candidates if _topic(candidate.answer) not in RISKS]
+        usual = list(filterfalse(_late_stage, risks))
+        occasional = list(filter(_late_stage, risks))
+        yield self._giving_findings(filterfalse(_is_routine, usual))
+        yield self._plans + self._giving_warnings(filterfalse(_is_routine, occasional))
+        yield self._giving_warnings(candidate for candidate in others if candidate.raised_by == "most")
+        yield self._giving_findings(filter(_is_routine, usual)) + self._giving_warnings(filter(_is_routine, occasional))
+        yield _raised_by_system(self._ranked([*usual, *others]))
+
+    def _giving_findings(self, candidates: Iterable[CandidateAnswer]) -> list[Question]:
+        """Try the candidates, and return the screen's questions for those that give any finding."""
+        return _rank_confirmed(self._trials().confirmed(list(candidates)))
+
+    def _giving_warnings(self, candidates: Iterable[CandidateAnswer]) -> list[Question]:
+        """Try the candidates, and return the screen's questions for those that give a warning or an error."""
+        confirmed = self._trials().confirmed(list(candidates))
+        return _rank_confirmed(found for found in confirmed if found.severity > INFO)
+
+    @cached_property
+    def has_untried_answers(self) -> bool:
+        """Return whether the work budget left out an answer that could put a question on the screen."""
+        return any(_is_for_screen(candidate) and candidate not in self._affordable for candidate in self._candidates)
+
+    def _is_left_to_scheduler(self, question: Question) -> bool:
+        """Return whether it asks a draft for zones without a reason: a scheduler or a provider chooses them."""
+        return question.is_general and question.path.endswith(".zones") and question.system in self._drafted
+
+    @cached_property
+    def _drafted(self) -> set[str]:
+        return {name for name, gaps in zip(self._systems, self._gaps, strict=True) if gaps.is_drafted}
+
+    def _all(self) -> tuple[Question, ...]:
+        """Return all questions. Those of the screen have their turn, so that a cached report shows the same."""
+        of_screen = {_field_of(question): question for questions in self.rounds() for question in questions}
+        return tuple(
+            replace(
+                of_screen.get(_field_of(question), question),
+                codes=question.codes,
+                is_general=question.is_general,
+                is_of_partial_list=self.has_untried_answers,
+            )
+            for question in self._ranked(self._affordable)
+        )
+
+    @cached_property
+    def _gaps(self) -> list[Gaps]:
+        """Return the gaps of each system."""
+        return [self.gaps_of(name) for name in self._systems]
+
+    @cached_property
+    def _candidates(self) -> list[CandidateAnswer]:
+        """Return the candidates of all systems, in the order in which they are tried."""
+        return _order_for_trials(candidate for system in self._gaps for candidate in system.candidates)
+
+    @cached_property
+    def _affordable(self) -> list[CandidateAnswer]:
+        """Return the candidates that fit into the work budget for trials."""
+        return list(_within_budget(self._candidates))
+
+    @property
+    def _basic_questions(self) -> list[Question]:
+        """Return the questions that all else depends on: a guess, an objective, calls, topics, a load, a plan."""
+        objectives = [system.objective for system in self._gaps if system.objective is not None]
+        if len(objectives) < len(self._gaps):
+            objectives = []
+        calls = [system.calls for system in self._gaps if system.calls is not None]
+        topics = [system.topics for system in self._gaps if system.topics is not None]
+        loads = [system.load for system in self._gaps if system.load is not None]
+        guesses = [system.guess for system in self._gaps if system.guess is not None]
+        return [*guesses[:1], *objectives, *calls[:1], *topics[:1], *loads[:1], *self._plans[:1], *self._of_plugins[:1]]
+
+    @property
+    def _of_plugins(self) -> list[Question]:
+        return [question for system in self._gaps for question in system.of_plugins]
+
+    @property
+    def _plans(self) -> list[Question]:
+        return [question for system in self._gaps for question in system.plans]
+
+    def _ranked(self, candidates: Sequence[CandidateAnswer]) -> tuple[Question, ...]:
+        """Try these candidates, and return their questions and those that need no trial, the most important first."""
+        from archlint.engine.questions.wording import route_pattern
+
+        trials = self._trials()
+        tried = {candidate.answer for candidate in self._affordable}
+        untried = (candidate for candidate in self._candidates if candidate.answer not in tried)
+        untried_risks = {route_pattern(candidate.paths[0]) for candidate in untried if _may_be_raised(candidate)}
+        confirmed = _rank_confirmed(trials.confirmed(candidates))
+        missed = (field for system in self._gaps for field in system.missed)
+        possible = (field for field in missed if (field.question.system, field.question.path) not in trials.ruled_out)
+        deadlines = (question for system in self._gaps for question in system.deadlines)
+        questions = [*self._basic_questions, *confirmed, *self._plans, *self._of_plugins, *deadlines]
+        questions += _each_field_once(possible, untried_risks)
+        return tuple(_merge_duplicates(_specific_first(questions)))
+
+
+def rounds_of(questions: Sequence[Question]) -> Iterator[list[Question]]:
+    """Yield the questions that the screen may show, in rounds. They may be those of a cached report."""
+    if isinstance(questions, Questions):
+        return questions.rounds()
+    in_turn = sorted((question for question in questions if question.turn), key=lambda question: question.turn)
+    return (list(of_round) for _, of_round in groupby(in_turn, key=lambda question: question.turn[0]))
+
+
+def is_partial(questions: Sequence[Question]) -> bool:
+    """Return whether questions may be missing because not all answers were tried, also for a cached report."""
+    if isinstance(questions, Questions):
+        return questions.has_untried_answers
+    return any(question.is_of_partial_list for question in questions)
+
+
+def _field_of(question: Question) -> tuple[str, str]:
+    return question.system, question.path
+
+
+def _raised_by_system(questions: Sequence[Question]) -> list[Question]:
+    """Return the questions that this system raises, and the same ones wherever else they have a threshold."""
+    raised = [question for question in questions if not question.is_general]
+    kinds = {question.kind for question in raised}
+    general = (question for question in questions if question.is_general)
+    return raised + [question for question in general if question.in_short and question.kind in kinds]
+
+
+def _waits_for_zones(question: Question, shown: Container[tuple[str, str]]) -> bool:
+    """Return whether it asks for hosts while the component is asked for its zones, which may settle both."""
+    component, _, field = question.path.rpartition(".")
+    return field == "domains" and (question.system, f"{component}.zones") in shown
+
+
+def _is_for_screen(candidate: CandidateAnswer) -> bool:
+    """Return whether the screen asks the candidate's question if its answer gives a finding."""
+    if candidate.raised_by == "any" and _topic(candidate.answer) not in RISKS:
+        return bool(candidate.specific) or candidate.may_have_threshold
+    return candidate.raised_by != "few"
+
+
+def _is_routine(candidate: CandidateAnswer) -> bool:
+    return ordinary_answers()[candidate.answer].is_routine
+
+
+def _specific_first(questions: Iterable[Question]) -> list[Question]:
+    return sorted(questions, key=lambda question: question.is_general)
+
+
+def _within_budget(candidates: Iterable[CandidateAnswer]) -> Iterator[CandidateAnswer]:
+    """Yield the candidates, in order, whose trials still fit into the work budget."""
+    # The rare answers must not keep a usual one from being tried.
+    budgets = {stage: TrialBudget(FOR_QUESTIONS) for stage in (None, *_LATE_STAGES.values())}
+    for candidate in candidates:
+        if budgets[_late_stage(candidate)].spend(candidate.components):
+            yield candidate
+
+
+def _late_stage(candidate: CandidateAnswer) -> Stage | None:
+    """Return the stage of an answer that only some or few systems have, or None for a usual one."""
+    return _LATE_STAGES.get(candidate.raised_by)
+
+
+def _may_be_raised(candidate: CandidateAnswer) -> bool:
+    """Return whether the candidate is about one of the three risks, and not only as any system would be."""
+    answer = ordinary_answers()[candidate.answer]
+    return answer.topic in RISKS and (bool(candidate.specific) or answer.raised_by == "most")
+
+
+def _order_for_trials(candidates: Iterable[CandidateAnswer]) -> list[CandidateAnswer]:
+    """Return the best candidate of each answer, then those of other systems. The three risks lead, and take turns."""
+    best: dict[int, CandidateAnswer] = {}
+    of_other_systems: list[CandidateAnswer] = []
+    for candidate in sorted(candidates, key=_by_answer_and_importance):
+        is_best = best.setdefault(candidate.answer, candidate) is candidate
+        if not is_best and _is_for_screen(candidate):
+            of_other_systems.append(candidate)
+    turns = Counter[str]()
+    risks: list[tuple[int, CandidateAnswer]] = []
+    others: list[CandidateAnswer] = []
+    for candidate in best.values():
+        topic = _topic(candidate.answer)
+        if topic in RISKS and not _late_stage(candidate):
+            risks.append((turns[topic], candidate))
+            turns[topic] += 1
+        else:
+            others.append(candidate)
+    return [*(candidate for _, candidate in sorted(risks, key=lambda pair: pair[0])), *others, *of_other_systems]
+
+
+def _by_answer_and_importance(candidate: CandidateAnswer) -> tuple[int, ...]:
+    """Return a sort key: by answer, then specific ones, those with more reach and those with more places first."""
+    return candidate.answer, not candidate.specific, -candidate.reach, -len(candidate.paths)
+
+
+def _rank_confirmed(confirmed: Iterable[Confirmed]) -> list[Question]:
+    """Return the questions by their stage. Within a stage the topics take turns, the worst finding first."""
+    ranked: list[tuple[Stage, int, bool, int, Question]] = []
+    counts_by_topic = Counter[str]()
+    subjects: set[Hashable] = set()
+    worth_asking = (found for found in confirmed if found.severity > INFO or not _late_stage(found.candidate))
+    for group in _group_for_joint_questions(sorted(worth_asking, key=_urgency)):
+        worst = group[0]
+        topic = worst.answer.topic
+        places = _places_in_turn(group)
+        group_subjects = {(topic, worst.question.system, place.subject) for place in places}
+        field = worst.question.system, worst.question.path
+        is_new = field not in subjects and not group_subjects <= subjects
+        stage = _stage(worst, is_new)
+        fits_any = worst.answer.raised_by == "any"
+        question = _joint_question(worst, places)
+        if stage >= Stage.OCCASIONAL:
+            ranked.append((stage, 0, False, 0, question))  # before those for the same field elsewhere
+        else:
+            ranked.append((stage, counts_by_topic[topic], fits_any, -worst.severity, question))
+            subjects |= {field, *group_subjects}
+            counts_by_topic[topic] += is_new
+        included = [other.question for other in group[1:]]
+        included += [question for other in group for question in other.elsewhere]
+        ranked += [(max(stage, Stage.INCLUDED), 0, False, 0, other) for other in included]
+    ranked.sort(key=lambda row: row[:4])
+    return [replace(question, is_general=stage >= Stage.GENERAL) for stage, *_, question in ranked]
+
+
+def _stage(confirmed: Confirmed, is_new: bool) -> Stage:
+    """Return the rank of a confirmed question. `is_new` means that no earlier one is about the same risk there."""
+    if late_stage := _late_stage(confirmed.candidate):
+        return late_stage
+    if confirmed.severity == INFO:
+        return Stage.INFORMATION
+    if confirmed.answer.topic not in RISKS:
+        return Stage.THRESHOLD if confirmed.is_specific else Stage.OTHER_TOPIC
+    if not is_new:
+        return Stage.MORE_SPECIFIC if confirmed.is_specific else Stage.SAME_SUBJECT
+    if confirmed.is_specific:
+        return Stage.SPECIFIC
+    return Stage.USUAL if confirmed.answer.raised_by == "most" else Stage.GENERAL
+
+
+def _urgency(confirmed: Confirmed) -> tuple[int, ...]:
+    """Return the key that orders the questions of one topic."""
+    is_mild = confirmed.severity == INFO
+    order = confirmed.candidate.answer
+    if confirmed.is_specific and confirmed.answer.topic in RISKS:
+        return is_mild, False, order  # the table has the likeliest causes first
+    # A duplicate that has reached a provider, such as a charge or a mail, cannot be taken back.
+    is_final = confirmed.leaves and confirmed.answer.topic == "duplicates"
+    return is_mild, True, -confirmed.severity, not is_final, order
+
+
+def _group_for_joint_questions(worst_first: Iterable[Confirmed]) -> Iterable[list[Confirmed]]:
+    """Return the confirmed questions in groups that can be asked as one question."""
+    groups: dict[Hashable, list[Confirmed]] = {}
+    for confirmed in worst_first:
+        group = confirmed.answer.group or confirmed.candidate.answer
+        key = group, confirmed.question.system, confirmed.severity == INFO, _late_stage(confirmed.candidate)
+        groups.setdefault(key, []).append(confirmed)
+    return groups.values()
+
+
+def _places_in_turn(group: Sequence[Confirmed]) -> list[Place]:
+    """Return the places of the group's answers in turn, so that ten services do not crowd out the one database."""
+    in_turn = chain.from_iterable(zip_longest(*(confirmed.places for confirmed in group)))
+    return [place for place in in_turn if place is not None]
+
+
+def _joint_question(worst: Confirmed, places: Sequence[Place]) -> Question:
+    """Return one question that names all these places, or the worst question alone if there is no joint wording."""
+    if worst.answer.group is None or len(places) == 1:
+        return worst.question
+    words = joint_questions()[worst.answer.group]
+    names = [f"'{place.name}'" for place in places[:_MAX_PLACES]]
+    if unnamed := len(places) - len(names):
+        names.append(f"{unnamed:,} more")
+    text = words.text.format(names=listed(names, words.conjunction))
+    return replace(
+        worst.question,
+        question=text,
+        single_question=worst.question.question,
+        other_paths=tuple(place.route for place in places[1:_MAX_PLACES]),
+    )
+
+
+def _topic(answer: int) -> str:
+    """Return the topic, such as "duplicates", of the ordinary answer with this index."""
+    return ordinary_answers()[answer].topic
+
+
+def _each_field_once(missed: Iterable[Missed], first: Container[str]) -> Iterator[Question]:
+    """Yield one question for each missed field, by weight, at the system where it matters most.
+
+    Fields whose key is in `first` come first, then those with a threshold. All but the first are general: no ordinary
+    answer to them is known to give a finding.
+    """
+
+    def order(field: Missed) -> tuple[bool, bool, float, bool, str]:
+        # Among equals, a question about a whole component comes before one about a single call.
+        path = field.question.path
+        return field.key not in first, not field.has_threshold, -field.weight, "[" in path, path
+
+    questions_by_key: dict[str, list[Question]] = {}
+    specific: set[str] = set()
+    for field in sorted(missed, key=order):
+        questions_by_key.setdefault(field.key, []).append(field.question)
+        if field.is_specific:
+            specific.add(field.key)
+    for key, questions in questions_by_key.items():
+        codes = tuple(sorted({code for question in questions for code in question.codes}))
+        count = sum(question.count for question in questions)
+        yield replace(questions[0], codes=codes, count=count, is_general=key not in first and key not in specific)
+
+
+def _merge_duplicates(questions: Iterable[Question]) -> Iterable[Question]:
+    """Return one question for each field, at its first position, with the codes of all checks that need the field."""
+    by_field: dict[tuple[str, str], Question] = {}
+    for question in questions:
+        field = _field_of(question)
+        first = by_field.get(field, question)
+        codes = tuple(sorted({*first.codes, *question.codes}))
+        by_field[field] = replace(first, codes=codes, risk=first.risk or question.risk)
+    return by_field.values()

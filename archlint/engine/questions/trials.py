@@ -1,0 +1,336 @@
+"""Tries an ordinary answer on a copy of a system, to see which finding it would give.
+
+Only the checks that read the answer run, and only on that system. The work is counted, so a run stays fast and a slow
+machine asks the same questions.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import cached_property, partial
+from typing import TYPE_CHECKING
+
+from archlint.analysis.load.key_names import parts_of
+from archlint.analysis.memo import remembering
+from archlint.engine.findings.results import Question, ReportedFinding
+from archlint.engine.questions.answered import is_out_of_reach
+from archlint.engine.questions.attribution import all_answers_behind, answers_behind
+from archlint.engine.questions.capacities import needed_capacity
+from archlint.engine.questions.examples import Stake
+from archlint.engine.questions.first_warnings import first_warnings, may_warn_sooner
+from archlint.engine.questions.stakes import ONE_KEY, ONE_PERIOD, stake_of, threshold_of
+from archlint.engine.questions.unlikely import is_unlikely
+from archlint.engine.questions.wording import key_name_at, label_at, question_at, route_pattern, stated_at
+from archlint.engine.reporting.building import code_system_and_route
+from archlint.engine.running.worse import Size, is_worse
+from archlint.engine.trials import Linked, run_named_checks
+from archlint.knowledge.questions import RISKS, OrdinaryAnswer, field_questions, ordinary_answers
+from archlint.manifest.routes import format_route
+from archlint.manifest.text.reader import read
+from archlint.manifest.text.tree import TreeCopy
+from archlint.plugin import INFO, WARNING, Check, Severity
+from archlint.records import dataclass, replace
+from archlint.system.elements import Call, Consume, Element, External, Job, Path, System
+
+if TYPE_CHECKING:
+    from archlint.analysis.analyses import Analyses
+    from archlint.engine.configuration.settings import SettingsOf
+    from archlint.engine.questions.gaps import CandidateAnswer
+    from archlint.engine.running.outcomes import Outcomes, Raised
+    from archlint.manifest.text.reader import Document
+
+
+@dataclass(frozen=True, slots=True)
+class Place:
+    """Where a field can be stated: its route, its component's name, and what its finding is about."""
+
+    route: str
+    name: str
+    subject: Path
+
+
+@dataclass(frozen=True, slots=True)
+class Confirmed:
+    """A question whose ordinary answer gives a new finding.
+
+    `places` are all places at which the answer gives an equally bad finding, the question's place first. `leaves` means
+    that the harm is at a provider. `is_specific` means that something stated in this system points to the risk, or
+    gives the question its threshold. `elsewhere` are the questions for all further places, and for a paired field.
+    """
+
+    question: Question
+    candidate: CandidateAnswer
+    severity: Severity
+    is_specific: bool
+    places: tuple[Place, ...]
+    leaves: bool
+    elsewhere: tuple[Question, ...] = ()
+
+    @property
+    def answer(self) -> OrdinaryAnswer:
+        return ordinary_answers()[self.candidate.answer]
+
+
+class AnswerTrials:
+    """Tries ordinary answers on copies of systems.
+
+    `findings` are those of the run. `link` links one document alone. `ruled_out` has the system and route of
+    each field whose trial showed that stated figures keep it harmless.
+    """
+
+    def __init__(
+        self,
+        document_of: Callable[[str], Document],
+        link: Callable[[Document], Linked],
+        settings_of: SettingsOf,
+        findings: Iterable[ReportedFinding],
+    ) -> None:
+        self._document_of = document_of
+        self._link = link
+        self._settings_of = settings_of
+        self._findings = findings
+        self._thresholds_by_file: dict[str, Mapping[Path, Stake | None]] = {}
+        self._results: dict[CandidateAnswer, Confirmed | None] = {}
+        self._sooner: dict[CandidateAnswer, Mapping[Path, Stake]] = {}
+        self.ruled_out: set[tuple[str, str]] = set()
+
+    def confirmed(self, candidates: Sequence[CandidateAnswer]) -> list[Confirmed]:
+        """Try the candidates, and return the questions whose answer gives a new finding. Each is tried only once."""
+        for candidate in candidates:
+            if candidate not in self._results:
+                self._results[candidate] = self._try_candidate(candidate)
+        return [confirmed for candidate in candidates if (confirmed := self._results[candidate])]
+
+    def _run_checks(self, candidate: CandidateAnswer) -> tuple[Analyses, Outcomes]:
+        """Run a candidate's checks on a copy of its system with the answer, and return the analyses and outcomes."""
+        copy = self._link(_with_answers(self._document_of(candidate.file), candidate.with_partner))
+        return copy.analyses, run_named_checks(copy, self._checks(candidate), self._settings_of)
+
+    def _checks(self, candidate: CandidateAnswer) -> list[Check]:
+        """Return the selected checks that read the answer of the candidate, or of its partner."""
+        codes = {code for part in candidate.with_partner for code in ordinary_answers()[part.answer].codes}
+        return [check for check in self._settings_of(candidate.file).checks if check.code in codes]
+
+    def _try_candidate(self, candidate: CandidateAnswer) -> Confirmed | None:
+        """Run the trial of one candidate, and return its question if the answer matters, else None."""
+        analyses, outcomes = self._run_checks(candidate)
+        causes = list(self._causes(candidate, outcomes))
+        causes.sort(key=lambda cause: _is_specific_risk(cause, candidate), reverse=True)
+        system = next(iter(analyses.systems.values()))
+        self._sooner[candidate] = self._first_warnings(candidate, causes, analyses)
+        confirmed = [self._confirm_by_finding(candidate, causes, analyses)] if causes else []
+        confirmed += self._confirm_by_named_keys(candidate, system)
+        if not confirmed:
+            return self._confirm_by_named_period(candidate, system)
+        first, *others = confirmed
+        return replace(first, elsewhere=(*first.elsewhere, *(other.question for other in others)))
+
+    def _first_warnings(
+        self, candidate: CandidateAnswer, causes: Sequence[tuple[Raised, Path]], analyses: Analyses
+    ) -> Mapping[Path, Stake]:
+        """Return the stakes at whose places a warning begins before the threshold of the ordinary answer."""
+        stakes = {cause[1]: self._stake(candidate, cause, analyses) for cause in reversed(causes)}
+        return first_warnings(candidate, stakes, partial(self._findings_with, candidate))
+
+    def _findings_with(self, candidate: CandidateAnswer, answers: Iterable[CandidateAnswer]) -> Iterator[Raised]:
+        """Return the new findings that these answers give, of the candidate's checks and of those that warn sooner."""
+        copy = self._link(_with_answers(self._document_of(candidate.file), answers))
+        own = self._checks(candidate)
+        checks = [check for check in self._settings_of(candidate.file).checks if check in own or may_warn_sooner(check)]
+        outcomes = run_named_checks(copy, checks, self._settings_of)
+        return filter(self._is_new, (*outcomes.raised, *outcomes.subsumed))
+
+    def _confirm_by_finding(
+        self, candidate: CandidateAnswer, causes: Sequence[tuple[Raised, Path]], analyses: Analyses
+    ) -> Confirmed:
+        """Return the confirmed question for the first likely one of the findings that the answer gave."""
+        answer = ordinary_answers()[candidate.answer]
+        likely = next((cause for cause in causes if self._is_likely(candidate, cause, analyses)), None)
+        raised, path = likely or causes[0]
+        severity = raised.severity
+        if candidate.partner and answers_behind(raised, candidate.partner.paths):
+            severity = min(severity, WARNING)  # two bad answers at once are less likely than one
+        stake = self._stake(candidate, (raised, path), analyses)
+        question = self._question(candidate, raised.finding.at.system, path, raised.reach, stake)
+        equally_bad = [cause for cause in causes if cause[0].severity >= min(severity, WARNING)]
+        places = _places(equally_bad if answer.group else [(raised, path)])
+        has_threshold = stake.least is not None or stake.most is not None
+        is_specific = likely is not None and (has_threshold or path in candidate.specific)
+        leaves = _calls_provider(raised.finding.at)
+        # Asking one component at a time would take a round for each.
+        asks_everywhere = (
+            answer.topic in RISKS or answer.raised_by == "most" or (is_specific and answer.raised_by == "any")
+        )
+        elsewhere = tuple(self._questions_elsewhere(candidate, causes, path, analyses)) if asks_everywhere else ()
+        return Confirmed(question, candidate, severity, is_specific, places, leaves, elsewhere)
+
+    def _questions_elsewhere(
+        self, candidate: CandidateAnswer, causes: Sequence[tuple[Raised, Path]], first: Path, analyses: Analyses
+    ) -> Iterator[Question]:
+        """Yield a question for each other place whose answer gives a finding, and for the fields of the partner."""
+        asked = {first}
+        answer = ordinary_answers()[candidate.answer]
+        # Once the others are answered, a usual question on the three risks is also asked for an `info` finding.
+        least = INFO if answer.topic in RISKS and candidate.raised_by not in ("some", "few") else WARNING
+        for raised, path in (cause for cause in causes if cause[0].severity >= least):
+            system = raised.finding.at.system
+            if path not in asked:
+                asked.add(path)
+                stake = self._stake(candidate, (raised, path), analyses)
+                yield self._question(candidate, system, path, raised.reach, stake)
+            partner = candidate.partner
+            for paired in answers_behind(raised, partner.paths) if partner else ():
+                if partner and paired not in asked:
+                    asked.add(paired)
+                    # No threshold holds for this answer alone.
+                    stake = stake_of(ordinary_answers()[partner.answer], raised.finding, paired, analyses)
+                    yield self._question(partner, system, paired, raised.reach, stake)
+
+    def _stake(self, candidate: CandidateAnswer, cause: tuple[Raised, Path], analyses: Analyses) -> Stake:
+        """Return what is at stake: the threshold of a ceiling or a capacity, or else the sentence of the answer."""
+        answer = ordinary_answers()[candidate.answer]
+        raised, path = cause
+        threshold = self._thresholds(candidate.file).get(path) if answer.topic == "partition" else None
+        threshold = threshold or needed_capacity(raised.finding.at.system, path, analyses)
+        return threshold or stake_of(answer, raised.finding, path, analyses)
+
+    def _is_likely(self, candidate: CandidateAnswer, cause: tuple[Raised, Path], analyses: Analyses) -> bool:
+        raised, path = cause
+        return not is_unlikely(raised.finding.at.system, path, self._stake(candidate, cause, analyses), analyses)
+
+    def _confirm_by_named_keys(self, candidate: CandidateAnswer, system: System) -> list[Confirmed]:
+        """Return a question for the hottest value of each named partition key that is not known to fit.
+
+        Without a load or a limit no answer gives a finding, yet the key may be hot.
+        """
+        answer = ordinary_answers()[candidate.answer]
+        if answer.field != "partition_key.hottest" or candidate.partner:
+            return []
+        confirmed = []
+        for path in candidate.paths:
+            if key_name_at(system, path) is None or self._has_finding_on_key(system, path):
+                continue
+            if stake := self._thresholds(candidate.file).get(path, ONE_KEY):
+                confirmed.append(self._confirmed_on_key(candidate, system, path, stake))
+        return confirmed
+
+    def _confirm_by_named_period(self, candidate: CandidateAnswer, system: System) -> Confirmed | None:
+        """Return the question whether a key with a finding rises, if its name has a period that may bound it."""
+        if ordinary_answers()[candidate.answer].field != "partition_key.grows":
+            return None
+        for path in candidate.paths:
+            parts = parts_of(key_name_at(system, path) or "")
+            if any(part.kind == "period" for part in parts) and self._has_finding_on_key(system, path):
+                return self._confirmed_on_key(candidate, system, path, ONE_PERIOD)
+        return None
+
+    def _confirmed_on_key(self, candidate: CandidateAnswer, system: System, path: Path, stake: Stake) -> Confirmed:
+        question = self._question(candidate, system, path, candidate.reach, stake)
+        place = Place(question.path, label_at(system, path), path[:-2])
+        return Confirmed(question, candidate, WARNING, is_specific=True, places=(place,), leaves=False)
+
+    def _has_finding_on_key(self, system: System, path: Path) -> bool:
+        """Return whether the run already has a finding on the partition key that the path leads into."""
+        key = _route(system, path[:-1])
+        return any(name == system.name and route.startswith(key) for _, name, route in self._existing_severities)
+
+    def _question(self, candidate: CandidateAnswer, system: System, path: Path, reach: int, stake: Stake) -> Question:
+        """Return the question for the field at `path`, with the candidate's checks and with what is at stake."""
+        codes = [check.code for check in self._checks(candidate)]
+        stake = self._sooner.get(candidate, {}).get(path, stake)
+        words = stake.applied_to(field_questions()[route_pattern(path)])
+        question = question_at(system, path, words, reach, codes, len(candidate.paths))
+        topic = ordinary_answers()[candidate.answer].topic
+        risk = topic if topic in RISKS else ""
+        return replace(question, at_stake=stake.sentence, in_short=stake.in_short(words.example), risk=risk)
+
+    def _causes(self, candidate: CandidateAnswer, outcomes: Outcomes) -> Iterator[tuple[Raised, Path]]:
+        """Yield each new finding with the path of an answer that led to it, the worst first."""
+        answer = ordinary_answers()[candidate.answer]
+        # All components in one zone or on one host share one finding.
+        paths_behind = all_answers_behind if answer.field in ("zones", "domains") else answers_behind
+        for raised in sorted(filter(self._is_new, outcomes.raised), key=_urgency, reverse=True):
+            element = raised.finding.at
+            threshold = threshold_of(answer, raised.finding)
+            for path in paths_behind(raised, candidate.paths):
+                if threshold is not None and is_out_of_reach(element, answer.field, threshold):
+                    self.ruled_out.add((element.system.name, _route(element.system, path)))
+                else:
+                    yield raised, path
+
+    def _thresholds(self, file: str) -> Mapping[Path, Stake | None]:
+        """Return the sentences on the thresholds of a file's open ceilings, by the path of the missing field."""
+        from archlint.engine.questions.thresholds import thresholds_in
+
+        if file not in self._thresholds_by_file:
+            analyses = self._link(self._document_of(file)).analyses
+            with remembering():
+                self._thresholds_by_file[file] = thresholds_in(analyses)
+        return self._thresholds_by_file[file]
+
+    def _is_new(self, raised: Raised) -> bool:
+        """Return whether the run has no such finding, or has it only as info while this is at least a warning."""
+        before = self._existing_severities.get(code_system_and_route(raised))
+        # Only up to a warning, and without exposure: whoever has a warning at this place needs no question on it.
+        return before is None or is_worse(Size(min(raised.severity, WARNING)), Size(before))
+
+    @cached_property
+    def _existing_severities(self) -> dict[tuple[str, str, str], Severity]:
+        """Return the highest severity of the findings of the run, by code, system and route."""
+        severities: dict[tuple[str, str, str], Severity] = {}
+        for finding in self._findings:
+            key = finding.code, finding.system, finding.path
+            # What is mild because a figure is assumed stays so, whatever is answered.
+            severity = WARNING if finding.assumes and finding.origins else finding.severity
+            severities[key] = max(severities.get(key, INFO), severity)
+        return severities
+
+
+def _with_answers(document: Document, candidates: Iterable[CandidateAnswer]) -> Document:
+    """Return a copy of the document with the ordinary answer of each candidate at all its paths."""
+    tree = TreeCopy(document.data or {})
+    for candidate in candidates:
+        value = (read(f"value: {candidate.value}".encode(), "answer").data or {})["value"]
+        for path in candidate.paths:
+            # A key that is stated by its name alone keeps that name.
+            if path[-2] == "partition_key" and isinstance(name := stated_at(document, path[:-1]), str):
+                tree.put((*path[:-1], "name"), name)
+            tree.put(path, value)
+    return replace(document, data=tree.data)
+
+
+def _urgency(raised: Raised) -> tuple[float, ...]:
+    """Return a sort key that is highest for the worst finding."""
+    finding = raised.finding
+    harm = raised.check.harm if finding.harm is None else finding.harm
+    return raised.severity, raised.reach, harm, _calls_provider(finding.at), raised.dependants, finding.exposure or 0.0
+
+
+def _calls_provider(element: Element) -> bool:
+    """Return whether the element is a call to a provider, or a consumer or job that makes one.
+
+    Harm at a provider is the hardest to repair.
+    """
+    worker = element.component if isinstance(element, Consume | Job) else None
+    edges = (element,) if worker is None else (edge.item for edge in worker.outgoing)
+    return any(isinstance(edge, Call) and isinstance(edge.target, External) for edge in edges)
+
+
+def _is_specific_risk(cause: tuple[Raised, Path], candidate: CandidateAnswer) -> bool:
+    """Return whether the finding is at least a warning, and its answer is at one of the candidate's specific paths."""
+    raised, path = cause
+    return raised.severity > INFO and path in candidate.specific
+
+
+def _places(causes: Iterable[tuple[Raised, Path]]) -> tuple[Place, ...]:
+    """Return one Place for each distinct path among the causes, in their order."""
+    places: dict[Path, Place] = {}
+    for raised, path in causes:
+        if path not in places:
+            system = raised.finding.at.system
+            places[path] = Place(_route(system, path), label_at(system, path), raised.finding.at.path)
+    return tuple(places.values())
+
+
+def _route(system: System, path: Path) -> str:
+    return format_route(path, system.document.data, system.ordinals)

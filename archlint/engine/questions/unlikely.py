@@ -1,0 +1,110 @@
+"""Finds the questions whose risk is possible, but which stated facts make unlikely. They come after the others."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from archlint.analysis.duplicates.harm import Harm, harm_of_call
+from archlint.analysis.formulas.skew import hottest_share
+from archlint.analysis.load.key_names import parts_of
+from archlint.analysis.replication.failover import spreads_itself
+from archlint.analysis.technology import is_notice, keeps_objects
+from archlint.analysis.timing.slow_targets import time_waited
+from archlint.analysis.values import Known
+from archlint.engine.questions.wording import key_name_at
+from archlint.system.elements import Call, Consume, Element, External, Path, Service, System, stated
+
+if TYPE_CHECKING:
+    from archlint.analysis.analyses import Analyses
+    from archlint.engine.questions.examples import Stake
+    from archlint.knowledge.questions import OrdinaryAnswer
+
+_MARGIN = 2
+"""A threshold is out of reach if it is this many times what the stated facts suggest."""
+_AMOUNTS_OF_DATA = ("size", "growth", "records")
+_MOST_OF_THE_LOAD = 0.5
+_FEW_WRITES = 0.1
+"""Writes a second that add 3GB a year at 1kB each."""
+
+
+def is_unlikely(system: System, path: Path, stake: Stake, analyses: Analyses) -> bool:
+    """Return whether the answer at the path is unlikely to pass the threshold of its question."""
+    if stake.most is None:
+        return False
+    if path[-2:] == ("partition_key", "hottest"):
+        return _is_unlikely_share(system, path, stake.most)
+    if path[-2:] == ("partition_key", "largest"):
+        return _stays_small(system, path, analyses)
+    consume = next((consume for consume in system.consumes if (*consume.path, "processing", "mean") == path), None)
+    return consume is not None and _ends_soon(consume, stake.most, analyses)
+
+
+def is_typical_at(element: Element, answer: OrdinaryAnswer) -> bool:
+    """Return whether the answer is a plausible cause of its risk at this element."""
+    if answer.field == "failover.time" and answer.raised_by == "some":
+        return stated(element.spec, "failover.automatic") is False  # only a manual failover typically takes long
+    if answer.field == "duplicates" and answer.is_paired and isinstance(element, External):
+        # A retry of any other write is a warning without this answer.
+        return any(is_notice(call, element) for call in element.incoming_calls)
+    if answer.field == "shards" and answer.raised_by == "own" and not answer.is_paired:
+        return any(stated(element.spec, field) for field in _AMOUNTS_OF_DATA)
+    return not isinstance(element, Call) or _is_typical_of_call(element, answer)
+
+
+def _is_typical_of_call(call: Call, answer: OrdinaryAnswer) -> bool:
+    if answer.topic == "duplicates" and answer.field == "retries.attempts":
+        return harm_of_call(call) is not Harm.HARMLESS
+    if answer.topic == "single point" and answer.field == "timeout":
+        return not call.is_required  # a required target takes down the flow anyway
+    if answer.topic == "partition" and answer.field in ("payload", "response"):
+        return not isinstance(call.target, External | Service)  # these have no partitions that the team can see
+    return True
+
+
+def _is_unlikely_share(system: System, path: Path, threshold: float) -> bool:
+    name = key_name_at(system, path)
+    if name is None:
+        return threshold > _MOST_OF_THE_LOAD
+    owner = next((component for component in system.components.values() if component.path == path[:-2]), None)
+    values = None if owner is None else stated(owner.spec, "partition_key.cardinality")
+    # One tenant, status or date can outweigh any number of others. Plain IDs follow Zipf's law at worst.
+    if not values or any(part.kind != "id" for part in parts_of(name)):
+        return False
+    return threshold > _MARGIN * hottest_share(values, 1.0)
+
+
+def _stays_small(system: System, path: Path, analyses: Analyses) -> bool:
+    """Return whether a store is seldom written, and states neither a key nor an amount of data."""
+    store = system.components[str(path[1])]
+    if key_name_at(system, path) or any(stated(store.spec, field) for field in _AMOUNTS_OF_DATA):
+        return False
+    writes = analyses.load.writes(store)
+    return isinstance(writes, Known) and writes.value < _FEW_WRITES
+
+
+def _ends_soon(consume: Consume, threshold: float, analyses: Analyses) -> bool:
+    """Return whether the work on a message is its calls, and these all time out well before the threshold."""
+    calls = [call for call in consume.consumer.calls if call.follows_request]
+    # Files are worked on between the calls, as when a video is encoded.
+    if not calls or any(keeps_objects(target) for call in calls for target in call.targets):
+        return False
+    waits = [time_waited(call, analyses.retries) for call in calls]
+    known = [wait.value for wait in waits if isinstance(wait, Known)]
+    return len(known) == len(waits) and _MARGIN * sum(known) < threshold
+
+
+def needs_no_objective(system: System) -> bool:
+    """Return whether no request needs anything that the team runs, and nothing is stated to have one instance."""
+    components = system.components.values()
+    if system.drafted or any(stated(part.spec, field) == 1 for part in components for field in ("replicas", "nodes")):
+        return False
+    if system.flows:
+        entries = [flow.entry for flow in system.flows.values()]
+        return all(entry is not None and spreads_itself(entry) and not entry.outgoing for entry in entries)
+    return bool(system.services or system.jobs) and all(map(_takes_no_requests, system.services.values()))
+
+
+def _takes_no_requests(service: Service) -> bool:
+    if service.incoming_calls:
+        return False
+    return bool(service.consumes) or (bool(service.calls) and not any(call.follows_request for call in service.calls))

@@ -1,0 +1,185 @@
+"""Finds the entry of a baseline for each finding of a run."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cached_property
+from itertools import chain
+
+from archlint.engine.findings.fingerprint import ADDRESS_VERSION, fingerprint, replace_names, without_indexes
+from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
+from archlint.engine.suppression.baseline import Baseline, Entry, Identity
+from archlint.engine.suppression.projects import Projects
+from archlint.files.tree import DISK, Tree
+from archlint.manifest.text.credentials import without_credentials
+from archlint.records import replace
+
+_MAX_TWINS = 100
+
+
+class BaselineMatch:
+    """A baseline whose entries are matched with the findings of one report. It is a Suppressor.
+
+    `is_whole` means that the run read the baseline's whole folder. `used` are the entries that have a finding.
+    An entry doesn't record whom its finding affects, so the gate passes `has_new_harm`.
+    """
+
+    def __init__(
+        self,
+        baseline: Baseline,
+        report: Report,
+        tree: Tree = DISK,
+        is_whole: bool = False,
+        has_new_harm: Callable[[ReportedFinding], bool] = lambda _: False,
+    ) -> None:
+        self.baseline = baseline
+        self.projects = Projects(baseline.file, report.scope.own_sites, tree)
+        self._report = report
+        self._is_whole = is_whole
+        self._has_new_harm = has_new_harm
+        self._by_fingerprint: dict[str, list[Entry]] = {}
+        for entry in baseline.entries.values():
+            self._by_fingerprint.setdefault(entry.fingerprint, []).append(entry)
+        self.used: set[Identity] = set()
+        self._matches: dict[tuple[str, str], list[Entry]] = {}
+        findings = list(filter(self._may_accept, report.with_subsumed))
+        # An entry is first for the finding that has its fingerprint.
+        for finding in findings:
+            self._record(finding, self._entries_for(finding, [finding.fingerprint]))
+        for finding in findings:
+            if not self.entries_of(finding):
+                self._record(finding, self._entries_under_other_fingerprints(finding))
+
+    def entries_of(self, finding: ReportedFinding) -> list[Entry]:
+        """Return the entries of a finding as the file has them. Runs on a project and on a part of it give two."""
+        return self._matches.get((finding.system, finding.fingerprint), [])
+
+    def entry_of(self, finding: ReportedFinding) -> Entry | None:
+        """Return the entry that decides on a finding, under the finding's fingerprint, or None."""
+        entries = self.entries_of(finding)
+        if not entries:
+            return None
+        entry = max(entries, key=lambda entry: (not entry.outgrown_by(finding), entry.severity, bool(entry.reason)))
+        return renewed(entry, finding)
+
+    def suppress(self, finding: ReportedFinding) -> Suppressed | None:
+        """Return how the baseline suppresses the finding, or None if it has no entry or has become worse."""
+        entry = self.entry_of(finding)
+        if entry is None or entry.outgrown_by(finding) or self._has_new_harm(finding):
+            return None
+        return Suppressed("baseline", entry.reason and without_credentials(entry.reason))
+
+    def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
+        """Yield evidence rows with the exposure and severity in the baseline, if the finding has grown beyond them."""
+        if (entry := self.entry_of(finding)) is not None:
+            yield from entry.accepted.rows(finding, "baselined at", "baselined as")
+
+    def _may_accept(self, finding: ReportedFinding) -> bool:
+        site = self.projects.sites.get(self._report.deciding_system(finding))
+        manifests = self.baseline.manifests
+        return site is not None and (manifests is None or site.manifest in manifests)
+
+    def _record(self, finding: ReportedFinding, entries: Sequence[Entry]) -> None:
+        if entries:
+            self._matches[finding.system, finding.fingerprint] = list(entries)
+            self.used.update(entry.identity for entry in entries)
+
+    def _entries_for(self, finding: ReportedFinding, fingerprints: Iterable[str]) -> list[Entry]:
+        """Return the entries with one of these fingerprints that are for the finding's project and production."""
+        entries = (entry for digest in fingerprints for entry in self._by_fingerprint.get(digest, ()))
+        system = self._report.deciding_system(finding)
+        return [entry for entry in entries if self.projects.is_for(entry, system)]
+
+    def _free_entries_for(self, finding: ReportedFinding, fingerprints: Iterable[str]) -> list[Entry]:
+        return [entry for entry in self._entries_for(finding, fingerprints) if entry.identity not in self.used]
+
+    def _entries_under_other_fingerprints(self, finding: ReportedFinding) -> list[Entry]:
+        """Return the entries that a finding has under its names, or under an earlier address, key or name."""
+        fingerprints = chain([finding.alias, *finding.earlier], _fingerprints_in_systems(finding, self._other_names))
+        for digest in fingerprints:
+            if entries := self._free_entries_for(finding, [digest]):
+                return entries
+        if entries := self._free_entries_for(finding, _fingerprints_under_former_key(finding, self._other_names)):
+            return entries
+        if entry := next(self._entries_at_route(finding), None):
+            return [entry]
+        return self._free_entries_for(finding, _fingerprints_under_former_names(finding, self._other_names))
+
+    @cached_property
+    def _other_names(self) -> list[str]:
+        """Return the names that the system of `--from` may have had: that is only the name of the checkout's folder."""
+        systems = {entry.system for entry in self.baseline.entries.values()}
+        return sorted(systems | self._report.scope.codes_of.keys()) if self._report.drafted else []
+
+    def _entries_at_route(self, finding: ReportedFinding) -> Iterator[Entry]:
+        """Yield the entries by address that have the finding's code and route, and whose address nothing has.
+
+        They are for a finding in a plain manifest, which has no addresses, or in a root module or template that moved.
+        """
+        for entry in self._unused_by_route.get((finding.code, finding.path), ()):
+            is_of_system = self._report.drafted or entry.system == finding.system
+            if not is_of_system or entry.identity in self.used or not self.projects.is_for(entry, finding.system):
+                continue
+            if self._has_moved(entry, finding) if finding.alias else finding.address is None:
+                yield entry
+
+    def _has_moved(self, entry: Entry, finding: ReportedFinding) -> bool:
+        """Return whether the thing of an entry is nowhere else than where the finding is."""
+        if not self._is_whole or entry.key != finding.key:
+            return False
+        site = self._report.scope.sites[finding.system]
+        if not entry.project:
+            return not site.other_environments and not site.missing_parts
+        return self.projects.has_read(entry, finding.system) or self.projects.is_deleted(entry.file)
+
+    @cached_property
+    def _unused_by_route(self) -> dict[tuple[str, str], list[Entry]]:
+        """Return the entries by address whose fingerprint no finding has, by code and route."""
+        findings = self._report.with_subsumed
+        in_use = {digest for finding in findings for digest in (finding.fingerprint, finding.alias, *finding.earlier)}
+        by_route: dict[tuple[str, str], list[Entry]] = {}
+        for entry in self.baseline.entries.values():
+            if entry.fingerprint.startswith(ADDRESS_VERSION) and entry.fingerprint not in in_use:
+                by_route.setdefault((entry.code, entry.route), []).append(entry)
+        return by_route
+
+
+def renewed(entry: Entry, finding: ReportedFinding) -> Entry:
+    """Return an entry under the fingerprint that its finding has now."""
+    if entry.fingerprint == finding.fingerprint:
+        return entry
+    is_older_than_addresses = not entry.project and not entry.fingerprint.startswith(ADDRESS_VERSION)
+    release = 1 if is_older_than_addresses else entry.release
+    return replace(entry, fingerprint=finding.fingerprint, release=release, key=key_to_store(finding))
+
+
+def key_to_store(finding: ReportedFinding) -> str:
+    """Return the finding's key if its fingerprint is by address, else ""."""
+    return finding.key if finding.fingerprint.startswith(ADDRESS_VERSION) else ""
+
+
+def _fingerprints_in_systems(finding: ReportedFinding, systems: Sequence[str]) -> Iterator[str]:
+    """Yield the fingerprint by names that a drafted finding would have under each of these system names."""
+    route = without_indexes(finding.path)
+    for ordinal in range(1, _MAX_TWINS) if systems and finding.alias and finding.address is None else ():
+        if fingerprint(finding.code, finding.system, route, finding.key, ordinal) == finding.alias:
+            yield from (fingerprint(finding.code, system, route, finding.key, ordinal) for system in systems)
+            return
+
+
+def _fingerprints_under_former_key(finding: ReportedFinding, systems: Sequence[str]) -> Iterator[str]:
+    if finding.former_key:
+        for system in systems or [finding.system]:
+            yield fingerprint(finding.code, system, without_indexes(finding.path), finding.former_key)
+
+
+def _fingerprints_under_former_names(finding: ReportedFinding, systems: Sequence[str]) -> Iterator[str]:
+    """Yield the fingerprint that the finding would have under each former name of its component.
+
+    Several components may have become this one.
+    """
+    section, _, rest = without_indexes(finding.path).partition(f".{finding.component}")
+    for name in dict.fromkeys(finding.former_names):
+        key = replace_names(finding.key, {finding.component: name})
+        for system in systems or [finding.system]:
+            yield fingerprint(finding.code, system, f"{section}.{name}{rest}", key)

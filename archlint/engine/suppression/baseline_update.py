@@ -1,0 +1,150 @@
+"""Compares a baseline with a run, and brings it up to date. Only what the run has judged can change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import Report, ReportedFinding
+from archlint.engine.suppression.baseline import Baseline, Entry, baseline_of, round_exposure
+from archlint.engine.suppression.baseline_match import BaselineMatch, key_to_store, renewed
+from archlint.engine.suppression.raised_severities import may_have_risen
+from archlint.engine.suppression.stale_entries import Absences, Search, Unjudged
+from archlint.engine.suppression.worsened_findings import Accepted
+from archlint.records import dataclass, replace
+
+
+@dataclass(frozen=True, slots=True)
+class Comparison:
+    """The differences between a baseline and the findings of a run.
+
+    `missing` are findings without an entry. `outgrown` are findings that are worse than their entry. `stale` are
+    entries whose finding is gone. `unjudged` are the other entries without a finding, each with what the run did not
+    judge. `errors` are manifest errors, which no baseline accepts.
+    """
+
+    report: Report
+    absences: Absences
+    missing: tuple[ReportedFinding, ...]
+    outgrown: tuple[ReportedFinding, ...]
+    stale: tuple[Entry, ...]
+    unjudged: Mapping[Entry, Unjudged]
+    errors: tuple[ReportedFinding, ...]
+
+    @property
+    def match(self) -> BaselineMatch:
+        return self.absences.match
+
+    @property
+    def baseline(self) -> Baseline:
+        return self.match.baseline
+
+    @property
+    def holds(self) -> bool:
+        """Return whether the baseline is up to date: nothing is missing, outgrown or stale, and there is no error."""
+        return not (self.missing or self.outgrown or self.stale or self.errors)
+
+
+@dataclass(frozen=True, slots=True)
+class Update:
+    """A baseline after `write` or `prune`, and how many of its entries are new or changed."""
+
+    baseline: Baseline
+    added: int
+    changed: int
+    removed: int
+
+
+def compare(baseline: Baseline, report: Report, search: Search | None = None) -> Comparison:
+    """Return the differences between a baseline and the report of a run without that baseline.
+
+    A finding that an ignore or a waiver suppresses needs no entry, but keeps one.
+    """
+    absences = Absences(baseline, report, search or Search())
+    match = absences.match
+    absent = [entry for entry in baseline.entries.values() if entry.identity not in match.used]
+    parts = {entry: absences.unjudged_part(entry) for entry in absent}
+    unaccepted = [finding for finding in _acceptable_findings(report) if match.suppress(finding) is None]
+    return Comparison(
+        report,
+        absences,
+        missing=tuple(finding for finding in unaccepted if not match.entries_of(finding)),
+        outgrown=tuple(finding for finding in unaccepted if match.entries_of(finding)),
+        stale=tuple(entry for entry, part in parts.items() if part is None),
+        unjudged={entry: part for entry, part in parts.items() if part is not None},
+        errors=tuple(finding for finding in report.findings if finding.code in MANIFEST_ERRORS),
+    )
+
+
+def written(comparison: Comparison, reason: str | None = None) -> Update:
+    """Return the baseline with the entries that the run has judged replaced by its findings.
+
+    Existing reasons stay. `reason` is for the entries that have none.
+    """
+    match, report = comparison.match, comparison.report
+    entries = [_entry_for(finding, comparison, reason) for finding in _acceptable_findings(report)]
+    shown = {(finding.system, finding.fingerprint) for finding in report.findings}
+    hidden = (finding for finding in report.subsumed if (finding.system, finding.fingerprint) not in shown)
+    entries += (_placed(entry, finding, comparison) for finding in hidden if (entry := match.entry_of(finding)))
+    return _update(comparison, entries, added=len(comparison.missing))
+
+
+def pruned(comparison: Comparison) -> Update:
+    """Return the baseline without the entries whose findings are gone."""
+    findings = comparison.report.with_subsumed
+    entries = [renewed(entry, finding) for finding in findings for entry in comparison.match.entries_of(finding)]
+    return _update(comparison, entries, added=0)
+
+
+def _update(comparison: Comparison, entries: list[Entry], added: int) -> Update:
+    """Return the update to a baseline of these entries, and of those that the run did not judge."""
+    before = comparison.baseline
+    after = baseline_of([*comparison.unjudged, *entries], before.file)
+    differing = sum(before.entries.get(identity) != entry for identity, entry in after.entries.items())
+    return Update(after, added, differing - added, len(before.entries) + added - len(after.entries))
+
+
+def _acceptable_findings(report: Report) -> list[ReportedFinding]:
+    """Return the findings that a baseline can accept: not suppressed, and no manifest errors."""
+    return [
+        finding for finding in report.findings if finding.suppressed is None and finding.code not in MANIFEST_ERRORS
+    ]
+
+
+def _entry_for(finding: ReportedFinding, comparison: Comparison, reason: str | None) -> Entry:
+    """Return the baseline entry for a finding. The reason of an old entry wins over `reason`."""
+    match = comparison.match
+    old = match.entry_of(finding)
+    old_reasons = (entry.reason for entry in (old, *match.entries_of(finding)) if entry and entry.reason)
+    reason = next(old_reasons, reason)
+    system = comparison.report.deciding_system(finding)
+    if old and comparison.absences.may_look_milder(old, system) and not old.accepted.outgrown_by(finding):
+        return _placed(replace(old, reason=reason), finding, comparison)
+    entry = Entry(
+        fingerprint=finding.fingerprint,
+        code=finding.code,
+        system=finding.system,
+        route=finding.path,
+        severity=finding.severity,
+        exposure=round_exposure(finding.exposure),
+        reason=reason,
+        key=key_to_store(finding),
+        limit=Accepted.of(finding).limit,
+        may_have_risen=may_have_risen(finding.rises, finding.severity),
+    )
+    return _placed(entry, finding, comparison)
+
+
+def _placed(entry: Entry, finding: ReportedFinding, comparison: Comparison) -> Entry:
+    """Return the entry with the project, the production and the file of its finding."""
+    projects, system = comparison.match.projects, comparison.report.deciding_system(finding)
+    site = projects.sites[system]
+    return replace(
+        entry,
+        system=system,
+        project=projects.stored(site.project),
+        production=site.production,
+        source=site.source,
+        objective=(site.objective or entry.objective) if site.source else "",
+        file=projects.stored(finding.file),
+    )

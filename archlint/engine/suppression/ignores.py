@@ -1,0 +1,222 @@
+"""Inline ignores: `# archlint: ignore[LAW121, single-zone] reason`.
+
+At the end of a line, an ignore acts on the findings that start on that line. Alone on a line, it acts on the next line
+that is neither blank nor a comment. A malformed ignore suppresses nothing.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import partial
+
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, UNKNOWN_REFERENCE
+from archlint.engine.findings.places import route_of
+from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
+from archlint.engine.findings.sites import Site
+from archlint.engine.reporting.building import system_name_in
+from archlint.engine.suppression.admission import (
+    COUNTING_STANDINGS,
+    EXACT,
+    Admits,
+    Standing,
+    is_filled_in,
+    not_counted_row,
+)
+from archlint.engine.suppression.ignore_syntax import parse_ignore
+from archlint.engine.suppression.marking import deciding_suppression
+from archlint.engine.suppression.reach import is_shared
+from archlint.engine.suppression.targets import Target, Targets
+from archlint.manifest.routes import RouteError, parse_route, resolve
+from archlint.manifest.text.comments import Comment, directives
+from archlint.manifest.text.credentials import without_credentials
+from archlint.manifest.text.reader import Document
+from archlint.manifest.text.spans import Lines
+from archlint.records import dataclass
+from archlint.system.elements import Path, System
+from archlint.system.suppressions import Ignore, Mistake
+
+_SUBJECT_IN_A_SYSTEM = re.compile(r"[\w.-]+/[\w./-]+:\s")
+"""Starts the reason of an ignore that accepts what a change does in another system. It is never unused."""
+_BROKEN_REFERENCE = (UNKNOWN_REFERENCE, MANIFEST_ERRORS[UNKNOWN_REFERENCE].name)
+_BLANK_OR_COMMENT = re.compile(r"[ \t]*(?:#[^\r\n]*)?")
+_SKIPPED_LINES = re.compile(rf"(?:{_BLANK_OR_COMMENT.pattern}(?:\r\n|\r|\n))+")
+"""Lines that are blank, or comments."""
+
+
+@dataclass(slots=True)
+class _IgnoredName:
+    """One name in an ignore, whether it counts, and whether it has matched a finding."""
+
+    ignore: Ignore
+    name: str
+    target: Target
+    standing: Standing
+    used: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class CommentedText:
+    """A text of a system with its archlint comments. `path_on` returns the path of the field on a line."""
+
+    system: System
+    text: str
+    lines: Lines
+    comments: Sequence[Comment]
+    path_on: Callable[[int], Path | None]
+    line_finders: Sequence[Callable[[ReportedFinding], int | None]]
+    """Each returns a line of this text at which an ignore also acts on a finding in another file.
+
+    That is the line of the finding's component, or the one on which a live manifest states its field or its call.
+    """
+    call_around: Callable[[int], int | None] = lambda line: None
+    """Returns the line of the call of a module that has an argument on this line."""
+
+
+def commented_manifest(system: System) -> CommentedText:
+    """Return the text of a system's manifest with its archlint comments."""
+    document = system.document
+    line_finders = [partial(manifest_line, document, depth) for depth in (2, None)] if system.drafted else []
+    return CommentedText(
+        system, document.text, document.spans.lines, directives(document), document.spans.path_on, line_finders
+    )
+
+
+def manifest_line(document: Document, depth: int | None, finding: ReportedFinding) -> int | None:
+    """Return the manifest's line for the nearest stated part of the finding's path, or None if it has no such line.
+
+    The path is cut to `depth` parts first; 2 means the component.
+    """
+    try:
+        path = resolve(parse_route(finding.path), document.data, absent=True)
+    except RouteError:
+        return None
+    stated_path, place = document.spans.nearest(path[:depth])
+    return place.line if finding.system == system_name_in(document.data) and len(stated_path) > 1 else None
+
+
+class Ignores:
+    """The ignores of a run, as a Suppressor. Only those that `admits` allows count."""
+
+    def __init__(
+        self, texts: Iterable[CommentedText], targets: Targets, sites: Mapping[str, Site], admits: Admits
+    ) -> None:
+        """Parse the comments of each text, and store them as the `ignores` of its system."""
+        self._sites = sites
+        self._targets = targets
+        self._admits = admits
+        self._names_by_line: dict[tuple[str, int | None], list[_IgnoredName]] = {}
+        self._line_finders: list[tuple[str, Callable[[ReportedFinding], int | None]]] = []
+        self._in_calls: list[tuple[_IgnoredName, tuple[str, int]]] = []
+        for text in texts:
+            self._line_finders += [(text.system.document.name, find_line) for find_line in text.line_finders]
+            text.system.ignores = [self._register_comment(text, comment) for comment in text.comments]
+
+    def widen_to_calls(self, report: Report) -> None:
+        """Let an ignore at an argument of a module act for the whole call, unless its own line has such a finding."""
+        findings = report.with_subsumed if self._in_calls else ()
+        matched = {id(ignored) for finding in findings for ignored in self._matching_names(finding)}
+        for ignored, call in self._in_calls:
+            if id(ignored) not in matched:
+                self._names_by_line.setdefault(call, []).append(ignored)
+
+    def suppress(self, finding: ReportedFinding) -> Suppressed | None:
+        """Return how the first ignore that counts suppresses the finding, or None. Mark all that match as used."""
+        suppressions = []
+        for ignored in self._matching_names(finding):
+            ignored.used = True
+            if ignored.standing in COUNTING_STANDINGS:
+                ignore, is_new = ignored.ignore, ignored.standing == "new"
+                shared_in = self._shared_file(ignore, finding.system)
+                suppressions.append(Suppressed("inline", ignore.reason or None, is_new=is_new, shared_in=shared_in))
+        return deciding_suppression(suppressions)
+
+    def _shared_file(self, ignore: Ignore, system: str) -> str:
+        """Return the file of an ignore if it also acts outside this system's project or production, else ""."""
+        file, site = ignore.system.document.name, self._sites.get(system)
+        return file if site is not None and is_shared(file, site, self._sites.values()) else ""
+
+    def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
+        """Yield an evidence row if an ignore matches the finding but does not count."""
+        for ignored in self._matching_names(finding):
+            if ignored.standing not in COUNTING_STANDINGS:
+                yield not_counted_row("ignored", ignored.standing)
+                return
+
+    def _matching_names(self, finding: ReportedFinding) -> Iterator[_IgnoredName]:
+        """Return the ignored names that match the finding, on its line or on another line that acts on it."""
+        places = [
+            (finding.file, finding.place.line),
+            *((file, find_line(finding)) for file, find_line in self._line_finders),
+        ]
+        places += [place for place in finding.ignorable_at if place not in places]
+        acting = (acting for place in places if place[1] is not None for acting in self._names_by_line.get(place, ()))
+        return (candidate for candidate in acting if candidate.target.is_of(finding))
+
+    def settle(self, report: Report) -> None:
+        """Record in each ignore the names that matched no finding, if the run would have found one there."""
+        for ignored in (ignored for group in self._names_by_line.values() for ignored in group):
+            ignore = ignored.ignore
+            if ignored.used or ignored.name in ignore.unused:
+                continue
+            if self._shared_file(ignore, ignore.system.name):  # another production may need it
+                continue
+            if self._targets.decided(ignored.target, ignore.system, route_of(ignore), report):
+                ignore.unused += (ignored.name,)
+
+    @property
+    def lasting(self) -> list[Ignore]:
+        """Return the ignores that hold until they are deleted: not those that are malformed, or for one change."""
+        ignores = (ignored.ignore for group in self._names_by_line.values() for ignored in group)
+        return list({id(ignore): ignore for ignore in ignores}.values())
+
+    def _register_comment(self, text: CommentedText, comment: Comment) -> Ignore:
+        """Parse a comment into an Ignore, and register its valid names under the line that it acts on."""
+        parsed = parse_ignore(comment.text, comment.mark)
+        reason = _without_secrets(parsed.reason)
+        system = text.system
+        line = _line_after(comment, text) if comment.alone else comment.place.line
+        call = None if line is None else text.call_around(line)
+        resolved = [(name, self._targets.ignored(name)) for name in parsed.names]
+        is_for_others = _SUBJECT_IN_A_SYSTEM.match(reason) is not None
+        if is_for_others:  # the gate applies it to a reference that the change breaks
+            resolved = [(name, target) for name, target in resolved if name not in _BROKEN_REFERENCE]
+        mistakes = [target for _, target in resolved if isinstance(target, Mistake)]
+        ignore = Ignore(
+            system=system,
+            text=f"{comment.mark} {comment.text}",
+            path=(None if line is None else text.path_on(line) or text.path_on(call or line)) or system.path,
+            place=comment.place,
+            line=line,
+            names=parsed.names,
+            reason=reason,
+            mistakes=tuple([parsed.mistake, *mistakes] if parsed.mistake else mistakes),
+        )
+        exact = EXACT if is_filled_in(reason) else ""
+        # An ignore for one production is not the one that all of them had.
+        reach = "shared" if self._shared_file(ignore, system.name) else ""
+        for name, target in resolved:
+            if isinstance(target, Target):
+                standing = self._admits(("ignore", system.name, route_of(ignore), str(target), reach, exact))
+                ignored = _IgnoredName(ignore, name, target, standing, used=is_for_others)
+                self._names_by_line.setdefault((system.document.name, line), []).append(ignored)
+                if call is not None:
+                    self._in_calls.append((ignored, (system.document.name, call)))
+        return ignore
+
+
+def _line_after(comment: Comment, text: CommentedText) -> int | None:
+    """Return the number of the next line that is neither blank nor a comment, or None if there is none."""
+    # Adding a blank line or a comment thus never changes what an ignore acts on.
+    end = text.lines.begin(comment.place.end_line) + comment.place.end_column - 1
+    skipped = _SKIPPED_LINES.match(text.text, end)
+    if skipped is None or _BLANK_OR_COMMENT.fullmatch(text.text, skipped.end()):
+        return None
+    return text.lines.position(skipped.end())[0]
+
+
+def _without_secrets(reason: str) -> str:
+    """Return a reason without credentials. Its subject is no name of a secret, as in `shop/auth: agreed`."""
+    subject = _SUBJECT_IN_A_SYSTEM.match(reason)
+    start = subject.end() if subject else 0
+    return reason[:start] + without_credentials(reason[start:])

@@ -1,0 +1,69 @@
+"""Applies the ignores and waivers of manifests, then runs the checks whose subjects are ignores and waivers."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+
+from archlint.engine.findings.results import Report
+from archlint.engine.reporting.building import Checked, add_outcomes, build_report
+from archlint.engine.running.outcomes import Outcomes
+from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS
+from archlint.engine.suppression.admission import Admits
+from archlint.engine.suppression.ignore_dates import notes_on_dates
+from archlint.engine.suppression.ignores import CommentedText, Ignores, commented_manifest
+from archlint.engine.suppression.marking import suppressed, with_findings
+from archlint.engine.suppression.targets import Targets
+from archlint.engine.suppression.waivers import Waivers
+from archlint.plugin import Check
+from archlint.records import replace
+
+RunChecks = Callable[[Sequence[Check]], Outcomes]
+
+
+def apply_ignores_and_waivers(
+    report: Report, checked: Checked, targets: Targets, run_checks: RunChecks, admits: Admits
+) -> Report:
+    """Return the report with the manifests' ignores and waivers applied, and with the findings about them.
+
+    `run_checks` runs checks on the systems of the run. `admits` decides which ignores and waivers count.
+    """
+    systems = checked.workspace.systems.values()
+    waivers = Waivers(systems, targets, checked.today, report.scope.sites, admits)
+    ignores = Ignores(map(commented_manifest, systems), targets, report.scope.sites, admits)
+    report = suppressed(report, [ignores, waivers])
+    ignores.settle(report)
+    waivers.settle(report)
+    return _check_acceptances(_with_notes(report, ignores), checked, run_checks)
+
+
+def apply_ignores(
+    report: Report,
+    checked: Checked,
+    texts: Iterable[CommentedText],
+    targets: Targets,
+    run_checks: RunChecks,
+    admits: Admits,
+) -> Report:
+    """Return the report with the ignore comments of these other files applied, and with the findings about them."""
+    ignores = Ignores(texts, targets, report.scope.sites, admits)
+    ignores.widen_to_calls(report)
+    report = suppressed(report, [ignores])
+    ignores.settle(report)
+    return _check_acceptances(_with_notes(report, ignores), checked, run_checks)
+
+
+def _with_notes(report: Report, ignores: Ignores) -> Report:
+    """Return the report with the notes on the dates in its own ignores."""
+    own = (ignore for ignore in ignores.lasting if not ignore.system.is_other)
+    return replace(report, note_records=tuple(dict.fromkeys((*report.note_records, *notes_on_dates(own)))))
+
+
+def _check_acceptances(report: Report, checked: Checked, run_checks: RunChecks) -> Report:
+    """Run the checks of ignores and waivers, and add their findings. It must be known by now which were used."""
+    checks = [check for check in checked.checks if check.subject in ACCEPTANCE_SUBJECTS]
+    if not checks:
+        return report
+    outcomes = run_checks(checks)
+    added = build_report(replace(checked, files=[]), outcomes).findings
+    report = add_outcomes(report, outcomes, checks)
+    return with_findings(report, (*report.findings, *added))

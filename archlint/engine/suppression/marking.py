@@ -1,0 +1,110 @@
+"""Marks accepted findings as suppressed. They stay in the report, but no longer count.
+
+The order is inline, waiver, baseline, new-since. Every suppressor that matches counts as used, and the first is stored
+in `finding.suppressed`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Protocol
+
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
+from archlint.engine.reporting.causes import recount_findings
+from archlint.records import replace
+
+
+class Suppressor(Protocol):
+    def suppress(self, finding: ReportedFinding) -> Suppressed | None:
+        """Return how the finding is suppressed, or None if it is not. A suppressor may record that it was used."""
+
+    def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
+        """Yield evidence rows on how the finding was accepted, and why that no longer suppresses it."""
+
+
+def suppressed(report: Report, suppressors: Sequence[Suppressor]) -> Report:
+    """Return the report with each finding marked by the first suppressor that matches, and with new counts.
+
+    All suppressors are asked, so that each knows whether it was used. A finding that is already suppressed stays so.
+    Manifest errors are never suppressed, except for a reference of another team that a change breaks.
+    A finding that was accepted, and is shown anyway, gets evidence rows on that.
+    """
+    if not suppressors:
+        return report
+    given = report.with_subsumed
+    marked = [_mark_if_suppressed(finding, suppressors) for finding in given]
+    # A baseline accepts no cause: a new component on a single host is a new finding.
+    accepted = [new for old, new in zip(given, marked, strict=True) if new is not old and _is_accepted_in_writing(new)]
+    if accepted:
+        from archlint.engine.suppression.one_cause import AcceptedCauses
+
+        marked = list(map(AcceptedCauses(accepted).extend_to, marked))
+    findings = tuple(marked[: len(report.findings)])
+    subsumed = list(zip(given, marked, strict=True))[len(findings) :]
+    while uncovered := _uncovered_findings(findings, [marked for _, marked in subsumed if marked.hidden_by]):
+        findings = tuple(sorted((*findings, *uncovered), key=lambda finding: (*finding.order, finding.key)))
+        subsumed = [pair for pair in subsumed if not any(pair[1] is finding for finding in uncovered)]
+    # A later suppressor may uncover a finding, which must then still have its ignore.
+    hidden = tuple(new if new.hidden_by and _is_accepted_in_writing(new) else old for old, new in subsumed)
+    findings = tuple(_with_earlier_acceptance(finding, suppressors) for finding in findings)
+    return replace(report, findings=findings, subsumed=hidden, summary=recount_findings(report.summary, findings))
+
+
+def _with_earlier_acceptance(finding: ReportedFinding, suppressors: Sequence[Suppressor]) -> ReportedFinding:
+    """Return an unsuppressed finding with the rows of all suppressors after its evidence."""
+    if finding.suppressed is not None:
+        return finding
+    rows = tuple(row for suppressor in suppressors for row in suppressor.remembered(finding))
+    return replace(finding, evidence=(*finding.evidence, *rows)) if rows else finding
+
+
+def _uncovered_findings(
+    findings: Sequence[ReportedFinding], hidden: Sequence[ReportedFinding]
+) -> list[ReportedFinding]:
+    """Return the hidden findings to show again, because ignores or waivers accept all findings that hid them."""
+    # To accept one risk in writing must not hide another risk. A baseline is different: it accepts all findings of its
+    # time, shown or hidden.
+    if not hidden:
+        return []
+    accepted = {
+        (finding.code, finding.system, finding.path) for finding in findings if _is_accepted_in_writing(finding)
+    }
+    shown = {
+        (finding.code, finding.system, finding.path) for finding in findings if not _is_accepted_in_writing(finding)
+    }
+    return [
+        finding
+        for finding in hidden
+        if shown.isdisjoint(finding.hidden_by) and not accepted.isdisjoint(finding.hidden_by)
+    ]
+
+
+def _is_accepted_in_writing(finding: ReportedFinding) -> bool:
+    """Return whether an inline ignore or a waiver suppresses the finding."""
+    return finding.suppressed is not None and finding.suppressed.by in ("inline", "waiver")
+
+
+def _mark_if_suppressed(finding: ReportedFinding, suppressors: Sequence[Suppressor]) -> ReportedFinding:
+    """Ask all suppressors about the finding, and return it marked by the first that matches."""
+    if finding.code in MANIFEST_ERRORS and not finding.elsewhere:
+        return finding
+    suppressions = [
+        suppression for suppressor in suppressors if (suppression := suppressor.suppress(finding)) is not None
+    ]
+    deciding = deciding_suppression([finding.suppressed, *suppressions] if finding.suppressed else suppressions)
+    return finding if deciding is finding.suppressed else replace(finding, suppressed=deciding)
+
+
+def deciding_suppression(suppressions: Sequence[Suppressed]) -> Suppressed | None:
+    """Return the first suppression, or None. One that is shared or extended gives way to one for this place."""
+    if not suppressions or not (suppressions[0].shared_in or suppressions[0].is_extended):
+        return next(iter(suppressions), None)
+    written = [suppression for suppression in suppressions if suppression.by in ("inline", "waiver")]
+    return min(written, key=lambda way: (way.is_extended, bool(way.shared_in), not way.is_new))
+
+
+def with_findings(report: Report, findings: Iterable[ReportedFinding]) -> Report:
+    """Return the report with these findings in the order of their places, and with their counts."""
+    ordered = tuple(sorted(findings, key=lambda finding: finding.order))
+    return replace(report, findings=ordered, summary=recount_findings(report.summary, ordered))
