@@ -39,7 +39,7 @@ NOT_NAMES = {"patience", "conduct", "Held", "Knob", "Judged"}
 
 SOURCES = sorted(path for folder in ("archlint", "checks", "tools") for path in (ROOT / folder).rglob("*.py"))
 # Its patterns recognise reports written by earlier releases.
-OLD_REPORTS = ROOT / "archlint" / "cli" / "guard" / "old_reports.py"
+OLD_REPORTS = ROOT / "archlint" / "cli" / "overwrite_guard" / "old_reports.py"
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", ROOT / "lab" / "README.md", *sorted(ROOT.glob("docs/**/*.md"))]
 KNOWLEDGE = ROOT / "archlint" / "knowledge"
 DATA = sorted([*KNOWLEDGE.rglob("*.yaml"), *KNOWLEDGE.glob("*.tsv"), *(ROOT / "schemas").glob("*.json")])

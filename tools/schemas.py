@@ -14,7 +14,7 @@ from pathlib import Path
 from pkgutil import walk_packages
 
 import archlint.checks
-from archlint.decision.keys import requirements_schema
+from archlint.design.keys import requirements_schema
 from archlint.engine.configuration import schema as configuration
 from archlint.engine.registration import registry_of
 from archlint.engine.rule_files import schema as rules
@@ -28,7 +28,7 @@ from archlint.knowledge.tables import write_tables
 from archlint.manifest import schema as manifest
 from archlint.manifest.fast_path.compiling import write_compiled
 from archlint.plugin import Check
-from archlint.report.answers import schema as answers
+from archlint.report.analysis import schema as answers
 from archlint.report.findings import schema as report
 
 ROOT = Path(__file__).resolve().parent.parent

@@ -53,6 +53,6 @@ Rules:
   once per component, as bitsets. Availability is solved per flow, within a budget based on what the flow
   reaches (`availability/extents.py`).
 - Each load is a piecewise linear function of the `--scale-load` multiplier, with bends at rate limits and
-  slow consumers. `headroom` solves these functions once, and `queries/walls/` runs individual checks just
+  slow consumers. `headroom` solves these functions once, and `queries/bottlenecks/` runs individual checks just
   below and above each bottleneck.
 """

@@ -117,7 +117,7 @@ def prune(context: click.Context, /, **given: Any) -> int:
 @click.pass_context
 def check(context: click.Context, /, **given: Any) -> int:
     """Exit with 1 if a finding is new or worse than recorded, or if a recorded finding is gone."""
-    from archlint.report.findings.comparison import as_text
+    from archlint.report.findings.baseline_diff import as_text
 
     run = _run(context, given)
     comparison = run.compared()
@@ -276,7 +276,7 @@ def _update_baseline(action: str, run: _Run, change: Callable[[Comparison], Upda
     Nothing is written if a check or a plug-in failed, because its entries would be lost.
     """
     from archlint.engine.suppression.baseline_file import render_baseline
-    from archlint.report.findings.comparison import as_change
+    from archlint.report.findings.baseline_diff import as_change
 
     if run.report.faults:
         to_stderr(f"{run.baseline.name} was not {action} because some checks couldn't run")
@@ -293,7 +293,7 @@ def _update_baseline(action: str, run: _Run, change: Callable[[Comparison], Upda
 
 def _print_result(run: _Run, comparison: Comparison, text: str) -> None:
     """Write `text`, or the comparison as JSON, to the output file or to standard output."""
-    from archlint.report.findings.comparison import as_json
+    from archlint.report.findings.baseline_diff import as_json
 
     is_json = run.format == "json"
     content = as_json(comparison) if is_json else text
@@ -306,7 +306,7 @@ def _print_result(run: _Run, comparison: Comparison, text: str) -> None:
 def _report_faults(report: Report) -> int:
     """Print each check or plug-in that failed, and return the exit code."""
     from archlint.engine.session import exit_code
-    from archlint.report.closing import fault_line
+    from archlint.report.footer import fault_line
 
     for fault in report.faults:
         to_stderr(fault_line(fault))

@@ -463,7 +463,7 @@ def _write_reports(
     if on_stdout:
         to_stdout(render(report, format, file_options), "utf-8")
     if report.faults:
-        from archlint.report.closing import fault_line
+        from archlint.report.footer import fault_line
 
         for fault in report.faults:
             to_stderr(fault_line(fault))

@@ -19,7 +19,7 @@ def known_checks(rules: Sequence[str] = ()) -> tuple[Registry, int]:
     """
     from archlint.cli.settings import nearest, rules_of
     from archlint.engine.registration import load_registry
-    from archlint.report.closing import fault_line
+    from archlint.report.footer import fault_line
 
     registry = load_registry(rules=rules or rules_of(nearest()))
     for fault in registry.faults:

@@ -26,7 +26,7 @@ from archlint.files.errors import UsageError
 if TYPE_CHECKING:
     from archlint.drift.comparison import Drift
     from archlint.manifest.loading import Loaded
-    from archlint.measuring.measuring import Monitoring
+    from archlint.prometheus.run import Monitoring
 
 
 @click.command("drift", cls=ReportingCommand)
@@ -106,7 +106,7 @@ def command(
 def _drift_from_monitoring(monitoring: Monitoring, manifest: Loaded) -> list[Drift]:
     """Query the monitoring server, and return where its figures differ from the manifest."""
     from archlint.cli.progress import progress
-    from archlint.measuring.comparing import drift_from
+    from archlint.prometheus.drift import drift_from
 
     system = monitoring.system_of(manifest)
     with progress(monitoring.progress_line):

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from archlint.engine.request import Request
     from archlint.importers.importing import Imported
     from archlint.manifest.loading import Loaded
-    from archlint.measuring.measuring import Monitoring
+    from archlint.prometheus.run import Monitoring
 
 
 _EPILOG = "Sources: auto (detects the type), " + ", ".join(f"{name} ({title})" for name, (_, title) in SOURCES.items())
@@ -104,7 +104,7 @@ def command(
     if output is None or format == "json":
         put(text, output, json=True)
     else:
-        from archlint.cli.guard.own_files import write_manifest
+        from archlint.cli.overwrite_guard.own_files import write_manifest
 
         used = {origin.file.path for origin in imported.finished.origins.values()}
         write_manifest(output, text, "import", filter(None, used), force)
@@ -115,7 +115,7 @@ def _with_measured_figures(text: str, name: str, monitoring: Monitoring, request
     """Return the manifest with the figures that the monitoring server has for it. Raises UsageError if it has none."""
     from archlint.editing.merging import MergeError
     from archlint.manifest.loading import load
-    from archlint.measuring.updating import updated
+    from archlint.prometheus.updating import updated
 
     manifest = load(text.encode(), name)
     if manifest.manifest is None:

@@ -13,8 +13,8 @@ from archlint.importers import PROMETHEUS
 
 if TYPE_CHECKING:
     from archlint.importers.importing import Asked
-    from archlint.measuring.history import Span
-    from archlint.measuring.measuring import Monitoring
+    from archlint.prometheus.history import Span
+    from archlint.prometheus.run import Monitoring
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -65,8 +65,8 @@ def _monitoring_of_options(address: str, options: dict[str, Any], places: Sequen
     from archlint.engine.configuration.metrics import metrics_of
     from archlint.engine.configuration.search import Configurations
     from archlint.knowledge.catalogue import Catalogue
-    from archlint.measuring.client import PASSWORD, TOKEN, Access, Client
-    from archlint.measuring.measuring import Monitoring
+    from archlint.prometheus.client import PASSWORD, TOKEN, Access, Client
+    from archlint.prometheus.run import Monitoring
 
     access = Access(
         address,
@@ -116,7 +116,7 @@ def _window(length: str, until: str | None) -> Span:
     import time
     from datetime import UTC, datetime
 
-    from archlint.measuring.history import DAY, HOUR, MINUTE, Span
+    from archlint.prometheus.history import DAY, HOUR, MINUTE, Span
 
     seconds = _parse_seconds("--window", length, "1m", _LONGEST_WINDOW)
     unit = HOUR if seconds > DAY else MINUTE

@@ -129,8 +129,8 @@ def refuse_read_only(path: str) -> None:
 def to_files(texts: Mapping[str, str | bytes]) -> None:
     """Write the texts in UTF-8, by path. Older files are replaced only when all are written.
 
-    Raises UsageError for a failure. `archlint.cli.guard` decides whether a file may be replaced. A link is written
-    through, unless it leads out of its repository: then nothing is written.
+    Raises UsageError for a failure. `archlint.cli.overwrite_guard` decides whether a file may be replaced. A link is
+    written through, unless it leads out of its repository: then nothing is written.
     """
     temporary_files: dict[str, str] = {}
     try:

@@ -105,7 +105,7 @@ def answer_exit_code(
 
     report = replace(report, faults=tuple(dict.fromkeys((*report.faults, *faults))))
     if report.faults:
-        from archlint.report.closing import fault_line
+        from archlint.report.footer import fault_line
 
         for fault in report.faults:
             to_stderr(fault_line(fault))
@@ -157,7 +157,7 @@ def open_workspace(
     The exit code is then 1, or 2 if nothing of a system could be read.
     """
     from archlint.engine.loading import load_workspace
-    from archlint.report.closing import other_system_lines
+    from archlint.report.footer import other_system_lines
     from archlint.report.style import visible
 
     try:

@@ -34,7 +34,7 @@ class ReportingCommand(click.Command):
 
     def _delete_named_reports(self, arguments: list[str]) -> None:
         """Delete the report files that the arguments name, even if the arguments are otherwise wrong."""
-        from archlint.cli.guard.inputs import is_input
+        from archlint.cli.overwrite_guard.inputs import is_input
 
         lenient = click.Context(self, resilient_parsing=True, ignore_unknown_options=True, allow_extra_args=True)
         options, _, _ = self.make_parser(lenient).parse_args(arguments)
@@ -54,7 +54,7 @@ class ReportingCommand(click.Command):
 def put(text: str, output: str | None, *, json: bool = False) -> None:
     """Write a report to the file of --output, or to standard output."""
     if output is not None:
-        from archlint.cli.guard.inputs import refuse_inputs
+        from archlint.cli.overwrite_guard.inputs import refuse_inputs
 
         refuse_inputs([output], click.get_current_context())
         to_file(output, text)
@@ -64,7 +64,7 @@ def put(text: str, output: str | None, *, json: bool = False) -> None:
 
 def put_answer(context: click.Context, kind: str, answer: T, as_text: Callable[[T, RenderOptions], str]) -> None:
     """Write the result of an analysis command as JSON, or as text with the same colour and width rules as `check`."""
-    from archlint.report.answers.encoding import as_json
+    from archlint.report.analysis.encoding import as_json
 
     output, color = context.params["output"], context.params["color"]
     if context.params["format"] == "json":
@@ -82,8 +82,8 @@ def delete_old(files: Sequence[str], context: click.Context, configured: Mapping
     has the format of each file that a configuration names.
     """
     if files:
-        from archlint.cli.guard.inputs import refuse_inputs
-        from archlint.cli.guard.old_reports import refuse_other_file
+        from archlint.cli.overwrite_guard.inputs import refuse_inputs
+        from archlint.cli.overwrite_guard.old_reports import refuse_other_file
 
         refuse_inputs(files, context)
         for file in files:

@@ -77,7 +77,7 @@ def _with_namesakes(page: Explanation, topic: str) -> Explanation:
     """
     from archlint.knowledge.guides.reading import recipe
     from archlint.report.pages.field_search import field_at
-    from archlint.report.pages.trade_word_page import field_of_trade_word
+    from archlint.report.pages.synonym_page import field_of_trade_word
 
     field, same_recipe = None if page.kind == "field" else field_at(topic), recipe(topic)
     namesakes = {"as a field": field and field.route, "in a manifest": same_recipe and same_recipe.topic}
@@ -123,7 +123,7 @@ def _problem_page(topic: str, registry: Registry) -> Explanation | None:
 
 def _accepting_page(topic: str) -> Explanation | None:
     """Return the page on how to accept a finding, for topics such as `ignore` and `waiver`; else None."""
-    from archlint.report.pages.accepting import TOPICS, explanation_of_accepting
+    from archlint.report.pages.suppression_page import TOPICS, explanation_of_accepting
 
     return explanation_of_accepting() if topic.lower() in TOPICS else None
 
@@ -214,7 +214,7 @@ def _field_page(topic: str, registry: Registry, exact: bool = False) -> Explanat
 
 def _trade_word_page(topic: str, registry: Registry) -> Explanation | None:
     """Return the page for a common term that the manifest language says with another field, or None."""
-    from archlint.report.pages.trade_word_page import explanation_of_trade_word
+    from archlint.report.pages.synonym_page import explanation_of_trade_word
 
     return explanation_of_trade_word(topic, registry.checks)
 
@@ -257,8 +257,8 @@ def _topic_names(catalogue: Catalogue, registry: Registry) -> Iterator[str]:
     from archlint.knowledge.guides.reading import GUIDES, recipes
     from archlint.knowledge.problems.building import problems
     from archlint.knowledge.terms import terms
-    from archlint.report.pages.accepting import TOPICS
     from archlint.report.pages.fields import manifest_fields
+    from archlint.report.pages.suppression_page import TOPICS
 
     topics: Iterable[tuple[str, ...]] = (
         *((check.code, check.name) for check in registry.checks),

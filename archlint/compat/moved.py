@@ -215,6 +215,9 @@ MOVED: dict[str, str] = {
     "archlint.checks.transport_findings": "archlint.checks.limits.technologies.transport_findings",
     "archlint.checks.transport_limits": "archlint.checks.limits.technologies.transport_limits",
     "archlint.checks.zone_loss": "archlint.checks.laws.failures.zone_loss",
+    "archlint.cli.editing.answers": "archlint.cli.editing.pasted_answers",
+    "archlint.decision.answer": "archlint.design.result",
+    "archlint.decision.judging": "archlint.design.scoring",
     "archlint.engine.acceptance.absence": "archlint.engine.suppression.stale_entries",
     "archlint.engine.acceptance.accepted": "archlint.engine.suppression.worsened_findings",
     "archlint.engine.acceptance.dates": "archlint.engine.suppression.ignore_dates",
@@ -234,16 +237,40 @@ MOVED: dict[str, str] = {
     "archlint.engine.reporting.offers": "archlint.engine.reporting.unused_components",
     "archlint.engine.teams.accounting": "archlint.engine.teams.coverage",
     "archlint.engine.teams.own_acceptances": "archlint.engine.teams.own_suppressions",
+    "archlint.measuring.comparing": "archlint.prometheus.drift",
+    "archlint.measuring.measuring": "archlint.prometheus.run",
+    "archlint.queries.response": "archlint.queries.incident_response",
+    "archlint.queries.slot_advice": "archlint.queries.concurrency_advice",
+    "archlint.queries.walls.all_walls": "archlint.queries.bottlenecks.all_limits",
+    "archlint.queries.walls.wall": "archlint.queries.bottlenecks.capacity_limit",
+    "archlint.report.closing": "archlint.report.footer",
+    "archlint.report.findings.change_picture": "archlint.report.findings.change_diagram",
+    "archlint.report.findings.changes": "archlint.report.findings.gate_summary",
+    "archlint.report.findings.comparison": "archlint.report.findings.baseline_diff",
+    "archlint.report.findings.progress": "archlint.report.findings.question_progress",
+    "archlint.report.findings.unproven": "archlint.report.findings.strict_warnings",
+    "archlint.report.findings.verdict": "archlint.report.findings.text_header_footer",
+    "archlint.report.outcome": "archlint.report.verdict",
+    "archlint.report.pages.accepting": "archlint.report.pages.suppression_page",
+    "archlint.report.pages.trade_word_page": "archlint.report.pages.synonym_page",
+    "archlint.report.picture.texts": "archlint.report.diagram.text_formats",
 }
 """An old path of a module, and the module that has its names. That may have moved again."""
 
 MOVED_PACKAGES: dict[str, str] = {
+    "archlint.cli.answers": "archlint.cli.analysis",
+    "archlint.cli.guard": "archlint.cli.overwrite_guard",
+    "archlint.decision": "archlint.design",
     "archlint.engine.acceptance": "archlint.engine.suppression",
     "archlint.engine.asking": "archlint.engine.questions",
     "archlint.engine.comparing": "archlint.engine.gate",
     "archlint.engine.comparing.accepting": "archlint.engine.gate.suppression",
     "archlint.engine.comparing.accounting": "archlint.engine.gate.file_coverage",
     "archlint.engine.known_checks": "archlint.engine.registry",
+    "archlint.measuring": "archlint.prometheus",
+    "archlint.queries.walls": "archlint.queries.bottlenecks",
+    "archlint.report.answers": "archlint.report.analysis",
+    "archlint.report.picture": "archlint.report.diagram",
 }
 """The old and new path of each renamed package. Its modules keep their names, unless `MOVED` lists them."""
 
@@ -633,6 +660,15 @@ RENAMED: dict[str, dict[str, str]] = {
     "archlint.checks.slots": {
         "HEADROOM": "archlint.checks.laws.load.pool_use.HEADROOM",
         "pool_below_littles_law": "archlint.checks.laws.load.pool_use.pool_below_littles_law",
+    },
+    "archlint.decision.judging": {"Judge": "archlint.design.scoring.Scorer"},
+    "archlint.queries.walls.all_walls": {"all_walls": "archlint.queries.bottlenecks.all_limits.all_limits"},
+    "archlint.queries.walls.wall": {"WallMaker": "archlint.queries.bottlenecks.capacity_limit.LimitBuilder"},
+    "archlint.report.closing": {"closing": "archlint.report.footer.footer"},
+    "archlint.report.findings.verdict": {"verdict": "archlint.report.findings.text_header_footer.verdict_line"},
+    "archlint.report.outcome": {
+        "Outcome": "archlint.report.verdict.Verdict",
+        "outcome_of": "archlint.report.verdict.verdict_of",
     },
 }
 """Names that a module no longer has, by its path of that time, and the full names of what replaces them."""

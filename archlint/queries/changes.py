@@ -14,10 +14,10 @@ from archlint.engine.session import both_sides
 from archlint.engine.trials import Linked
 from archlint.files.discovery import Source
 from archlint.files.inventory import ProductionPair
+from archlint.queries.bottlenecks import CapacityLimit
 from archlint.queries.cost_change import Bill, CostChange, bill_of
 from archlint.queries.headroom import MAX_MULTIPLE, headroom
 from archlint.queries.slo import Promised, objectives
-from archlint.queries.walls import CapacityLimit
 from archlint.records import dataclass, replace
 from archlint.system.elements import System
 

@@ -11,8 +11,8 @@ from archlint.analysis.costs.system_costs import FlowCost, SystemCost
 from archlint.analysis.geography.transfer import Transfer
 from archlint.engine.findings.places import route_of
 from archlint.knowledge.planning.regions import LIST_REGIONS, factor_of
+from archlint.queries.bottlenecks import CapacityLimit
 from archlint.queries.headroom import Headroom
-from archlint.queries.walls import CapacityLimit
 from archlint.records import dataclass, replace
 from archlint.system.elements import stated
 

@@ -19,8 +19,8 @@ from archlint.records import dataclass, replace
 from archlint.system.elements import Broker, Call, Caller, Client, Component, Dependency, DependsOn, Outside, Topic
 
 if TYPE_CHECKING:
+    from archlint.queries.bottlenecks import CapacityLimit
     from archlint.queries.headroom import Headroom
-    from archlint.queries.walls import CapacityLimit
 
 Kind: TypeAlias = Literal["call", "message", "fallback", "needs"]
 By: TypeAlias = Literal["team", "zone", "none"]

@@ -17,15 +17,15 @@ from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import Fault
 from archlint.engine.request import Request
 from archlint.plugin import ERROR
+from archlint.queries.bottlenecks import RESOURCES, CapacityLimit
+from archlint.queries.bottlenecks.all_limits import all_limits
+from archlint.queries.bottlenecks.capacity_limit import LimitBuilder
+from archlint.queries.bottlenecks.not_compared import OpenLimit, assumed_loads, not_compared, open_limits
+from archlint.queries.bottlenecks.of_connections import pools_over_limit, server_out_of_connections, when_pools_overflow
+from archlint.queries.bottlenecks.of_moved_load import moved_loads
+from archlint.queries.bottlenecks.of_supplies import measured_lags
+from archlint.queries.bottlenecks.sweep import Sweep
 from archlint.queries.trials import OverrideTrials
-from archlint.queries.walls import RESOURCES, CapacityLimit
-from archlint.queries.walls.all_walls import all_walls
-from archlint.queries.walls.not_compared import OpenLimit, assumed_loads, not_compared, open_limits
-from archlint.queries.walls.of_connections import pools_over_limit, server_out_of_connections, when_pools_overflow
-from archlint.queries.walls.of_moved_load import moved_loads
-from archlint.queries.walls.of_supplies import measured_lags
-from archlint.queries.walls.sweep import Sweep
-from archlint.queries.walls.wall import WallMaker
 from archlint.records import dataclass, replace
 from archlint.system.elements import Component, stated
 
@@ -130,11 +130,11 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
     `opened` holds the analyses of the request, whose load counts as today's. With `loss`, a zone is lost.
     """
     sweep = Sweep(opened, request, RESOURCES, to)
-    analyses, maker = sweep.today, WallMaker(sweep.today)
+    analyses, builder = sweep.today, LimitBuilder(sweep.today)
     assumed = _with_assumed_load(opened, analyses)
     moved = list(moved_loads(sweep)) if loss else []
     uncounted = (f"{load.description}, which no row includes" for load in moved if load.use_today is None)
-    walls = all_walls(sweep, maker, zone_loss=loss is not None, moved=moved)
+    walls = all_limits(sweep, builder, zone_loss=loss is not None, moved=moved)
     walls = [replace(wall, estimated=wall.component in assumed) for wall in walls if _concerns_own(wall, analyses)]
     busy = [part for part in analyses.load.solution.handled if analyses.load.at_least(part)]
     limited = {wall.component for wall in walls}
@@ -148,7 +148,7 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         tuple(sorted(_filling_disks(analyses), key=lambda disk: disk.month)),
         tuple(sweep.missing)[:10],
         loaded=bool(busy),
-        measured=tuple(sorted(set[str]().union(*{maker.flows.loading(part) for part in known}))),
+        measured=tuple(sorted(set[str]().union(*{builder.flows.loading(part) for part in known}))),
         unknown=tuple(sorted(part.label for part in busy if part not in known and _is_sized(part))),
         stopped=tuple(_stopped_by_a_zone(analyses)) if loss else (),
         after=loss,

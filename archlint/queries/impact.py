@@ -20,11 +20,11 @@ from archlint.queries.impact_flows import Affected as Affected
 from archlint.queries.impact_losses import LostMessages, idle_consumers, lost_messages
 from archlint.queries.impact_notes import notes, overload_text
 from archlint.queries.impact_timeline import Cause, Stage, causes, overall_state, stages
+from archlint.queries.incident_response import cold_caches, containment_steps, owners, step_text
 from archlint.queries.ranking import entries as entries
 from archlint.queries.ranking import ranking as ranking
 from archlint.queries.recovery.component import pause_steps
 from archlint.queries.recovery.outage import has_runbook, outage_steps
-from archlint.queries.response import cold_caches, containment_steps, owners, step_text
 from archlint.queries.trials import OverrideTrials
 from archlint.records import dataclass, replace
 from archlint.system.elements import Client, Component, External, Job

@@ -63,7 +63,7 @@ def render(report: Report, format: str, options: RenderOptions) -> str:
     """
     module = STATISTICS if options.statistics and format in TEXT_FORMATS else FORMATS[format]
     if module != STATISTICS and format in (*TEXT_FORMATS, "markdown"):
-        from archlint.report.findings.unproven import with_unproven_joined
+        from archlint.report.findings.strict_warnings import with_unproven_joined
 
         report = with_unproven_joined(report)
     text: str = import_module(module).render(report, options)

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from archlint.cli.guard.old_reports import is_report
+from archlint.cli.overwrite_guard.old_reports import is_report
 from archlint.report import FORMATS
-from archlint.report.findings import progress
+from archlint.report.findings import question_progress
 from archlint.report.style import wrapped
 
 if TYPE_CHECKING:
@@ -147,9 +147,9 @@ def test_other_files_are_not_reports(text: str) -> None:
     [
         "Read environment 'eu' (not production): 2 files, 1 component.",
         "Other questions",
-        progress.CLOSING_LINE,
-        progress.ONLY_FINDINGS_LEFT,
-        progress.AFTER_FINDINGS,
+        question_progress.CLOSING_LINE,
+        question_progress.ONLY_FINDINGS_LEFT,
+        question_progress.AFTER_FINDINGS,
         "Suppressed earlier, but now worse: archlint.yaml:4:3 LAW120: 'web' has only 1 replica.",
         "Expired: archlint.yaml:9: the LAW120 waiver expired on 2026-11-01.",
         "This change disables LAW120.",

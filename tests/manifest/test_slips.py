@@ -2,7 +2,7 @@
 
 import pytest
 
-from archlint.decision.requirements import requirements_of
+from archlint.design.requirements import requirements_of
 from archlint.manifest.loading import load
 from archlint.manifest.text.slips import without_comma
 

@@ -10,7 +10,7 @@ import pytest
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.queries.headroom import Headroom, headroom
-from archlint.report.answers.headroom_text import headroom_text, how_to_raise
+from archlint.report.analysis.headroom_text import headroom_text, how_to_raise
 
 TODAY = datetime.date(2026, 12, 1)
 

@@ -19,8 +19,8 @@ from archlint.engine.session import run
 from archlint.queries import slo as slo_query
 from archlint.queries.impact import ranking
 from archlint.queries.slo import objectives
-from archlint.report.answers.ranking_text import ranking_text
-from archlint.report.answers.slo_text import slo_text
+from archlint.report.analysis.ranking_text import ranking_text
+from archlint.report.analysis.slo_text import slo_text
 
 YEAR = 365.25 * 86400
 PROVIDER = 0.15 * 3 * 3600 / YEAR

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from difflib import unified_diff
 from pathlib import Path
 
-from archlint.cli.editing.answers import describe_recording
+from archlint.cli.editing.pasted_answers import describe_recording
 from archlint.cli.output import refuse_read_only, to_files, to_stderr, to_stdout
 from archlint.editing.fixes import fixed
 from archlint.editing.pasting import record_answers, with_answers, without_printed_comments

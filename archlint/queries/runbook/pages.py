@@ -17,14 +17,17 @@ from archlint.knowledge.measures import MEASURES
 from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.knowledge.technology import Technology
 from archlint.plugin import show
+from archlint.queries.bottlenecks import CapacityLimit
+from archlint.queries.bottlenecks.capacity_limit import format_multiple
+from archlint.queries.bottlenecks.of_connections import POOL_MEASURES
 from archlint.queries.headroom import MAX_MULTIPLE, headroom
 from archlint.queries.impact import Impact
+from archlint.queries.incident_response import contact_of
 from archlint.queries.monitoring.series import Series
 from archlint.queries.obligations.answer import Row, rows
 from archlint.queries.obligations.claims import obligations
 from archlint.queries.obligations.model import State
 from archlint.queries.ranking import ranking
-from archlint.queries.response import contact_of
 from archlint.queries.runbook.advice import NO_HASTE, actions_to_avoid
 from archlint.queries.runbook.impact import impact, impact_of_losing, user_symptoms
 from archlint.queries.runbook.meaning import meaning
@@ -34,9 +37,6 @@ from archlint.queries.runbook.scaling import Growth, growth
 from archlint.queries.runbook.signals import looks
 from archlint.queries.runbook.steps import steps
 from archlint.queries.trials import advice_trials
-from archlint.queries.walls import CapacityLimit
-from archlint.queries.walls.of_connections import POOL_MEASURES
-from archlint.queries.walls.wall import format_multiple
 from archlint.records import replace
 from archlint.system.elements import Call, Client, Component, Datastore, Topic, stated
 

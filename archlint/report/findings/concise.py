@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.report.closing import closing
 from archlint.report.findings.folding import Fold, fold_findings, place_of
+from archlint.report.footer import footer
 from archlint.report.style import paint, visible
 
 if TYPE_CHECKING:
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 def render(report: Report, options: RenderOptions) -> str:
     lines = [_finding_line(fold, options.color) + "\n" for fold in fold_findings(report.findings)]
-    return "".join(lines) + closing(report, options)
+    return "".join(lines) + footer(report, options)
 
 
 def _finding_line(fold: Fold, color: bool) -> str:

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from archlint.phrases import listed, listed_names
 from archlint.queries.cost_change import Bill, CostChange, PriceGap
-from archlint.report.answers.cost_text import usd
+from archlint.report.analysis.cost_text import usd
 
 MAX_SYSTEMS = 10
 MAX_NAMES = 3

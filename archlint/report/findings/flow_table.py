@@ -6,12 +6,12 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.records import dataclass, replace
-from archlint.report.answers.availability import RoundedAvailability, nines
-from archlint.report.answers.slo_results import rounded_at_slas, rounded_estimate, windows_met_text
+from archlint.report.analysis.availability import RoundedAvailability, nines
+from archlint.report.analysis.slo_results import rounded_at_slas, rounded_estimate, windows_met_text
 
 if TYPE_CHECKING:
+    from archlint.queries.bottlenecks import CapacityLimit
     from archlint.queries.changes import FlowChange, FlowSummary
-    from archlint.queries.walls import CapacityLimit
 
 FLOWS = 20
 

@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.reporting.causes import MAX_RELATED_REPEATS, place_of_repeat
 from archlint.phrases import with_full_stop
-from archlint.report.closing import closing
 from archlint.report.findings.block import INDENT, advice_lines, finding_lines, paragraph
 from archlint.report.findings.excerpt import Sources
 from archlint.report.findings.folding import Fold, fold_worst_first, place_of, separate_repeats
 from archlint.report.findings.notes import clearing_values
 from archlint.report.findings.short_list import repeat_lines
+from archlint.report.footer import footer
 from archlint.report.inventory import rule_lines
 from archlint.report.style import display_width, visible, wrapped, wrapped_line
 
@@ -28,7 +28,7 @@ def render(report: Report, options: RenderOptions) -> str:
     lines = [line for fold in fold_worst_first(report.findings) for line in _detailed_block(fold, sources, options)]
     if report.inventory and not options.quiet:
         lines += (line for rule in rule_lines(report.inventory) for line in wrapped_line(rule, options.columns))
-    return "".join(f"{line}\n" for line in lines) + closing(report, options, wraps=True)
+    return "".join(f"{line}\n" for line in lines) + footer(report, options, wraps=True)
 
 
 def _detailed_block(fold: Fold, sources: Sources, options: RenderOptions) -> Iterator[str]:

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
-from archlint.report.closing import all_notes, fault_line
 from archlint.report.findings.changed_files import not_judged_line
-from archlint.report.findings.changes import documented_findings, documented_line, noted_waivers
+from archlint.report.findings.gate_summary import documented_findings, documented_line, noted_waivers
+from archlint.report.footer import all_notes, fault_line
 from archlint.report.style import visible
 
 if TYPE_CHECKING:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from archlint.report.closing import closing
 from archlint.report.findings.folding import Fold, fold_findings
+from archlint.report.footer import footer
 from archlint.report.style import paint, visible
 
 if TYPE_CHECKING:
@@ -22,7 +22,7 @@ def render(report: Report, options: RenderOptions) -> str:
         finding = fold.finding
         files.setdefault(finding.file, {}).setdefault(finding.component, []).append(fold)
     blocks = ["\n".join(_file_lines(file, groups, options.color)) + "\n\n" for file, groups in files.items()]
-    return "".join(blocks) + closing(report, options)
+    return "".join(blocks) + footer(report, options)
 
 
 def _file_lines(file: str, groups: dict[str, list[Fold]], color: bool) -> Iterator[str]:

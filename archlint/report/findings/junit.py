@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING
 from archlint.engine.exit_codes import fails_as_not_judged
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.records import dataclass
-from archlint.report.closing import fault_line
 from archlint.report.findings.changed_files import not_judged_line
 from archlint.report.findings.notes import notes
+from archlint.report.footer import fault_line
 from archlint.report.style import visible
 
 if TYPE_CHECKING:

@@ -10,8 +10,8 @@ from archlint.files.discovery import STANDARD_INPUT
 from archlint.knowledge.questions import shared_questions
 from archlint.phrases import counted
 from archlint.report.findings.block import INDENT, paragraph
-from archlint.report.findings.progress import line_after_questions, line_without_questions
 from archlint.report.findings.question_choice import Asked, grouped
+from archlint.report.findings.question_progress import line_after_questions, line_without_questions
 from archlint.report.style import paint, visible, wrapped
 
 if TYPE_CHECKING:

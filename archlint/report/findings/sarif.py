@@ -12,12 +12,12 @@ from urllib.parse import quote
 
 from archlint.engine.reporting.causes import merge_repeats
 from archlint.manifest.text.reader import Document, read
-from archlint.report.closing import all_notes, fault_line
 from archlint.report.findings.changed_files import not_judged_lines
-from archlint.report.findings.changes import caution_line
+from archlint.report.findings.gate_summary import caution_line
 from archlint.report.findings.json_report import json_number
 from archlint.report.findings.notes import advice, reasons
 from archlint.report.findings.sarif_rules import LEVELS, Components, components_of
+from archlint.report.footer import all_notes, fault_line
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Fault, RelatedPlace, Report, ReportedFinding, Suppressed

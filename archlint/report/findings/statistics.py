@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
-from archlint.report.closing import closing
+from archlint.report.footer import footer
 from archlint.report.style import paint
 
 if TYPE_CHECKING:
@@ -20,14 +20,14 @@ def render(report: Report, options: RenderOptions) -> str:
     for finding in distinct_findings(report.findings):
         severities.setdefault((finding.code, finding.name), Counter())[finding.severity] += 1
     if not severities:
-        return closing(report, options)
+        return footer(report, options)
     most_first = sorted(severities.items(), key=lambda pair: (-pair[1].total(), pair[0]))
     widest = len(f"{most_first[0][1].total():,}")
     rows = (
         f"{counts.total():>{widest},}  {code}[{name}]  {_severities_text(counts, options.color)}\n"
         for (code, name), counts in most_first
     )
-    return "".join(rows) + "\n" + closing(report, options)
+    return "".join(rows) + "\n" + footer(report, options)
 
 
 def _severities_text(counts: Counter[Severity], color: bool) -> str:

@@ -14,7 +14,6 @@ from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.plugin import INFO
 from archlint.records import dataclass
-from archlint.report.closing import closing
 from archlint.report.findings.block import block, unproven_lines
 from archlint.report.findings.core_risks import worst_core_risks
 from archlint.report.findings.excerpt import Sources
@@ -23,7 +22,8 @@ from archlint.report.findings.folding import one_fix_resolves, separate_repeats
 from archlint.report.findings.notes import grounds
 from archlint.report.findings.ranking import rank_findings, split_manifest_errors, worst_of_each_check
 from archlint.report.findings.short_list import MOST_LISTED, UNKNOWN_TECHNOLOGY, short_lines
-from archlint.report.findings.verdict import first_lines, last_lines
+from archlint.report.findings.text_header_footer import first_lines, last_lines
+from archlint.report.footer import footer
 from archlint.report.style import paint, wrapped
 
 if TYPE_CHECKING:
@@ -63,7 +63,7 @@ def render(report: Report, options: RenderOptions) -> str:
     longer = _select(report, judged, _MOST_WHOLE, options)
     if options.quiet:
         lines = [*corrections, *_finding_lines(report, longer, sources, options), *unproven][:-1]
-        return "".join(f"{line}\n" for line in lines) + closing(report, options)
+        return "".join(f"{line}\n" for line in lines) + footer(report, options)
 
     start = [*first_lines(report, options), *corrections]
     end = list(last_lines(report, options))

@@ -10,9 +10,9 @@ from archlint.phrases import as_sentence, counted
 from archlint.plugin import show
 from archlint.queries.review import Review
 from archlint.queries.slo import Promised
-from archlint.report.answers.slo_notes import flow_notes, general_advice
-from archlint.report.answers.slo_results import availability_result, has_unknown_parts, outage_results, target_results
-from archlint.report.answers.words import rough_time
+from archlint.report.analysis.slo_notes import flow_notes, general_advice
+from archlint.report.analysis.slo_results import availability_result, has_unknown_parts, outage_results, target_results
+from archlint.report.analysis.words import rough_time
 from archlint.report.html.markup import Html, join_html, tag
 from archlint.report.html.words import section, with_code
 from archlint.time_units import THIRTY_DAYS, YEAR

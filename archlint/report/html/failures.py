@@ -11,11 +11,11 @@ from archlint.queries.impact import Affected
 from archlint.queries.impact_messages import deadline_sentences
 from archlint.queries.ranking import RankedSet
 from archlint.queries.review import Outage, Review
-from archlint.report.answers.impact_effects import STATUSES, effect, stage_sentences
-from archlint.report.answers.ranking_text import SLA_NOTE, budget_text, downtime_text, sla_text, yearly_downtime_text
+from archlint.report.analysis.impact_effects import STATUSES, effect, stage_sentences
+from archlint.report.analysis.ranking_text import SLA_NOTE, budget_text, downtime_text, sla_text, yearly_downtime_text
+from archlint.report.diagram.svg import opened_groups, svg
 from archlint.report.html.markup import Html, tag
 from archlint.report.html.words import breakable, counts, section, table, with_code
-from archlint.report.picture.svg import opened_groups, svg
 
 WORST = 7
 FIRST_STEPS = 4

@@ -9,10 +9,10 @@ from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.queries.review import Review
-from archlint.report.closing import severity_count
 from archlint.report.findings.excerpt import Sources, extend_to_value
 from archlint.report.findings.fix_choices import choices_of, shared_advice
 from archlint.report.findings.notes import grounds
+from archlint.report.footer import severity_count
 from archlint.report.html.markup import Html, join_html, tag
 from archlint.report.html.words import breakable, icon, section, sentence, with_code
 

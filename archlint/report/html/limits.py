@@ -5,10 +5,10 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from archlint.queries.bottlenecks import CapacityLimit
 from archlint.queries.headroom import MAX_MULTIPLE, Filling
 from archlint.queries.review import Review
-from archlint.queries.walls import CapacityLimit
-from archlint.report.answers.headroom_text import (
+from archlint.report.analysis.headroom_text import (
     MESSAGES_CAN_WAIT,
     forecast_text,
     full_at_text,
@@ -19,7 +19,7 @@ from archlint.report.answers.headroom_text import (
     wall_notes,
     when_passed,
 )
-from archlint.report.answers.words import rough_share
+from archlint.report.analysis.words import rough_share
 from archlint.report.html.markup import Html, tag
 from archlint.report.html.words import section, table, with_code
 

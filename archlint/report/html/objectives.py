@@ -8,9 +8,9 @@ from archlint.phrases import counted, listed, listed_names
 from archlint.queries.headroom import MAX_MULTIPLE, Headroom
 from archlint.queries.review import Review
 from archlint.queries.slo import Promised
-from archlint.report.answers.availability import nines
-from archlint.report.answers.headroom_text import full_at_text
-from archlint.report.answers.slo_results import (
+from archlint.report.analysis.availability import nines
+from archlint.report.analysis.headroom_text import full_at_text
+from archlint.report.analysis.slo_results import (
     MISSED,
     NO_FLOWS,
     NO_SLO,

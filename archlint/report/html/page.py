@@ -7,6 +7,7 @@ from hashlib import sha256
 from importlib.resources import files
 
 from archlint.queries.review import Review
+from archlint.report.diagram.shapes import RULES
 from archlint.report.html.budgets import budgets
 from archlint.report.html.costs import cost_section
 from archlint.report.html.failures import failures
@@ -17,7 +18,6 @@ from archlint.report.html.markup import Html, tag
 from archlint.report.html.summary import summary
 from archlint.report.html.teams import teams
 from archlint.report.html.words import format_date
-from archlint.report.picture.shapes import RULES
 from archlint.version import VERSION
 
 MENU = {

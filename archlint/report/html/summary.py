@@ -12,14 +12,14 @@ from archlint.phrases import counted, listed_names
 from archlint.plugin import ERROR, INFO, show
 from archlint.queries.ranking import RankedSet
 from archlint.queries.review import Review
-from archlint.report.answers.cost_text import total_text
-from archlint.report.answers.headroom_text import MESSAGES_CAN_WAIT, usage_text, verdict_sentences
-from archlint.report.answers.impact_effects import effect
-from archlint.report.answers.impact_effects import verdict as verdict_on_loss
-from archlint.report.answers.ranking_text import budget_text, yearly_downtime_text
+from archlint.report.analysis.cost_text import total_text
+from archlint.report.analysis.headroom_text import MESSAGES_CAN_WAIT, usage_text, verdict_sentences
+from archlint.report.analysis.impact_effects import effect
+from archlint.report.analysis.impact_effects import verdict as verdict_on_loss
+from archlint.report.analysis.ranking_text import budget_text, yearly_downtime_text
 from archlint.report.findings.not_checked import not_checked_line
 from archlint.report.findings.ranking import worst_of_each_check
-from archlint.report.findings.verdict import verdict
+from archlint.report.findings.text_header_footer import verdict_line
 from archlint.report.html.findings import anchor, title_of
 from archlint.report.html.markup import Html, tag
 from archlint.report.html.objectives import objectives_sentence, objectives_table
@@ -110,7 +110,9 @@ def _gate_lines(review: Review, fail_on: str) -> Iterator[Html]:
     """Yield the verdict of `archlint check`, and what it could not check."""
     report = review.report
     has_failed = exit_codes.exit_code(report, fail_on) != exit_codes.CLEAN
-    yield tag("p", with_code(f"`archlint check` — {verdict(report, fail_on)}"), class_="bad" if has_failed else None)
+    yield tag(
+        "p", with_code(f"`archlint check` — {verdict_line(report, fail_on)}"), class_="bad" if has_failed else None
+    )
     if text := not_checked_line(report):
         yield tag("p", with_code(text))
 

@@ -9,7 +9,7 @@ from archlint.engine.reporting.causes import distinct_findings
 from archlint.phrases import listed
 from archlint.plugin import ERROR, WARNING, Severity
 from archlint.queries.review import Review
-from archlint.report.answers.ranking_text import downtime_text, sla_text
+from archlint.report.analysis.ranking_text import downtime_text, sla_text
 from archlint.report.html.markup import Html, tag
 from archlint.report.html.words import section, table
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from archlint.phrases import listed_fields
 from archlint.queries.obligations.guarantees import STATES, GuaranteeRow, HopRow
-from archlint.report.answers.words import wrapped
+from archlint.report.analysis.words import wrapped
 from archlint.report.style import paint, visible
 
 COLORS = {"broken": "error", "not known": "warning", "holds": "help"}

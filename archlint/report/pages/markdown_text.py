@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Sequence
 
 from archlint.queries.monitoring.promql import in_lines
-from archlint.report.answers.words import WIDTH
+from archlint.report.analysis.words import WIDTH
 from archlint.report.style import visible
 
 STEP_INDENT = "   "

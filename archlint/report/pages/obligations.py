@@ -12,7 +12,7 @@ from archlint.phrases import counted, listed
 from archlint.queries.obligations.answer import Row, count_states, group_by_experiment
 from archlint.queries.obligations.guarantees import GuaranteeRow
 from archlint.queries.obligations.model import State
-from archlint.report.answers.words import wrapped
+from archlint.report.analysis.words import wrapped
 from archlint.report.pages.guarantees import as_data, summary
 from archlint.report.style import paint, visible
 from archlint.version import VERSION

@@ -8,7 +8,7 @@ from textwrap import TextWrapper
 from typing import TYPE_CHECKING
 
 from archlint.report import RenderOptions
-from archlint.report.answers.table import Column, table
+from archlint.report.analysis.table import Column, table
 from archlint.report.style import wrapped
 
 if TYPE_CHECKING:

@@ -17,7 +17,7 @@ from archlint.phrases import listed
 from archlint.queries.monitoring.rules import RuleGroup
 from archlint.queries.recovery.step import Step
 from archlint.queries.runbook.model import Line, RunbookPage
-from archlint.report.answers.prometheus import as_rules
+from archlint.report.analysis.prometheus import as_rules
 from archlint.report.pages.markdown_text import bullets, escaped, escaped_with_fields, section, titled_list
 from archlint.report.pages.runbook_page import (
     affected_lines,

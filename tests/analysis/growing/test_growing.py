@@ -22,7 +22,7 @@ from archlint.engine.trials import analyses_with_multiplier
 from archlint.manifest.load_multiplier import LoadMultiplier
 from archlint.manifest.text.reader import read
 from archlint.manifest.validation import validate
-from archlint.queries.walls import RESOURCES
+from archlint.queries.bottlenecks import RESOURCES
 from archlint.records import replace
 from benchmarks.busy_manifests import busy
 

@@ -23,8 +23,8 @@ READERS = {
     "archlint/system/implied_calls.py": "copies them to the calls that a manifest implies",
     "archlint/system/spellings.py": "copies them to the publish that a call spells",
     "archlint/analysis/load/pace.py": "a publish that names its work needs no `share`, whatever the names are",
-    "archlint/measuring/calls.py": "chooses the series to measure by the names as they are written",
-    "archlint/measuring/routes.py": "chooses the series to measure by the names as they are written",
+    "archlint/prometheus/calls.py": "chooses the series to measure by the names as they are written",
+    "archlint/prometheus/routes.py": "chooses the series to measure by the names as they are written",
     "archlint/compat/sends.py": "keeps released members",
 }
 """The only modules that read the fields behind `in`. All others ask `requests.units`. This list may only shrink."""

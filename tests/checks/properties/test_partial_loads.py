@@ -9,7 +9,7 @@ from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.plugin import ERROR, WARNING
 from archlint.queries.headroom import headroom
-from archlint.report.answers.headroom_text import headroom_text
+from archlint.report.analysis.headroom_text import headroom_text
 from archlint.testing import TODAY, lint, whole
 from tests.support.questions import first_questions
 

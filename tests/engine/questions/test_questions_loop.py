@@ -13,7 +13,7 @@ from archlint.manifest.text.reader import read
 from archlint.manifest.text.writing import flow
 from archlint.plugin import INFO
 from archlint.report import RenderOptions, render
-from archlint.report.findings.progress import CLOSING_LINE, ONLY_FINDINGS_LEFT
+from archlint.report.findings.question_progress import CLOSING_LINE, ONLY_FINDINGS_LEFT
 from archlint.testing import lint
 from tests.support.questions import quoted_values
 

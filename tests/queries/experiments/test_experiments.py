@@ -276,7 +276,7 @@ def test_a_run_without_all_steps_proves_nothing(obligations):
 
 
 def test_an_experiment_of_the_last_release_can_only_fail(obligations):
-    old = Path(__file__).parents[2] / "cli" / "guard" / "written_by_0.1" / "proofs" / "failover-db.json"
+    old = Path(__file__).parents[2] / "cli" / "overwrite_guard" / "written_by_0.1" / "proofs" / "failover-db.json"
     Path("p/old.json").write_text(old.read_text())
     assert "came from an older archlint" in obligations("--record", journal("old"))[1]
     assert "failed: 2026-11-14" in obligations("--record", journal("old", ABORTED))[1]

@@ -11,9 +11,9 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.metrics.figures import figure_rules
 from archlint.knowledge.metrics.mapping import built_in_mapping
 from archlint.manifest.loading import load
-from archlint.measuring.exporters import database_of, longest_wait
-from archlint.measuring.history import Backlog
-from archlint.measuring.routes import route_matcher
+from archlint.prometheus.exporters import database_of, longest_wait
+from archlint.prometheus.history import Backlog
+from archlint.prometheus.routes import route_matcher
 from archlint.queries.monitoring.promql import first_selector, increase_over, rate_over
 from archlint.queries.monitoring.series import Series
 from archlint.system.workspace import link

@@ -12,7 +12,7 @@ import pytest
 import yaml
 from click.testing import CliRunner
 
-from archlint.cli.answers.obligations import command
+from archlint.cli.analysis.obligations import command
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.knowledge.catalogue import Catalogue

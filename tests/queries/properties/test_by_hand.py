@@ -16,7 +16,7 @@ from archlint.queries.graph import Line, graph
 from archlint.queries.headroom import headroom
 from archlint.queries.impact import impact, ranking
 from archlint.queries.slo import objectives
-from archlint.report.answers.impact_effects import effect
+from archlint.report.analysis.impact_effects import effect
 
 ONE = "flows: {f: {entry: web, peak: 100/s, slo: {availability: 99.9%, latency_p99: 300ms, window: 30d}}}"
 TWO = "flows: {buy: {entry: web, peak: 100/s}, look: {entry: web, peak: 100/s}}"

@@ -25,8 +25,8 @@ from archlint.queries.ranking import ranking
 from archlint.queries.runbook.impact import impact as runbook_lines
 from archlint.queries.runbook.impact import impact_of_losing
 from archlint.queries.slo import objectives
-from archlint.report.answers.headroom_text import headroom_text
-from archlint.report.answers.ranking_text import ranking_text
+from archlint.report.analysis.headroom_text import headroom_text
+from archlint.report.analysis.ranking_text import ranking_text
 from archlint.testing import TODAY, lint, whole
 from archlint.time_units import YEAR
 

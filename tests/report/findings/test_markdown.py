@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 from markdown_it import MarkdownIt
 
-from archlint.cli.guard.old_reports import is_report
+from archlint.cli.overwrite_guard.old_reports import is_report
 from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.engine.findings.results import (
     Fault,

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from archlint.cli.guard.old_reports import is_report
 from archlint.cli.main import main
+from archlint.cli.overwrite_guard.old_reports import is_report
 from archlint.report.comment_heading import QUIET_HEADINGS
 
 pytestmark = pytest.mark.tier("ci")

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from archlint.cli.guard.old_reports import is_report
 from archlint.cli.main import main
+from archlint.cli.overwrite_guard.old_reports import is_report
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.results import Fault, Question, Since
 from archlint.engine.reporting.causes import distinct_findings

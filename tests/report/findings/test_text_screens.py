@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from archlint.cli.guard.old_reports import is_report
 from archlint.cli.main import main
+from archlint.cli.overwrite_guard.old_reports import is_report
 from archlint.engine.exit_codes import fails_run
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.manifest.routes import parse_route, resolve

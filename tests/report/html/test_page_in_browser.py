@@ -14,8 +14,8 @@ import pytest
 
 from archlint.cli.main import main
 from archlint.queries.review import Review
+from archlint.report.diagram.svg import svg
 from archlint.report.html.page import page
-from archlint.report.picture.svg import svg
 
 playwright = pytest.importorskip("playwright.sync_api")
 CHROMIUM = shutil.which("chromium") or shutil.which("google-chrome")

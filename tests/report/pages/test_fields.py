@@ -15,7 +15,7 @@ from archlint.report.pages.field_order import USUAL, group_fields
 from archlint.report.pages.field_page import explanation_of_field
 from archlint.report.pages.field_search import field_at, fields_named, no_such_field
 from archlint.report.pages.fields import manifest_fields, parts_of
-from archlint.report.pages.trade_word_page import explanation_of_trade_word, field_of_trade_word
+from archlint.report.pages.synonym_page import explanation_of_trade_word, field_of_trade_word
 from archlint.testing import lint, whole
 
 ROOT = Path(__file__).resolve().parents[3]

@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from archlint.cli.main import main
-from archlint.measuring.figures import may_be_chance
+from archlint.prometheus.figures import may_be_chance
 
 SHOP = """
 archlint: 1

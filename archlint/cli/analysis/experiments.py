@@ -1,0 +1,125 @@
+"""Experiments of `archlint obligations`: written to a folder, and their results recorded in manifests."""
+
+from __future__ import annotations
+
+import os
+from codecs import BOM_UTF8
+from collections.abc import Callable
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from archlint.cli.output import refuse_read_only, show_notes, to_file, to_stderr
+from archlint.cli.queries import manifests_of, open_workspace, request_of
+from archlint.files.boundary import refuse_link_out, root_of, why_outside
+from archlint.files.errors import UsageError
+from archlint.phrases import counted
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.loading import LoadedWorkspace
+    from archlint.engine.request import Request
+    from archlint.queries.experiments.results import Result, Run
+    from archlint.queries.obligations.answer import Row
+
+
+def write(path: str, answer: list[Row], workspace: LoadedWorkspace, force: bool) -> str:
+    """Write the experiments to a folder, and return the line for the user. Edited experiments are not replaced."""
+    from archlint.cli.overwrite_guard.own_files import Folder
+    from archlint.queries.experiments.folder import files
+
+    folder = Folder(path, "obligations", manifests_of(workspace), force)
+    texts = files(answer, workspace.analyses)
+    # Experiments are made to be adapted by hand.
+    edited = folder.write(texts, keep=texts)
+    if edited:
+        shown_names = ", ".join(edited[:3]) + (" ..." if len(edited) > 3 else "")
+        why = "that may have manual edits and may be out of date"
+        show_notes([f"kept {counted(len(edited), 'file')} {why}: {shown_names}; use --force to overwrite"])
+    return f"wrote {len(texts) - len(edited)} files to {path}; start with {folder.index}\n"
+
+
+def record(files: tuple[str, ...], is_applied: bool, context: click.Context, say: Callable[[str], None]) -> None:
+    """Read the results of experiments, show how each manifest would change, and write it if `is_applied`."""
+    from archlint.files.discovery import read_source
+    from archlint.manifest.text.decoding import encoding_of
+    from archlint.queries.experiments.load_results import results_of_summary
+    from archlint.queries.experiments.results import Run, results_of_journal
+
+    request = request_of(context)
+    if request.stand_in is not None:
+        raise UsageError("--record edits a manifest and can't be used with --from")
+    results_by_manifest: dict[str, list[Result]] = {}
+    for name in files:
+        refuse_link_out(name)
+        content = read_source(Path(name)).content
+        run = Run(content.decode(encoding_of(content), "replace"), name)
+        manifest = _manifest_of(run, request, context)
+        claims = _claims_of(manifest, request, context)
+        results = (results_of_journal if run.is_journal else results_of_summary)(run, claims, request.today)
+        results_by_manifest.setdefault(manifest, []).extend(results)
+    for manifest, results in results_by_manifest.items():
+        _record_in_manifest(manifest, results, is_applied, say)
+
+
+def _record_in_manifest(file: str, results: list[Result], is_applied: bool, say: Callable[[str], None]) -> None:
+    """Show the diff that records these results in one manifest, and write it if `is_applied`."""
+    from difflib import unified_diff
+
+    from archlint.editing.recording import recorded
+    from archlint.files.discovery import read_source
+    from archlint.manifest.loading import load
+    from archlint.manifest.text.credentials import without_credentials
+    from archlint.manifest.text.decoding import encoding_of
+
+    refuse_link_out(file)
+    source = read_source(Path(file))
+    text, unrecorded = recorded(load(source.content, source.name).document, results)
+    old_text = source.content.decode(encoding_of(source.content), "replace")
+    say("".join(map(without_credentials, unified_diff(old_text.splitlines(True), text.splitlines(True), file, file))))
+    for result in unrecorded:
+        outcome, route = "passed" if result.works else "failed", result.path.rpartition(".")[0]
+        to_stderr(f"`{route}` {outcome} on {result.date}, but the manifest has no matching entry; add it by hand")
+    if is_applied and text != old_text:
+        refuse_read_only(file)
+        to_file(file, text, mark=source.content.startswith(BOM_UTF8))
+    elif text != old_text:
+        to_stderr(f"dry run; use --apply to update {file}")
+
+
+def _manifest_of(run: Run, request: Request, context: click.Context) -> str:
+    """Return the path of the manifest that a test run belongs to."""
+    if run.manifest is None:
+        manifests = manifests_of(open_workspace(context, request))
+        if len(manifests) != 1:
+            raise UsageError("the summary doesn't say which system was tested; pass that system's manifest")
+        return manifests[0]
+    # The experiments may have been written in another folder, or on another machine.
+    same_name = [path for path in request.paths if Path(path).name == Path(run.manifest).name]
+    if len(same_name) == 1:
+        return same_name[0]
+    _refuse_outside(run.manifest, run.name)
+    return run.manifest
+
+
+def _claims_of(manifest: str, request: Request, context: click.Context) -> list[Row]:
+    """Return the claims of one manifest, as `--write` computes them."""
+    from archlint.engine.loading import load_workspace
+    from archlint.queries.obligations.answer import rows
+    from archlint.queries.obligations.claims import all_claims
+
+    # Flows in the other manifests of the run may set the limits of these claims.
+    workspace = load_workspace(replace(request, paths=(*(request.paths or (os.curdir,)), manifest)))
+    if workspace.mistakes.findings:  # perhaps of another manifest
+        workspace = open_workspace(context, replace(request, paths=(manifest,), workspace=False))
+    claims = rows(all_claims(workspace.analyses), request.today)
+    return [row for row in claims if os.path.realpath(row.file) == os.path.realpath(manifest)]
+
+
+def _refuse_outside(manifest: str, name: str) -> None:
+    """Raise UsageError if a results file names a manifest outside of the repository."""
+    # Results may come with a stranger's repository, and name any file.
+    reason = why_outside(manifest, root_of(os.curdir))
+    if reason is not None:
+        raise UsageError(f"{name} refers to `{manifest}`, which {reason}; record it in that manifest's repository")

@@ -1,0 +1,98 @@
+"""`archlint headroom`."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+
+import click
+
+from archlint.cli.parameters import format_option
+from archlint.cli.progress import progress
+from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options, request_of
+from archlint.cli.reports import ReportingCommand, put_answer
+from archlint.engine.configuration.keys import FAIL_LEVELS
+from archlint.records import replace
+
+_MAX_FACTOR = 1000.0
+
+
+def _parse_factor(text: str) -> float:
+    """Return the number of a multiple such as `10x`, which must be above 1 and at most 1000."""
+    try:
+        value = float(text.removesuffix("x"))
+    except ValueError:
+        value = 0.0
+    if not 1 < value <= _MAX_FACTOR:
+        raise click.BadParameter(f"expected a multiplier above 1, such as 10x, got `{text}`")
+    return value
+
+
+def _parse_fail_on(text: str) -> str | float:
+    """Return the value of `--fail-on`: a severity, or a multiple of the load as a number."""
+    if text in FAIL_LEVELS:
+        return text
+    if not text[:1].isdigit():
+        raise click.BadParameter(f"expected {', '.join(FAIL_LEVELS)} or a multiplier such as 2x, got `{text}`")
+    return 1.0 if text in ("1", "1x") else _parse_factor(text)
+
+
+@click.command("headroom", cls=ReportingCommand)
+@click.option(
+    "--to",
+    type=_parse_factor,
+    default="10x",
+    show_default=True,
+    metavar="FACTOR",
+    help="Look for limits up to this multiple of peak load.",
+)
+@click.option("--after", type=click.Choice(("zone-loss",)), help="Show the headroom after this failure.")
+@click.option("--exact", is_flag=True, hidden=True)  # a released option; every wall is exact
+@format_option("text", "json")
+@gate_options(
+    "error: a limit is exceeded today; warning: peak load is over 70% of a limit; info: any limit is found; "
+    "a multiple such as 2x: the headroom is below it.",
+    _parse_fail_on,
+    "LEVEL",
+)
+@query_options
+@click.pass_context
+def command(context: click.Context, /, to: float, after: str | None, format: str, **_: Any) -> int:
+    """Find the first bottlenecks as load grows.
+
+    For each resource, shows the maximum load as a multiple of today's peak, the month in which `system.growth`
+    reaches it, and the setting to change.
+    """
+    request = request_of(context)
+    workspace = open_workspace(context, request)
+    from archlint.queries.headroom import headroom, with_tried_values
+    from archlint.queries.severities import headroom_severity
+    from archlint.queries.trials import OverrideTrials
+    from archlint.report.analysis.headroom_text import headroom_text
+
+    fail_on = context.params["fail_on"]
+    needed_factor, level = (fail_on, "error") if isinstance(fail_on, float) else (1.0, fail_on)
+    show_all = context.get_parameter_source("to") is click.core.ParameterSource.COMMANDLINE
+    with progress("computing"):
+        walls = headroom(workspace.analyses, request, max(to, needed_factor), after)
+        if (
+            walls.loaded
+            and walls.is_complete
+            and not walls.walls
+            and format == "text"
+            and not show_all
+            and fail_on is None
+        ):
+            wider_search = headroom(workspace.analyses, request, _MAX_FACTOR, after)  # people ask for the first limit
+            walls = (
+                replace(wider_search, walls=wider_search.walls[:1])
+                if wider_search.faults or (wider_search.walls and wider_search.is_complete)
+                else replace(walls, open=wider_search.open)
+            )
+        answer = replace(
+            with_tried_values(walls, OverrideTrials(request, workspace.analyses)), assumptions=workspace.assumptions
+        )
+    put_answer(context, "headroom", answer, partial(headroom_text, every=show_all))
+    return answer_exit_code(
+        context, workspace.mistakes, headroom_severity(answer, needed_factor), level, faults=answer.faults
+    )

@@ -1,0 +1,171 @@
+"""`archlint impact`."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from archlint.cli.parameters import format_option
+from archlint.cli.progress import progress
+from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options, request_of
+from archlint.cli.reports import ReportingCommand, put, put_answer
+from archlint.files.errors import UsageError
+from archlint.phrases import counted
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.analysis.analyses import Analyses
+    from archlint.analysis.availability.domains import Domain
+    from archlint.analysis.cascades.loss import Loss
+    from archlint.system.elements import Component
+
+
+def _join_with_commas(context: click.Context, option: click.Parameter, values: tuple[str, ...]) -> str | None:
+    """Return the values of a repeated option as one comma-separated text; None if there are none."""
+    return ",".join(values) or None
+
+
+@click.command("impact", cls=ReportingCommand)
+@click.option(
+    "--of", metavar="NAME", help="Simulate a component's failure, or list the failures that take down a flow."
+)
+@click.option(
+    "--down",
+    multiple=True,
+    callback=_join_with_commas,
+    metavar="NAMES",
+    help="Simulate components, zones or hosts failing together, such as `a,b`. Use `web:1` for one instance.",
+)
+@click.option(
+    "--slow",
+    multiple=True,
+    callback=_join_with_commas,
+    metavar="NAMES",
+    help="Simulate components that hang and tie up their callers' workers. Use `web:1` for one instance.",
+)
+@click.option("--zone", multiple=True, callback=_join_with_commas, metavar="NAME", help="Simulate a zone outage.")
+@click.option("--region", multiple=True, callback=_join_with_commas, metavar="NAME", help="Simulate a region outage.")
+@format_option("text", "json", "svg")
+@gate_options("error: requests fail; warning: users may notice; info: any flow is affected.")
+@query_options
+@click.pass_context
+def command(
+    context: click.Context,
+    /,
+    of: str | None,
+    down: str | None,
+    slow: str | None,
+    zone: str | None,
+    region: str | None,
+    format: str,
+    output: str | None,
+    **_: Any,
+) -> int:
+    """Show the blast radius of a failure: affected flows, cascading failures, who to call and what to do first.
+
+    Without options, ranks the single and double failures that take down a flow by how much of the error budget they
+    are expected to use.
+    """
+    if sum(option is not None for option in (of, down, slow, zone, region)) > 1:
+        raise UsageError(
+            "use only one of --of, --down, --slow, --zone and --region; for several failures, use --down a,b"
+        )
+    request = request_of(context)
+    workspace = open_workspace(context, request)
+    from archlint.queries.impact import impact_and_states
+    from archlint.queries.ranking import ranking
+    from archlint.queries.severities import impact_severity, ranking_severity
+    from archlint.queries.trials import OverrideTrials
+    from archlint.report.analysis.impact_text import impact_text
+    from archlint.report.analysis.ranking_text import ranking_text
+
+    analyses = workspace.analyses
+    failed_names = of or down or slow or zone or region
+    flow = None if of is None else _find_flow(analyses, of)
+    if format == "svg" and (failed_names is None or flow is not None):
+        raise UsageError("--format svg shows a single failure; choose one with --down, --slow, --zone or --region")
+    if failed_names is None or flow is not None:
+        with progress("computing"):
+            ranked = replace(ranking(analyses, flow), assumptions=workspace.assumptions)
+        put_answer(context, "ranking", ranked, ranking_text)
+        return answer_exit_code(context, workspace.mistakes, ranking_severity(ranked))
+    kind = "zone" if zone else "region" if region else None
+    loss = _loss_of_names(analyses, [name.strip() for name in failed_names.split(",")], kind, slow=slow is not None)
+    with progress("computing"):
+        answer, states = impact_and_states(analyses, loss, OverrideTrials(request, analyses))
+    answer = replace(answer, assumptions=workspace.assumptions)
+    if format == "svg":
+        from archlint.queries.graph import graph, with_states
+        from archlint.report.analysis.impact_effects import heading
+        from archlint.report.diagram.svg import svg
+
+        diagram = with_states(graph(analyses), states)
+        put(svg(diagram, heading(answer)), output)
+    else:
+        put_answer(context, "impact", answer, impact_text)
+    return answer_exit_code(context, workspace.mistakes, impact_severity(answer))
+
+
+def _find_flow(analyses: Analyses, name: str) -> Any:
+    """Return the flow of this name; None if there is none, or if a component has the name."""
+    system_name, _, flow_name = name.rpartition("/")
+    for candidate in analyses.systems.values():
+        if name in candidate.components or (system_name and system_name != candidate.name):
+            continue
+        match = candidate.flows.get(flow_name)
+        if match is not None and match.entry is not None:
+            return match
+    return None
+
+
+def _loss_of_names(analyses: Analyses, names: list[str], kind: str | None, *, slow: bool) -> Loss:
+    """Return the failure of the named components, instances and domains. Raises UsageError for an unknown name."""
+    from archlint.analysis.cascades.loss import Loss
+
+    losses = analyses.single_failures.losses
+    by_name: dict[str, Component | Domain] = {}
+    for component in losses.components:
+        for domain in losses.shares(component):
+            if kind in (None, domain.kind):
+                by_name.setdefault(domain.name, domain)
+    if kind is None:
+        for component in losses.components:
+            by_name[component.name] = component
+            by_name[component.label] = component
+    components, domains, instances = list[Any](), list[Any](), dict[Any, int]()
+    for text in names:
+        name, colon, count = (text, "", "") if text in by_name or kind else text.partition(":")
+        element = by_name.get(name)
+        if element is None:
+            from difflib import get_close_matches
+
+            similar = get_close_matches(name, by_name, n=1)
+            noun = kind or "component, zone or failure domain"
+            raise UsageError(f"unknown {noun} '{name}'" + (f"; did you mean `{similar[0]}`?" if similar else ""))
+        if colon and not _is_all_instances(analyses, element, text, count):
+            instances[element] = int(count)
+        else:
+            (components if element in losses.components else domains).append(element)
+    partial_losses = tuple(pair for pair in instances.items() if pair[0] not in components)
+    return Loss(tuple(components), frozenset(domains), slow, partial_losses)
+
+
+def _is_all_instances(analyses: Analyses, element: Component | Domain, text: str, count: str) -> bool:
+    """Return whether `web:3` names all instances. Raises UsageError unless the component has that many."""
+    from archlint.analysis.load.instances import instances_field
+    from archlint.analysis.timing.proxies import standbys
+    from archlint.analysis.values import Known
+    from archlint.system.elements import Component
+
+    if not isinstance(element, Component) or not hasattr(element.spec, instances_field(element)):
+        raise UsageError(f"`{text}`: an instance count requires a component with `replicas` or `nodes`")
+    if not count.isdecimal() or len(count) > 9 or not int(count):
+        raise UsageError(f"`{text}`: expected the number of failed instances, such as {element.name}:1")
+    peak_instances = analyses.capacity.most_at_peak(element)
+    if not isinstance(peak_instances, Known):
+        raise UsageError(f"`{text}`: set `{instances_field(element)}` on '{element.label}' first")
+    running = peak_instances.value + standbys(element)
+    if int(count) > running:
+        raise UsageError(f"`{text}`: '{element.label}' runs only {counted(running, 'instance')} at peak")
+    return int(count) == running

@@ -1,0 +1,181 @@
+"""Files that archlint makes for people to keep: a runbook, experiments, a designed or a drafted manifest."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from enum import Enum
+
+from archlint.cli.output import is_stream, show_notes, to_files
+from archlint.cli.overwrite_guard.marks import checksum, is_of_old_version, mark_of, marked
+from archlint.files.boundary import refuse_link_out, root_of
+from archlint.files.discovery import READ_AT_MOST
+from archlint.files.errors import UsageError
+from archlint.files.paths import relative_path
+from archlint.manifest.text.decoding import encoding_of
+
+INDEX = "README.md"
+MAX_LISTED_FILES = 3
+_INDEXED_ENDINGS = (".md", ".json", ".js")
+"""Endings of the files that an index lists."""
+
+
+class Author(Enum):
+    """Who wrote the file at a path. The value describes the file, for the message that it is not replaced."""
+
+    NOBODY = "is empty"
+    ARCHLINT = "is unchanged since archlint wrote it"
+    OLD_VERSION = "was written by an older archlint"
+    EDITOR = "was edited after archlint wrote it"
+    OTHER = "may have been written by hand"
+
+    @property
+    def is_user(self) -> bool:
+        """Return whether a person wrote or edited the file."""
+        return self in (Author.EDITOR, Author.OTHER)
+
+
+def write_manifest(path: str, text: str, command: str, inputs: Iterable[str], force: bool) -> None:
+    """Write a manifest with archlint's mark.
+
+    Raises UsageError for a file that a user wrote or edited, unless `force`, and always for one of `inputs`.
+    """
+    _refuse_inputs([path], inputs)
+    if not force:
+        _refuse_user_files({path: author_of(path, command, text)})
+    to_files({path: marked(text, command)})
+
+
+class Folder:
+    """A folder in which `command` writes files and their index. With `force` it replaces any other file."""
+
+    def __init__(self, path: str, command: str, manifests: Sequence[str], force: bool) -> None:
+        refuse_link_out(path)
+        if os.path.lexists(path) and not os.path.isdir(path):
+            raise UsageError(f"cannot write to {path}: not a folder")
+        self.path, self.command, self.force = path, command, force
+        self.index = os.path.join(path, INDEX)
+        self._inputs = manifests
+        self._root = root_of(os.curdir)
+        self._manifests = sorted(relative_path(os.path.realpath(name), self._root) for name in manifests)
+
+    def write(self, texts: Mapping[str, str], keep: Iterable[str] = ()) -> list[str]:
+        """Write all files, by name, or none: raises UsageError if one would replace the work of a user.
+
+        Files named in `keep` stay in that case, and are returned. A new index removes the files that only the old
+        one listed.
+        """
+        authors = {name: author_of(self._path(name), self.command, text) for name, text in texts.items()}
+        user_files = [] if self.force else [name for name in keep if authors[name].is_user]
+        written = {self._path(name): name for name in texts if name not in user_files}
+        _refuse_inputs(written, self._inputs)
+        old_index_files = self.named_in(INDEX)
+        if not self.force:
+            _refuse_user_files({path: authors[name] for path, name in written.items()})
+            if INDEX in texts:
+                self._refuse_other_manifests()
+        to_files({path: self._with_mark(name, texts[name]) for path, name in written.items()})
+        if INDEX in texts:
+            show_notes(self._remove_outdated(texts, old_index_files))
+        return user_files
+
+    def named_in(self, name: str) -> set[str]:
+        """Return the names of the files that one file of the folder mentions."""
+        return {
+            word for word in re.findall(r"[\w.-]+", _read_text(self._path(name))) if word.endswith(_INDEXED_ENDINGS)
+        }
+
+    def _older_files(self, names: Iterable[str]) -> dict[str, Author]:
+        """Return the author of each file that the command once wrote here, except `names`."""
+        try:
+            other_names = sorted(set(os.listdir(self.path)) - set(names))
+        except OSError:
+            return {}
+        authors = {}
+        for name in other_names:
+            path = self._path(name)
+            if name.endswith(_INDEXED_ENDINGS) and os.path.isfile(path) and not os.path.islink(path):
+                authors[name] = author_of(path, self.command)
+        return {name: author for name, author in authors.items() if author not in (Author.NOBODY, Author.OTHER)}
+
+    def _path(self, name: str) -> str:
+        """Return the path of a file in the folder."""
+        return os.path.join(self.path, name)
+
+    def _with_mark(self, name: str, text: str) -> str:
+        """Return a file's text with archlint's mark. The mark of the index also names the manifests."""
+        sources = [path.replace(os.sep, "/") for path in self._manifests] if name == INDEX else []
+        return marked(text, self.command, name, sources)
+
+    def _refuse_other_manifests(self) -> None:
+        """Raise UsageError if the folder's index was written from a manifest that this run does not read."""
+        mark = mark_of(_read_text(self.index))
+        for name in () if mark is None else mark.manifests:
+            if os.path.normpath(name) not in self._manifests and os.path.isfile(os.path.join(self._root, name)):
+                raise UsageError(
+                    f"nothing was written: {self.path} has files generated from {name}, which isn't part of this run. "
+                    "Pass that manifest too, choose another folder, or overwrite them with --force"
+                )
+
+    def _remove_outdated(self, names: Iterable[str], old_index_files: set[str]) -> Iterator[str]:
+        """Remove outdated files that are known to be unedited, and yield a note on each outdated file."""
+        for name, author in self._older_files(names).items():
+            path = self._path(name)
+            if author is Author.ARCHLINT and name in old_index_files:  # a copy that somebody made was never listed
+                with suppress(OSError):
+                    os.unlink(path)
+                    yield f"removed {path}, which no longer matches anything in the manifests"
+                    continue
+            yield f"{path} is out of date and no longer in the index; delete it unless you need it"
+
+
+def author_of(path: str, command: str, new_text: str | None = None) -> Author:
+    """Return who wrote the file: archlint, an old version of it, or a person.
+
+    A file without a mark counts as unedited if it equals `new_text`.
+    """
+    text = _read_text(path)
+    if not text.strip():
+        return Author.NOBODY
+    mark = mark_of(text)
+    if new_text is not None and checksum(text) == checksum(new_text):
+        return Author.ARCHLINT
+    if mark is None:
+        return Author.OLD_VERSION if is_of_old_version(text, command) else Author.OTHER
+    if mark.command != command:
+        return Author.OTHER
+    return Author.ARCHLINT if mark.is_intact else Author.EDITOR
+
+
+def _read_text(path: str) -> str:
+    """Return a file's text; empty if there is no file. A file that is not read in full will count as a user's."""
+    refuse_link_out(path)
+    if is_stream(path) or not os.path.isfile(path):
+        return ""
+    try:
+        with open(path, "rb") as stream:
+            content = stream.read(4 * READ_AT_MOST)
+    except OSError as error:
+        return str(error)
+    return content.decode(encoding_of(content), "replace")
+
+
+def _refuse_inputs(paths: Iterable[str], inputs: Iterable[str]) -> None:
+    """Raise UsageError if one of the paths to write is an input of the run."""
+    input_paths = {os.path.realpath(path) for path in inputs}
+    for path in paths:
+        if os.path.realpath(path) in input_paths:
+            raise UsageError(f"cannot write {path}: it is an input to this run; choose another path")
+
+
+def _refuse_user_files(authors: Mapping[str, Author]) -> None:
+    """Raise UsageError if a person wrote or edited any of these files."""
+    refused = [f"{path} {author.value}" for path, author in authors.items() if author.is_user]
+    if refused:
+        more = f", and {len(refused) - MAX_LISTED_FILES} more" if len(refused) > MAX_LISTED_FILES else ""
+        raise UsageError(
+            f"nothing was written: {', '.join(refused[:MAX_LISTED_FILES])}{more}. "
+            f"Choose another path, or overwrite {'it' if len(refused) == 1 else 'them'} with --force"
+        )

@@ -1,0 +1,271 @@
+"""The choices of a design: places, store, cache, broker, and machines or functions. They are few enough to try all."""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections.abc import Iterator
+
+from archlint.design.clouds import CLOUDS, MEMORYDB, RDS_CLUSTER, Broker, Store
+from archlint.design.requirements import Requirements
+from archlint.design.workload import Workload
+from archlint.knowledge.planning.places import region_of, zones_in
+from archlint.phrases import counted
+from archlint.records import dataclass
+
+MAX_FUNCTIONS_RATE = 300.0
+"""Requests a second up to which functions are tried."""
+
+
+@dataclass(frozen=True, slots=True)
+class Layout:
+    """The regions of a design and the names of all their zones. All regions serve, and the first one leads."""
+
+    regions: tuple[str, ...]
+    places: tuple[str, ...]
+
+    @property
+    def zones(self) -> int:
+        """Return the number of zones in each region."""
+        return len(self.places) // len(self.regions)
+
+    @property
+    def is_wide(self) -> bool:
+        """Return whether the layout has several regions."""
+        return len(self.regions) > 1
+
+    @property
+    def groups(self) -> int:
+        """Return the number of equal parts of which one may be lost: regions if there are several, else zones."""
+        # At most three: the users of a lost region go to the two nearest regions, not to all.
+        return min(3, len(self.regions)) if self.is_wide else self.zones
+
+    @property
+    def group(self) -> str:
+        """Return the word for the part that may be lost: `region` or `zone`."""
+        return "region" if self.is_wide else "zone"
+
+    def filled(self, nodes: int) -> list[str]:
+        """Return the zones that get one of so many nodes, or all zones for 0 nodes."""
+        # Copies fill the zones in turn, so the regions take turns too.
+        return sorted(self.places, key=lambda zone: self.zones_of(region_of(zone)).index(zone))[: nodes or None]
+
+    def zones_of(self, region: str) -> list[str]:
+        return [place for place in self.places if region_of(place) == region]
+
+
+READS = {"store": "no cache", "replicas": "read replicas", "cache": "a cache", "both": "a cache and read replicas"}
+
+
+@dataclass(frozen=True, slots=True)
+class KeyHandling:
+    """What a design does about a stated busiest key. The store and the cache `split` it into so many keys.
+
+    With `makes_room`, shards are sized for it, and a topic that it would fill does not place its messages by key.
+    """
+
+    name: str
+    makes_room: bool = False
+    split: int = 1
+
+
+_UNSPLIT = (KeyHandling("nothing special for the busiest key"), KeyHandling("room for the busiest key", True))
+_SPLITS = tuple(KeyHandling("a split of the busiest key", True, parts) for parts in (10, 100, 1000, 10_000))
+
+
+@dataclass(frozen=True, slots=True)
+class Choice:
+    """One design, before it is sized. `reads` is a key of `READS`.
+
+    `homed`: each record has one region that serves it. `edge`: a CDN gets all reads first.
+    `serverless`: functions run the code. `keys` is None if the requirements state no busiest key.
+    """
+
+    layout: Layout
+    store: Store
+    reads: str = "store"
+    broker: Broker | None = None
+    streamed: bool = False
+    homed: bool = False
+    edge: bool = False
+    serverless: bool = False
+    keys: KeyHandling | None = None
+
+    @property
+    def makes_room(self) -> bool:
+        """Return whether the parts are sized for the busiest key."""
+        return self.keys is not None and self.keys.makes_room
+
+    @property
+    def split(self) -> int:
+        """Return the number of keys into which the busiest one is split."""
+        return 1 if self.keys is None else self.keys.split
+
+    @property
+    def cached(self) -> bool:
+        """Return whether a cache answers reads."""
+        return self.reads in ("cache", "both")
+
+    @property
+    def from_replicas(self) -> bool:
+        """Return whether read replicas answer reads."""
+        return self.reads in ("replicas", "both")
+
+    @property
+    def is_strong(self) -> bool:
+        """Return whether every read can see all earlier writes, wherever they were made."""
+        has_one_order = self.store.writes != "anywhere" or (self.store.is_table and not self.layout.is_wide)
+        return has_one_order and self.reads == "store"
+
+    @property
+    def lags(self) -> bool:
+        """Return whether other regions get a write only after it was acknowledged."""
+        return self.layout.is_wide and (self.homed or bool(self.store.promotion) or self.store.writes == "anywhere")
+
+    @property
+    def copies_later(self) -> bool:
+        """Return whether acknowledged writes can be lost with a zone or region."""
+        # Bigtable waits for no other cluster, even within one region.
+        return self.lags or (self.store.sold == "nodes" and self.store.writes == "anywhere" and self.layout.zones > 1)
+
+    @property
+    def store_zones(self) -> int:
+        """Return the number of zones with nodes of a store that has no leader."""
+        layout = self.layout
+        # One zone in each region, if no region may hold a majority.
+        return len(layout.regions if layout.is_wide and self.store.writes == "majority" else layout.places)
+
+    def named(self) -> tuple[tuple[str, str], ...]:
+        """Return each part of the choice as a pair of its kind and its description, such as ("zones", "3 zones")."""
+        return (
+            ("regions", counted(len(self.layout.regions), "region")),
+            ("zones", counted(self.layout.zones, "zone")),
+            ("store", self.store.name),
+            ("cache", READS[self.reads]),
+            ("code", "functions" if self.serverless else "machines"),
+            *((("queue", self.broker.name),) if self.broker else ()),
+            *((("homes", "a home region for each record"),) if self.homed else ()),
+            *((("edge", "a CDN for pages"),) if self.edge else ()),
+            *((("keys", self.keys.name),) if self.keys else ()),
+        )
+
+
+def choices(requirements: Requirements, load: Workload) -> Iterator[Choice]:
+    """Yield every choice that can be built in the required places, whether or not it meets the other requirements."""
+    cloud = CLOUDS[requirements.provider]
+    needs_queue = load.published or (requirements.externals and load.writes)
+    queue_options = [(broker, False) for broker in (cloud.brokers if needs_queue else (None,))]
+    queue_options += [(broker, True) for broker in cloud.brokers if load.may_stream]
+    for layout, store, reads, queue_option in itertools.product(
+        layouts(requirements), requirements.allowed, READS, queue_options
+    ):
+        if reads == "store" or (load.reads and _supports_reads(store, reads)):
+            homes = _flag_options(layout.is_wide and may_have_homes(requirements, load) and store.writes != "majority")
+            needs_edge = (requirements.cacheable and load.edge_hits >= 0.5) or requirements.excess == "wait"
+            edges = (True,) if needs_edge else _flag_options(load.cacheable > 0)
+            functions = _flag_options(
+                is_small_enough_for_functions(load) and not layout.is_wide and reads == "store" and store.managed
+            )
+            yield from (
+                Choice(layout, store, reads, *queue_option, homed, edge, serverless, keys)
+                for homed, edge, serverless, keys in itertools.product(
+                    homes, edges, functions, _key_options(store, load)
+                )
+            )
+
+
+def _key_options(store: Store, load: Workload) -> tuple[KeyHandling | None, ...]:
+    """Return the ways to handle the busiest key in this store, the simplest first."""
+    if not load.hottest:
+        return (None,)
+    # Joins, transactions and strong reads need all records of a key in one place.
+    can_split = store.model == "key-value" and not load.strong
+    return (*_UNSPLIT, *_SPLITS) if can_split else _UNSPLIT
+
+
+def _flag_options(is_open: bool) -> tuple[bool, ...]:
+    """Return the values of a flag to try: both if it is open, else only False."""
+    return (False, True) if is_open else (False,)
+
+
+def may_have_homes(requirements: Requirements, load: Workload) -> bool:
+    """Return whether each record may have one home region that serves it."""
+    # Only the owners know whether users of two regions change the same account or seat.
+    return bool(requirements.regions) and (
+        not load.strong if requirements.home_regions is None else requirements.home_regions
+    )
+
+
+def is_small_enough_for_functions(load: Workload) -> bool:
+    """Return whether the load has no open connections and is low enough for functions, not counting edge hits."""
+    return (
+        load.peak - load.reads * load.cacheable * load.edge_hits
+    ) * load.most <= MAX_FUNCTIONS_RATE and not load.connections
+
+
+def _supports_reads(store: Store, reads: str) -> bool:
+    """Return whether the store can be combined with this way of reading: a cache, read replicas, or both."""
+    return store is not MEMORYDB and store.model != "time-series" if reads == "cache" else store.is_postgresql
+
+
+def layouts(requirements: Requirements) -> Iterator[Layout]:
+    """Yield the layouts to try: the required regions, else one to three, each with one to three allowed zones.
+
+    A constraint only removes layouts, so a design never costs more without it.
+    """
+    required_regions = tuple(dict.fromkeys(map(region_of, requirements.regions)))
+    cloud = CLOUDS[requirements.provider]
+    default_regions = [cloud.regions[:count] for count in (1, 2, 3)]
+    default_regions += cloud.closest if requirements.latency_p99 is not None else ()
+    for regions in [required_regions] if required_regions else default_regions:
+        allowed = [_allowed_zones(region, requirements) for region in regions]
+        for count in range(1, min(3, requirements.zones or 3, *map(len, allowed)) + 1):
+            yield Layout(regions, tuple(zone for zones in allowed for zone in zones[:count]))
+
+
+def _allowed_zones(region: str, requirements: Requirements) -> list[str]:
+    """Return the zones of the region that the requirements name, or else its first three."""
+    return [place for place in requirements.regions if region_of(place) == region != place] or zones_in(region)
+
+
+def why_unfit(choice: Choice, load: Workload) -> str | None:
+    """Return why a choice cannot be built at any cost, or None if it can."""
+    store, regions = choice.store, len(choice.layout.regions)
+    if regions > store.regions and not (choice.homed and store.is_postgresql and store is not RDS_CLUSTER):
+        return f"supports only {counted(store.regions, 'region')}, not {regions}"
+    if store.model == "time-series" and not choice.streamed:
+        return "ingests batches of 1,000 events from a log, not single records"
+    if store is RDS_CLUSTER and choice.layout.zones < 3:
+        return "needs 3 zones for its 3 nodes"
+    if load.searches and choice.layout.zones == 2:
+        return "the search engine loses quorum if 1 of 2 zones fails"
+    if store.writes == "majority" and regions == 2 and not store.managed:
+        return "loses quorum if 1 of 2 regions fails"
+    if store.machines and not store.leader and choice.layout.zones == 2:
+        return "needs 3 zones for its 3 replicas"
+    if choice.broker and choice.broker.is_log and choice.layout.zones == 2:
+        return "Kafka needs 3 zones for its 3 replicas"
+    return _why_provider_cannot(choice, load)
+
+
+def _why_provider_cannot(choice: Choice, load: Workload) -> str | None:
+    """Return why the provider does not sell this choice, or not at this size, or None if it does."""
+    store, broker = choice.store, choice.broker
+    if store.sold == "nodes" and store.writes == "majority" and not choice.layout.is_wide and choice.layout.zones < 3:
+        return "needs 3 zones for its 3 replicas"
+    if store.technology == "cosmos-db" and choice.layout.zones == 2:
+        return "runs in either 1 or 3 zones"
+    if request_units(load.store_writes, load.store_reads, load.record) * load.most > store.units:
+        return f"allows at most {store.units:,.0f} request units per second"
+    if choice.serverless and store.technology in ("rds", "aurora", "memorydb"):
+        return "each Lambda instance opens its own database connections"
+    if choice.serverless and ((broker and broker.is_log) or load.searches):
+        return "archlint doesn't combine functions with a Kafka or search cluster"
+    if choice.serverless and store.is_table and choice.layout.zones < 3:
+        return "functions and tables always run in all zones of a region"
+    return None
+
+
+def request_units(writes: float, reads: float, record: float) -> float:
+    """Return the request units of Cosmos DB for these operations: 1 for a read of 1 kB, about 5 for a write."""
+    return (5 * writes + reads) * math.ceil(record / 1024)

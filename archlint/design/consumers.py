@@ -1,0 +1,37 @@
+"""Computes how many consumers a topic needs. On a log, each handles batches in sequence and needs a partition."""
+
+from __future__ import annotations
+
+from archlint.design.sizing import Size, ceil_to_multiple, count_to_survive_loss
+from archlint.records import dataclass
+
+CATCHING_UP = 1.5
+"""Consumers are this many times faster than messages arrive, so that they catch up after an outage."""
+
+
+@dataclass(frozen=True, slots=True)
+class ConsumerGroup:
+    """The consumers of `topic`. `rate`: the most messages a second. `time`: mean seconds for one message.
+
+    The messages of a `batch` are handled together. `groups` are the zones or regions, of which one may be lost.
+    """
+
+    topic: str
+    machines: Size
+    rate: float
+    time: float
+    batch: int
+    groups: int
+
+    @property
+    def pace(self) -> float:
+        """Return the messages a second that the consumer of one partition handles."""
+        return self.batch / self.time
+
+    @property
+    def needed(self) -> int:
+        """Return the number of consumers needed with a zone or region lost, the same number on each machine."""
+        # Little's law: rate x time.
+        return ceil_to_multiple(
+            count_to_survive_loss(CATCHING_UP * self.rate / self.pace, self.groups), self.machines.fewest
+        )

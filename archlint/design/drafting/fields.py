@@ -1,0 +1,129 @@
+"""Manifest fields that several components of a design share, and the marks on assumed figures."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from archlint.design.assumed import Assumed
+from archlint.design.clouds import Product
+from archlint.design.plan import Plan
+from archlint.design.quantities import exact, exact_share, rounded_up, written, written_share
+from archlint.design.workload import GROWTH_MONTHS
+from archlint.knowledge.planning.latency import Latency
+from archlint.phrases import counted
+
+Fields = dict[str, Any]
+
+MEASURE = "a guess; measure it"
+RAISED = "a quota that the provider raises on request"
+MAX_PARTITION_BYTES = 20e6
+"""Bytes that all records of one key may take: a fifth of what Cassandra advises."""
+
+
+def mark_if_assumed(plan: Plan, value: Any, *keys: str) -> Any:
+    """Return the value, marked as assumed if one of the requirement keys that it follows from is not stated."""
+    assumption = next((candidate for key in keys for candidate in plan.load.assumptions if candidate.of == key), None)
+    return value if assumption is None else Assumed(value, assumption.source)
+
+
+def flows_of(plan: Plan) -> dict[str, float]:
+    """Return the peak rate of each flow that has load: `write`, `read` and `search`."""
+    # They are separate flows because they need different components.
+    rates = {"write": plan.load.writes, "read": plan.load.reads, "search": plan.load.searches}
+    return {name: rate for name, rate in rates.items() if rate > 0}
+
+
+def access_of(flow: str) -> str:
+    """Return the `access` of a flow's calls: `write` for the flow of writes, else `read`."""
+    return "write" if flow == "write" else "read"
+
+
+def peak_value(plan: Plan, rate: float, flow: str = "") -> Any:
+    """Return a peak rate as a manifest value, marked as assumed if it rests on an assumption."""
+    if flow == "read" and plan.load.pages:
+        return Assumed(exact(rate, "rate"), "CDN misses, based on `cacheable`, `pages` and `max_age`")
+    return mark_if_assumed(plan, exact(rate, "rate"), "reads", "searches")
+
+
+def mean_value(plan: Plan, peak: float) -> Any:
+    """Return the mean rate that belongs to a peak rate as a manifest value, marked if it is assumed."""
+    share = plan.load.mean_share  # a mean near the peak must not be rounded above it
+    return mark_if_assumed(plan, (exact if share > 0.99 else written)(peak * share, "rate"), "mean", "reads")
+
+
+def size_fields(plan: Plan, access: str, size: float | None = None, key: str = "record") -> Fields:
+    """Return the `payload` and `response` of a call: a record goes one way, a key or a receipt the other."""
+    record = mark_if_assumed(plan, exact(size or plan.load.record, "bytes"), key)
+    small = Assumed("100B", "a key or an acknowledgement")
+    return {"payload": record, "response": small} if access == "write" else {"payload": small, "response": record}
+
+
+def growth_field(plan: Plan, size: float, key: str = "data") -> Fields:
+    """Return the `growth` field, in bytes a month, for data of this size."""
+    added = written(size * (plan.load.grown - 1) / GROWTH_MONTHS, "bytes")
+    return {"growth": mark_if_assumed(plan, f"{added}/month", "growth", key)}
+
+
+def timeout_of(latency: Latency) -> float:
+    """Return a timeout in seconds: twice the latency that one call in a million exceeds, and at least 50ms."""
+    return max(0.05, rounded_up(2 * latency.at(1e-6), 1))
+
+
+def team_names(plan: Plan) -> list[str]:
+    return ["team-service", "team-data", "team-edge"][: plan.asked.teams or 1]
+
+
+def owner(plan: Plan, part: int) -> str:
+    """Return the team that owns a part: 0 is the service, 1 the data, 2 the edge. The last team takes the rest."""
+    return team_names(plan)[: part + 1][-1]
+
+
+def even_key_fields(plan: Plan, name: str, max_share: float = 1.0) -> Fields:
+    """Return the fields of a `partition_key` of which no value is hot: its name, cardinality and hottest share.
+
+    `max_share` limits the share of one key for another reason than the rate of the store.
+    """
+    load = plan.load
+    hottest = min(max_share, 1e-4, 100 / (load.peak * load.queries * load.most * max(1.0, load.record / 1000)))
+    count = max(1e6, 10 / hottest, load.data * load.grown / MAX_PARTITION_BYTES)
+    return {
+        "name": name,
+        "cardinality": Assumed(written(count, "amount"), "a guess; count them"),
+        "hottest": Assumed(written_share(rounded_up(hottest, 1)), "assumes no hot key; measure it"),
+    }
+
+
+def partition_key_fields(plan: Plan, max_share: float = 1.0, split: int = 1) -> Fields:
+    """Return the fields of the `partition_key` that places requests, with the busiest key if that is stated."""
+    load = plan.load
+    fields = even_key_fields(plan, load.key, min(max_share, load.hottest or 1.0))
+    if load.hottest:
+        fields["hottest"] = exact_share(load.hottest)
+    if split > 1:
+        fields["split"] = split
+    return fields
+
+
+def product_fields(product: Product, **settings: object) -> Fields:
+    """Return the fields that tell checks and prices which product a component is: technology, billing, settings."""
+    stated = {
+        "technology": product.technology,
+        "billing": product.billed_as and {"product": product.billed_as},
+        "settings": dict(product.settings) | settings,
+    }
+    return {name: value for name, value in stated.items() if value}
+
+
+def raised_limits(plan: Plan, technology: str | None, **used: tuple[float, str]) -> Fields:
+    """Return a `limits` field that raises each quota of which the design uses more than 70%, or nothing.
+
+    `used` gives the amount and its unit for the name of each limit.
+    """
+    source = RAISED if plan.cells == 1 else f"total for {counted(plan.cells, 'cell')}, each with its own quotas"
+    limits: Fields = {}
+    for name, (amount, unit) in used.items():
+        limit = plan.offers.limit(technology, name)
+        if limit is not None and amount > 0.7 * limit:
+            new_limit = round(rounded_up(2 * amount, 2))
+            limits[name] = Assumed(f"{new_limit}{unit}" if unit else new_limit, source)
+    return {"limits": limits} if limits else {}

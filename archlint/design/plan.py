@@ -1,0 +1,425 @@
+"""Sizes a choice into a plan, which has all figures that the manifest of a design states."""
+
+from __future__ import annotations
+
+import math
+from bisect import bisect_left
+from collections.abc import Iterator
+from functools import cache
+
+from archlint.design.choices import Choice, Layout
+from archlint.design.clouds import Cloud
+from archlint.design.consumers import CATCHING_UP, ConsumerGroup
+from archlint.design.latencies import in_sequence, request_time
+from archlint.design.offers import Offers
+from archlint.design.requirements import External, Requirements
+from archlint.design.sizing import Size, Spread, StoreSize, ceil_to_multiple, count_after_loss, fleets, functions
+from archlint.design.storage import (
+    OPERATOR_COST,
+    index_staff,
+    is_sharded_by_hand,
+    load_for_store,
+    search_latency,
+    size_cache,
+    size_index,
+    size_log,
+    size_store,
+    store_staff,
+)
+from archlint.design.workload import Workload
+from archlint.knowledge.planning.latency import Latency
+from archlint.knowledge.planning.regions import factor_of
+from archlint.records import dataclass, replace
+from archlint.time_units import MONTH
+
+QUERIES_STAFF, REGION_STAFF, CACHE_STAFF, HOMES_STAFF = 0.5, 0.1, 0.1, 0.2
+"""The engineers that each of these takes.
+
+The indexes and joins that a key-value store leaves to your code, a further region, a cache, and routing each user to a
+home region.
+"""
+SPLIT_STAFF = 0.2
+"""Engineers who find the hot keys, split them in the code, and join them on reading: an estimate."""
+FAILOVER_STAFF = 0.5
+"""Engineers who build and rehearse the failover between regions of a database that has none of its own."""
+MAX_SCANNED_BYTES = 1e9
+"""Bytes up to which a table needs no indexes and joins: your code can read all of it."""
+COLD_START = 0.5
+"""Seconds that more than one of 100 requests may wait for a new instance of a function: an estimate."""
+RECONNECT, HANDSHAKE = 60.0, 0.002
+"""Seconds within which all clients reconnect, and CPU seconds for each new connection: estimates."""
+MAX_WAITING_REQUESTS = 200
+"""Requests of one instance that may wait for the store at once, on average: its pool is twice that."""
+LATE_SHARE = 0.01
+"""Share of the calls to an external service that end at their timeout, which is its p99."""
+QUEUED_TIMEOUT_FACTOR = 3
+"""Timeout of a call from the queue, as a multiple of that p99."""
+BATCHED_CPU_SHARE = 0.1
+"""Processor time of a message in a batch, as a share of that of a request."""
+BATCH = 1000
+"""Records in one write to an archive or a store of time series."""
+POLLED_MESSAGES = 10
+"""Messages that a worker takes at once."""
+SCALING_TARGET = 0.7
+"""The share of its capacity at which an instance makes the autoscaler add another."""
+CELL = (800, 240)
+"""Instances and store nodes of one cell at most: 80% of the targets of a balancer, and of a cluster of ScyllaDB."""
+REROUTING = 30.0
+"""Seconds until users reach another region: two checks of Route 53 at 10s, and a TTL of 10s."""
+LAG = 1.0
+"""Seconds that an asynchronous copy is behind."""
+RELAY, QUEUED, PUSHED = 0.05, 0.1, 0.01
+"""Seconds of a message at p99 in the outbox, in a queue that is paid by use, and in a gateway: estimates."""
+LOG_ARCHIVE_LAG = 300.0
+"""Seconds of writes that a restore from the copied log loses."""
+
+
+@dataclass(frozen=True, slots=True)
+class Plan:
+    """All sizes of a design. `write` and `read` are the latencies of the store as the farthest region sees them.
+
+    `worker` handles the message of each write, `retrier` calls external services from the queue, `gateway` holds
+    connections. `held`: mean seconds of a request in an instance. `billed`: USD a
+    month at least. `work`: what people have to do, and how many engineers each takes.
+    """
+
+    choice: Choice
+    asked: Requirements
+    load: Workload
+    offers: Offers
+    service: Size
+    store: StoreSize
+    cache: Size | None
+    log: StoreSize | None
+    index: StoreSize | None
+    worker: Size | None
+    retrier: Size | None
+    gateway: Size | None
+    held: float
+    write: Latency
+    read: Latency
+    p50: float
+    p99: float
+    billed: float
+    work: tuple[tuple[str, float], ...]
+    consumers: tuple[ConsumerGroup, ...]
+
+    @property
+    def layout(self) -> Layout:
+        return self.choice.layout
+
+    @property
+    def cloud(self) -> Cloud:
+        return self.offers.cloud
+
+    @property
+    def people(self) -> float:
+        """Return USD a month for the engineers who operate the design."""
+        return OPERATOR_COST * math.fsum(share for _, share in self.work)
+
+    @property
+    def usd(self) -> float:
+        """Return a lower bound of the cost in USD a month: with the least transfer, less rounding errors."""
+        return 0.995 * min(1.0, *map(factor_of, self.layout.regions)) * self.billed + self.people
+
+    @property
+    def cells(self) -> int:
+        """Return the number of cells that the instances and store nodes must be split into."""
+        return ceil_to_multiple(max(self.service.count / CELL[0], self.store.nodes / CELL[1]))
+
+    @property
+    def counts_by_sla(self) -> bool:
+        """Return whether the store has no standby, so that its SLA caps the availability that the plan may promise."""
+        return self.choice.store.by_contract and len(self.layout.places) == 1
+
+    @property
+    def delivery(self) -> float:
+        """Return the seconds from a write to an open connection, as the sum of the p99 of each step."""
+        broker = QUEUED if self.log is None else 2 * self.offers.latency("msk").p99
+        return self.p99 + RELAY + broker + self.load.fan_out * BATCHED_CPU_SHARE * HANDSHAKE + PUSHED
+
+    @property
+    def jobs(self) -> list[str]:
+        """Return descriptions of what the worker does with the message of a write."""
+        jobs = {
+            "writes to the datastore": self.load.streamed,
+            "updates the search index": self.index,
+            f"sends each write to {self.load.fan_out:g} connections": self.gateway,
+            f"archives each change in {self.cloud.objects.name}": "FullAuditTrail" in self.load.needs,
+        }
+        return [job for job, is_done in jobs.items() if is_done]
+
+    @property
+    def restore(self) -> float:
+        """Return the seconds to restore a backup: 200 MB/s on each node that gets a part, and at least 30 minutes.
+
+        A store without nodes counts as five nodes.
+        """
+        return max(1800.0, self.load.data / max(1, self.store.nodes // self.store.copies or 5) / 200e6)
+
+    @property
+    def rto(self) -> float:
+        """Return the seconds until the design serves again after the largest loss that it is built for."""
+        if len(self.layout.places) == 1:
+            return self.restore + 600.0
+        store = self.choice.store
+        return max(REROUTING, store.promotion or store.failover) if self.layout.is_wide else store.failover
+
+    @property
+    def rpo(self) -> float:
+        """Return the seconds of writes that are lost in the largest loss that the design is built for."""
+        if len(self.layout.places) == 1:
+            return LOG_ARCHIVE_LAG
+        return LAG if self.choice.copies_later or (self.layout.is_wide and self.load.streamed) else 0.0
+
+
+def share_from_queue(external: External) -> float:
+    """Return the share of the writes for which an external service is called from the queue."""
+    return 1.0 if external.later else LATE_SHARE
+
+
+def records_per_write(choice: Choice) -> int:
+    """Return how many records one write to the store has: a batch for time series, else 1."""
+    return BATCH if choice.store.model == "time-series" else 1
+
+
+def delivery_rate(load: Workload) -> float:
+    """Return the calls a second from the worker to the gateway. Each has a batch of messages."""
+    return load.writes * load.fan_out * BATCHED_CPU_SHARE
+
+
+class Planner:
+    """Makes plans for one set of requirements."""
+
+    def __init__(self, requirements: Requirements, load: Workload, offers: Offers) -> None:
+        self.asked = requirements
+        self.offers = offers
+        self.load = load
+        self._deferred_rate = load.writes * math.fsum(map(share_from_queue, requirements.externals))
+        self._loads = {False: load, True: replace(load, streamed=True)}
+        self._stored = load_for_store(load)
+        # Many choices have the same of these.
+        self._fleets = cache(self._size_fleets)
+        self._cache = cache(lambda layout: size_cache(layout, load, offers))
+        self._log = cache(
+            lambda layout, broker, rate, streamed, count: size_log(
+                layout, broker, rate, self._loads[streamed], offers, count
+            )
+        )
+        self._index = cache(lambda layout: size_index(layout, load, offers))
+        self._instances = cache(self._size_for_latency)
+        self._transfer_cost = cache(self._compute_transfer_cost)
+        self._entry_cost = cache(self._compute_entry_cost)
+        self._behind_edge = cache(lambda: Planner(requirements, load.behind_edge(), offers))
+
+    def plan(self, choice: Choice) -> Plan:
+        """Return the plan of a choice, sized for the load that remains behind its edge if it has one."""
+        return (self._behind_edge() if choice.edge else self)._size_all_parts(choice)
+
+    def _size_all_parts(self, choice: Choice) -> Plan:
+        """Return the plan of a choice for this planner's load: the size of each part, the latencies and the cost."""
+        load, layout = self._loads[choice.streamed], choice.layout
+        store_choice = Choice(layout, choice.store, choice.reads, homed=choice.homed, keys=choice.keys)
+        store, billed = size_store(store_choice, self._stored, self.offers)
+        write, read = self._store_latencies(choice, store)
+        service_time = self._service_time(choice, write, read)
+        service, p50, p99 = self._size_service(choice, write, read, service_time)
+        cached = self._cache(layout) if choice.cached else None
+        index = self._index(layout) if load.searches else None
+        billed += 0.0 if index is None else index.usd(self.offers.disk("search"))
+        worker = self._size_consumers(choice, load.writes * load.published, load.processor * BATCHED_CPU_SHARE)
+        slowest = QUEUED_TIMEOUT_FACTOR * max((external.p99 for external in self.asked.externals), default=0.0)
+        retrier = self._size_consumers(choice, self._deferred_rate, load.processor, slowest)
+        consumers = tuple(self._consumer_groups(choice, write, worker, retrier))
+        partitions = sum(group.needed for group in consumers)
+        log, broker_cost = self._size_broker(choice, self._deferred_rate + load.writes * load.published, partitions)
+        gateway = self._size_gateway(layout)
+        billed += math.fsum(size.usd for size in (service, cached, worker, retrier, gateway) if size is not None)
+        billed += (
+            broker_cost
+            + self._entry_cost(choice.edge, choice.serverless)
+            + self._transfer_cost(layout) * (not choice.serverless)
+        )
+        return Plan(
+            choice, self.asked, load, self.offers, service, store, cached, log, index, worker, retrier, gateway,
+            service_time, write, read, p50, p99, billed, tuple(self._staff_work(choice, store)), consumers,
+        )  # fmt: skip
+
+    def _consumer_groups(
+        self, choice: Choice, write: Latency, worker: Size | None, retrier: Size | None
+    ) -> Iterator[ConsumerGroup]:
+        """Yield the consumer groups of the worker and of the retrier, for those that the plan has."""
+        load = self._loads[choice.streamed]
+        if worker is not None:
+            time = load.processor * BATCHED_CPU_SHARE + load.fan_out * BATCHED_CPU_SHARE * HANDSHAKE
+            time += load.queries * write.mean / records_per_write(choice) if load.streamed else 0.001
+            time += search_latency(load).mean if load.searches else 0.0
+            batch = 1 if load.keeps_order else POLLED_MESSAGES
+            yield ConsumerGroup("changes", worker, load.writes * load.most, time, batch, choice.layout.groups)
+        if retrier is not None:
+            time = load.processor + max(external.p99 for external in self.asked.externals) / 4
+            yield ConsumerGroup("deferred", retrier, self._deferred_rate * load.most, time, 1, choice.layout.groups)
+
+    def _size_broker(self, choice: Choice, rate: float, partitions: int) -> tuple[StoreSize | None, float]:
+        """Return the nodes of the log (None for a queue or no broker), and the broker's USD a month."""
+        broker, bill = choice.broker, self.offers.bill
+        if broker is None:
+            return None, 0.0
+        if broker.is_log:
+            log = self._log(choice.layout, broker, rate, choice.streamed, partitions)
+            return log, log.usd(self.offers.price(broker.seller, "storage"))
+        sent = rate * self.load.mean_share * MONTH
+        return None, bill(broker.seller, "messages", sent) + bill(broker.seller, "data_in", sent * self.load.record)
+
+    def _compute_entry_cost(self, edge: bool, serverless: bool) -> float:
+        """Return USD a month for the traffic through the balancer or functions and the CDN, and for object storage."""
+        load, cloud, bill, month = self.load, self.offers.cloud, self.offers.bill, self.load.mean_share * MONTH
+        cdn, objects, pages = cloud.cdn.seller, cloud.objects.seller, (load.reads + load.pages) * month * edge
+        if serverless:
+            traffic = sum(
+                bill(product.seller, "requests", load.peak * month)
+                for product in (cloud.functions, cloud.gateway)
+                if product
+            )
+        else:
+            traffic = bill(cloud.balancer.seller, "data", load.peak * load.record * month)
+        traffic += bill(cdn, "requests", pages) + bill(cdn, "data", pages * load.record)
+        traffic += bill(cdn, "requests", load.downloads * month) + bill(cdn, "data", load.downloads * load.file * month)
+        storage = bill(objects, "storage", load.files) + bill(objects, "storage", load.cold, cloud.cold[1])
+        return traffic + storage + bill(objects, "writes", load.uploads * month)
+
+    def _compute_transfer_cost(self, layout: Layout) -> float:
+        """Return the least USD a month for transfer: each write to every other region, each record once to any zone."""
+        load, price = self.load, self.offers.price
+        between_regions = load.store_writes * (len(layout.regions) - 1) * price(None, "to-region")
+        between_zones = 0.0 if layout.is_wide else load.peak * (1 - 1 / layout.zones) * self.offers.between_zones
+        return (between_regions + between_zones) * load.mean_share * load.record * MONTH
+
+    def _size_fleets(self, layout: Layout, rate: float, surge: float, processor: float) -> list[Size]:
+        """Return a fleet for each machine type, cheapest first, for `rate` requests of `processor` CPU seconds."""
+        spread = Spread(layout.groups, len(layout.places), self.load.copies)
+        machines = self.offers.machines(None, *self.offers.cloud.machines)
+        max_factor = max(self.load.most, 10.0 if self.load.needs & {"ElasticCapacity", "ElasticScale"} else 1.0)
+        return fleets(rate, surge, max_factor, 1 / processor, machines, spread)
+
+    def _size_consumers(self, choice: Choice, rate: float, processor: float, wait: float = 0.0) -> Size | None:
+        """Return the cheapest instances that consume `rate` messages a second, or None if the rate is 0."""
+        # They are faster than messages arrive, so that they catch up after an outage.
+        needed_rate = CATCHING_UP * rate * self.load.most
+        if choice.serverless:
+            return functions(self.offers.cloud.functions.name, needed_rate, processor + wait) if rate else None
+        return self._fleets(choice.layout, needed_rate, 1.0, processor)[0] if rate else None
+
+    def _size_gateway(self, layout: Layout) -> Size | None:
+        """Return the instances that hold the open connections, or None if there are no connections."""
+        # Connections stay where they are, so the gateway does not grow and shrink with the load.
+        load = self.load
+        rate = (load.connections / RECONNECT + delivery_rate(load)) * load.most
+        return self._fleets(layout, rate, 1.0, HANDSHAKE)[0] if load.connections else None
+
+    def _service_time(self, choice: Choice, write: Latency, read: Latency) -> float:
+        """Return the mean seconds that a request spends in an instance: its own work and the calls it waits for."""
+        load = self.load
+        writing = self.offers.latency("msk").mean if choice.streamed else load.queries * write.mean
+        waits = math.fsum(external.p99 / 4 for external in self.asked.waited) * load.calling
+        waits += load.searches * search_latency(load).mean
+        return load.processor + (load.writes * writing + load.store_reads * read.mean + waits) / load.peak
+
+    def _size_service(
+        self, choice: Choice, write: Latency, read: Latency, service_time: float
+    ) -> tuple[Size, float, float]:
+        """Return the instances of the API, and its p50 and p99 in seconds."""
+        load = self.load
+        queries = math.ceil(load.queries)
+        asked = (read, self.offers.latency("elasticache")) if choice.cached else (read,)
+        flows = (
+            (load.writes, (self.offers.latency("msk") if choice.streamed else in_sequence(write, queries),)),
+            (load.reads, tuple(in_sequence(answer, queries) for answer in asked)),
+            (load.searches, (search_latency(load),)),
+        )
+        waiting = max(load.store_writes * write.mean * (not choice.streamed), load.store_reads * read.mean) / load.peak
+        answers = tuple(answers for rate, answers in flows if rate)
+        size, p50, p99 = self._instances(choice.layout, answers, waiting if choice.store.machines else 0.0)
+        if choice.serverless:  # enough of them also if each external takes its whole timeout
+            service_time += math.fsum(external.p99 for external in self.asked.waited) * load.calling / load.peak
+            return (
+                functions(self.offers.cloud.functions.name, load.peak * load.most, service_time),
+                p50,
+                p99 + COLD_START,
+            )
+        return size, p50, p99
+
+    def _size_for_latency(
+        self, layout: Layout, flows: tuple[tuple[Latency, ...], ...], waiting: float
+    ) -> tuple[Size, float, float]:
+        """Return the cheapest instances that meet the latency, if any do, and the p50 and p99 of the slowest flow.
+
+        `waiting` is the mean seconds that a request holds a connection of the busiest pool.
+        """
+        load, limit, step = self.load, self.asked.latency_p99 or math.inf, len(layout.places)
+        waits = [math.fsum(external.p99 for external in self.asked.waited), 0.0, 0.0]
+
+        def latency(size: Size, count: int, tail: float = 0.01, wait_share: float = 1.0) -> float:
+            """Return the seconds that the share `tail` of the slowest flow exceeds, with `count` instances."""
+            instance = load.peak / count_after_loss(count, layout.groups), load.processor, int(size.machine.vcpu or 1)
+            return max(
+                request_time(*instance, answers, tail) + wait * wait_share
+                for answers, wait in zip(flows, waits, strict=False)
+            )
+
+        def fast_enough_size(size: Size, usd: float) -> Size | None:
+            """Return the size with the fewest instances that meets the latency for less than `usd`, or None."""
+            counts = range(size.fewest, math.ceil(usd / (size.machine.amount or 1.0)), step)
+            if not counts or latency(size, counts[-1]) > limit:
+                return None
+            count = counts[bisect_left(counts, True, key=lambda count: latency(size, count) <= limit)]
+            return replace(size, fewest=count, count=max(count, size.count))
+
+        sizes = self._fleets(layout, load.peak, max(load.surge, 1.01 / SCALING_TARGET), load.processor)
+        # A store that is far away needs smaller instances.
+        sizes = [size for size in sizes if size.each * waiting <= MAX_WAITING_REQUESTS] or [
+            min(sizes, key=lambda size: size.each)
+        ]
+        best, usd = sizes[0], 10 * sizes[-1].usd
+        # More instances than the load needs make the queue shorter.
+        if latency(best, best.fewest) > limit >= latency(best, 10**9):
+            for size in sizes:
+                if (larger := fast_enough_size(size, usd)) is not None:
+                    best, usd = larger, larger.usd - 0.01
+        return best, latency(best, best.fewest, 0.5, 0.25), latency(best, best.fewest)
+
+    def _store_latencies(self, choice: Choice, size: StoreSize) -> tuple[Latency, Latency]:
+        """Return the latency of a write and of a read of the store, as the farthest region sees them."""
+        store, (home, *others) = choice.store, choice.layout.regions
+        replication = "none" if size.copies == 1 else "sync" if store.leader else "quorum"
+        write, read = self.offers.latency(store.technology, replication), self.offers.latency(store.technology)
+        if not others or choice.homed or store.writes == "anywhere":
+            return write, read
+        trips = sorted(self.offers.round_trip(home, other) for other in others)
+        to_leader, to_copy = trips[-1], 0.0 if choice.lags else trips[0]
+        return write.farther(to_leader + to_copy), read if choice.from_replicas else read.farther(to_leader)
+
+    def _staff_work(self, choice: Choice, size: StoreSize) -> Iterator[tuple[str, float]]:
+        """Yield each kind of operating work that the design needs, with the number of engineers that it takes."""
+        store = choice.store
+        if not store.managed or is_sharded_by_hand(store, size):
+            tasks = [] if store.managed else ["operate the database"]
+            if is_sharded_by_hand(store, size):
+                tasks.append("route queries between shards in your code")
+            yield " and ".join(tasks), store_staff(store, size, self.load)
+        if store.is_postgresql and not store.is_aurora and choice.layout.is_wide:
+            yield "build and test cross-region failover, which is not built in", FAILOVER_STAFF
+        if store.model == "key-value" and not self.load.by_key and self.load.data > MAX_SCANNED_BYTES:
+            yield "build indexes and joins, which a key-value store leaves to your code", QUERIES_STAFF
+        if self.load.searches and (care := self.offers.cloud.search.care + index_staff(self._index(choice.layout))):
+            yield "maintain the search index", care
+        if choice.broker and choice.broker.care:
+            yield "maintain Kafka", choice.broker.care
+        if choice.split > 1:
+            yield "split hot keys in your code", SPLIT_STAFF
+        if choice.homed:
+            yield "route users to their home regions", HOMES_STAFF
+        if choice.layout.is_wide:
+            yield "operate multiple regions", REGION_STAFF * (len(choice.layout.regions) - 1)
+        if choice.reads != "store":
+            yield "handle stale reads in your code", CACHE_STAFF if choice.cached else CACHE_STAFF / 2

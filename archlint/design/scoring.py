@@ -1,0 +1,324 @@
+"""Compares a plan with the requirements, with the help of archlint's analyses."""
+
+from __future__ import annotations
+
+import datetime
+import math
+from collections.abc import Iterator
+
+from archlint.analysis.analyses import Analyses
+from archlint.analysis.availability.flow_availability import Availability
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.load.busiest_units import with_other_keys
+from archlint.design.capabilities import why_not_provided
+from archlint.design.clouds import MEMORYDB
+from archlint.design.drafting.fields import Fields
+from archlint.design.drafting.manifest import manifest_of
+from archlint.design.drafting.messages import drops_key, partitions
+from archlint.design.hot_keys import KeyFinding, KeyTrials
+from archlint.design.offers import Offers
+from archlint.design.plan import LATE_SHARE, Plan
+from archlint.design.quantities import exact, format_availability, money, rounded_duration, written, written_share
+from archlint.design.sizing import MAX_BUSY
+from archlint.design.workload import STRONG_DOMAINS, objective_of
+from archlint.design.writing import manifest_text
+from archlint.manifest.loading import load
+from archlint.records import dataclass, replace
+from archlint.system.workspace import link
+from archlint.time_units import YEAR
+
+ONE_ZONE_SLA, FUNCTIONS_SLA = 0.999, 0.9995
+"""The highest availability that a provider promises for anything in one zone, and for functions."""
+
+
+@dataclass(frozen=True, slots=True)
+class DesignScore:
+    """The figures of a design.
+
+    USD a month including staff, the lowest availability of a flow, p99 in seconds, and the number of things to operate.
+    `expected` is the estimated availability, and `at_slas` the one if providers only meet their SLAs. Plans are chosen
+    by `availability`, which is the estimate, capped by the SLAs for functions and single zones.
+    """
+
+    usd: float
+    availability: float
+    p99: float
+    weight: int
+    expected: float = 1.0
+    at_slas: float = 1.0
+
+    @property
+    def measures(self) -> tuple[float, float, float, float]:
+        """Return cost, unavailability, p99 and weight, rounded like the estimates. Smaller is better for each."""
+        return self.usd, float(f"{1 - self.availability:.1e}"), float(f"{self.p99:.1e}"), float(self.weight)
+
+
+@dataclass(frozen=True, slots=True)
+class Miss:
+    """A constraint that a plan does not meet. `said` says by how much, in words.
+
+    `assumed_ratio` is the figure divided by its limit, if the figure is assumed. An SLA or a price is not assumed.
+    """
+
+    constraint: str
+    said: str
+    assumed_ratio: float = math.inf
+
+
+class Scorer:
+    """Computes the figures of each plan once, whatever the requirements are."""
+
+    def __init__(self, today: datetime.date, offers: Offers) -> None:
+        self.today = today
+        self.offers = offers
+        self._scores: dict[object, tuple[float, float, float]] = {}
+        self._key_findings: dict[object, KeyFinding | None] = {}
+
+    def figures(self, plan: Plan) -> DesignScore:
+        """Return the cost, availability, p99 and weight of a plan. The result is cached."""
+        # What a plan does about its busiest key changes only its store and its people.
+        choice = plan.choice if plan.choice.keys is None else replace(plan.choice, keys=None)
+        key = plan.cloud.name, choice, plan.load, plan.service, plan.store, plan.asked.externals
+        if key not in self._scores:
+            self._scores[key] = self._bill_and_availability(plan)
+        bill, expected, at_slas = self._scores[key]
+        availability = min(expected, max_availability(plan))
+        if len(plan.layout.places) == 1:
+            availability = min(availability, at_slas)
+        return DesignScore(bill + plan.people, availability, plan.p99, weight_of(plan), expected, at_slas)
+
+    def analyses(self, plan: Plan) -> Analyses:
+        """Return the analyses of the manifest that is written for a plan."""
+        return self.analyses_of(manifest_of(plan))
+
+    def key_finding(self, plan: Plan) -> KeyFinding | None:
+        """Return a finding by which the stated busiest key is too much for a plan, or None."""
+        if not plan.load.hottest:
+            return None
+        # Hundreds of plans share a few stores and logs, so the result is cached for each of the two.
+        choice = plan.choice
+        store = plan.load, choice.store, choice.split, plan.store, plan.cache
+        consumers = tuple((group.needed, group.machines, drops_key(plan, group)) for group in plan.consumers)
+        log = plan.load, choice.broker, plan.log, consumers
+        known = self._key_findings
+        if finding := known.get(log) or known.get(store):
+            return finding
+        if store not in known or log not in known:
+            findings = KeyTrials(manifest_of(plan), self.analyses_of).findings_at(plan.load.hottest)
+            certain = [finding for finding in findings if not finding.is_doubtful]
+            known[log] = next((finding for finding in certain if finding.part.startswith("log")), None)
+            known[store] = next((finding for finding in certain if not finding.part.startswith("log")), None)
+        return known[log] or known[store]
+
+    def analyses_of(self, sections: Fields) -> Analyses:
+        """Return the analyses of a drafted manifest."""
+        loaded = load(manifest_text(sections, ()).encode(), "design")
+        assert loaded.manifest is not None, loaded.problems
+        return Analyses(link([loaded], self.offers.knowledge).systems, self.offers.knowledge, self.today)
+
+    def _bill_and_availability(self, plan: Plan) -> tuple[float, float, float]:
+        """Return a plan's USD a month without people, its expected availability, and that at the providers' SLAs."""
+        # Full answers have to keep the objective: else to require reduced ones would make a design cheaper.
+        analyses = self.analyses(
+            replace(plan, load=replace(plan.load, needs=plan.load.needs - {"GracefulDegradation"}))
+        )
+        (system,) = analyses.systems.values()
+        run = analyses.availability
+        return analyses.costs.of(system).most, lowest_availability(run), lowest_availability(run.at_slas)
+
+
+def lowest_availability(run: Availability) -> float:
+    """Return the availability of a design's worst flow."""
+    flows = (flow for component in run.losses.components for flow in component.entered_by)
+    return min(run.of(flow).at("usual").low for flow in flows)
+
+
+def weight_of(plan: Plan) -> int:
+    """Return the number of things to operate: each kind of manual work, each region beyond two, Kafka, search."""
+    return (
+        len(plan.work)
+        + max(0, len(plan.layout.regions) - 2)
+        + sum(cluster is not None for cluster in (plan.log, plan.index))
+    )
+
+
+def max_availability(plan: Plan) -> float:
+    """Return an upper bound of the plan's availability, without running the analyses.
+
+    It counts only the loss of its single region or zone, the SLA of functions, and a store without a standby.
+    """
+    count, time = plan.offers.failures("region")
+    bound = 1.0 if plan.layout.is_wide else 1 - count * time / YEAR
+    if plan.layout.zones == 1:
+        bound = ONE_ZONE_SLA - 1e-6
+    bound = bound * FUNCTIONS_SLA if plan.choice.serverless else bound
+    return min(bound, _store_sla(plan)) if plan.counts_by_sla and not plan.load.streamed else bound
+
+
+def _store_sla(plan: Plan) -> float:
+    """Return the availability that the provider promises for the plan's store, or 1 if it promises none."""
+    technology = plan.choice.store.technology
+    single_zone_sla = plan.offers.limit(technology, "sla_single_az") if len(plan.layout.places) == 1 else None
+    return single_zone_sla or plan.offers.sla(technology, len(plan.layout.regions)) or 1.0
+
+
+def misses_without_analysis(plan: Plan) -> Iterator[Miss]:
+    """Yield the constraints that a plan misses and that need no analysis of its manifest."""
+    requirements = plan.asked
+    for label in requirements.requires:
+        if reason := why_not_provided(plan, label.partition("(")[0]):
+            yield Miss(f"requires.{label}", reason)
+    if plan.load.words & STRONG_DOMAINS and (reason := why_not_provided(plan, "LinearizableWrite")):
+        yield Miss("domain", reason)
+    elif plan.load.related and plan.choice.store.model != "relational":
+        yield Miss("domain", f"only supports key lookups, but '{requirements.domain}' needs joins and constraints")
+    elif plan.load.scanned and plan.choice.store.model == "key-value":
+        yield Miss("domain", f"only supports key lookups, but '{requirements.domain}' needs aggregations")
+    yield from _objective_misses(plan)
+    yield from _memory_misses(plan)
+    yield from _total_order_misses(plan)
+    yield from _key_order_misses(plan)
+    yield from _key_shard_misses(plan)
+    yield from _queue_misses(plan)
+    yield from _log_misses(plan)
+    for name, value, template in (
+        ("latency_p99", plan.p99, "p99 {}"),
+        ("rpo", plan.rpo, f"loses {{}} of writes in a {plan.layout.group} outage"),
+        ("rto", plan.rto, f"takes {{}} to recover from a {plan.layout.group} outage"),
+    ):
+        if (limit := getattr(requirements, name)) is not None and exceeds(value, limit):
+            ratio = value / limit if limit and name != "rpo" else math.inf
+            yield Miss(name, f"{template.format(rounded_duration(value))} (target {exact(limit, 'duration')})", ratio)
+    for external in requirements.externals:
+        calls = (plan.load.writes * (1 + LATE_SHARE * (not external.later)) or plan.load.calling) * plan.load.surge
+        if external.rate_limit is not None and exceeds(calls, external.rate_limit):
+            yield Miss(
+                "externals",
+                f"'{external.name}' receives {written(calls, 'rate')}, but allows {exact(external.rate_limit, 'rate')}",
+            )
+    if requirements.budget is not None and exceeds(plan.usd, requirements.budget):
+        yield Miss(
+            "budget",
+            f"at least {money(plan.usd)}/month{staff_cost_remark(plan)}, over the {requirements.budget:,.0f} budget",
+        )
+
+
+def _memory_misses(plan: Plan) -> Iterator[Miss]:
+    """Yield a miss if the cache or in-memory store needs more shards than a cluster has room for."""
+    shards = plan.store.shards if plan.choice.store is MEMORYDB else 0 if plan.cache is None else plan.cache.count // 2
+    max_shards = 0.7 * (plan.offers.limit("elasticache", "shards") or 0) if shards else 0
+    if shards > max_shards:
+        yield Miss("peak", f"needs {shards:,} in-memory shards, but more than {max_shards:,.0f} leaves no room to grow")
+
+
+def _total_order_misses(plan: Plan) -> Iterator[Miss]:
+    """Yield a miss if TotalOrder is required and its single consumer is slower than the messages arrive."""
+    for group in plan.consumers if "TotalOrder" in plan.load.needs else ():
+        if group.rate >= group.pace:
+            pace = f"{written(group.pace, 'rate')} ({written(group.time, 'duration')} each)"
+            yield Miss(
+                "requires.TotalOrder", f"its only consumer handles {pace}, but receives {written(group.rate, 'rate')}"
+            )
+
+
+def _key_order_misses(plan: Plan) -> Iterator[Miss]:
+    """Yield a miss if the messages of the busiest key must stay in order, and one consumer is too slow for them."""
+    for group in plan.consumers if plan.load.keeps_order else ():
+        rate = plan.load.hottest * group.rate / plan.load.most
+        if exceeds(rate, group.pace):
+            pace = written(group.pace, "rate")
+            yield Miss(
+                "busiest_key",
+                f"one key needs {written(rate, 'rate')} processed in order, but a consumer handles {pace}",
+            )
+
+
+def _key_shard_misses(plan: Plan) -> Iterator[Miss]:
+    """Yield a miss if the leader of one shard gets more writes than it takes, because of the busiest key."""
+    shards = plan.store.shards
+    if not plan.load.hottest or shards == 1:
+        return
+    writes = plan.load.store_writes * with_other_keys(plan.load.hottest / plan.choice.split, shards)
+    if exceeds(writes, takes := plan.store.writes / shards):
+        gets = f"the busiest key's shard receives writes at {written(writes, 'rate')}"
+        yield Miss("busiest_key", f"{gets}, but handles only {written(takes, 'rate')}")
+
+
+def _queue_misses(plan: Plan) -> Iterator[Miss]:
+    """Yield a miss if the plan's queue gets more messages or more connections than it allows."""
+    broker = plan.choice.broker
+    if broker is None or broker.is_log:
+        return
+    # The queue also takes the deferred calls.
+    if sum(group.rate for group in plan.consumers) > broker.most:
+        yield Miss("peak", f"the queue's pay-per-use tier handles only {broker.most:,.0f} messages per second")
+    # Each instance that sends or receives keeps a connection to the queue.
+    clients = plan.service.count + sum(group.machines.count for group in plan.consumers)
+    allowed = plan.offers.limit(broker.technology, "connections")
+    if allowed is not None and clients > MAX_BUSY * allowed:
+        yield Miss("peak", f"needs {clients:,} of the {allowed:,.0f} connections that {broker.name} allows")
+
+
+def _log_misses(plan: Plan) -> Iterator[Miss]:
+    """Yield a miss if the plan needs more partitions than are recommended for a Kafka cluster."""
+    if plan.log is None:
+        return
+    # Kafka's only advice for a cluster dates from ZooKeeper: the figure for KRaft is one run in a laboratory.
+    advised = plan.offers.least("kafka", "partitions_per_cluster")
+    # Each cell has its own cluster.
+    count = math.ceil(sum(partitions(plan, group) for group in plan.consumers) / plan.cells)
+    # Replicas count, as they do in the advice for a broker that comes with it.
+    if advised is not None and count * plan.log.copies > advised:
+        needs = f"needs {count:,} partitions x {plan.log.copies} replicas"
+        widest = max(plan.consumers, key=lambda group: group.needed)
+        constraint = "externals" if widest.topic == "deferred" else "peak"
+        yield Miss(constraint, f"{needs}, but the recommended maximum per Kafka cluster is {advised:,.0f}")
+
+
+def staff_cost_remark(plan: Plan) -> str:
+    """Return a remark such as " (incl. 6,000 for staff)", or an empty string if the plan needs no staff."""
+    return f" (incl. {money(plan.people).removesuffix(' USD')} for staff)" if plan.people else ""
+
+
+def _objective_misses(plan: Plan) -> Iterator[Miss]:
+    """Yield a miss if the availability objective is above the store's SLA or the plan's upper bound."""
+    objective = objective_of(plan.asked)
+    if objective is None:
+        return
+    asked_text = f"(target {written_share(objective)})"
+    # Nobody should promise more than the provider of the database does (LAW102).
+    if exceeds(1 - _store_sla(plan), 1 - objective):
+        yield Miss("objective", f"its SLA is {written_share(_store_sla(plan))} {asked_text}")
+    elif exceeds(1 - max_availability(plan), 1 - objective) or objective >= 1:
+        basis = "expected"
+        if plan.layout.zones == 1:
+            basis = "based on single-zone SLAs"
+        elif plan.choice.serverless:
+            basis = "based on the SLA for functions"
+        yield Miss(
+            "objective",
+            f"less than {format_availability(max_availability(plan) + 1e-6 * (plan.layout.zones == 1))} {basis} "
+            f"{asked_text}",
+            _assumed_ratio(plan, max_availability(plan), objective),
+        )
+
+
+def _assumed_ratio(plan: Plan, availability: float, objective: float) -> float:
+    """Return the expected downtime divided by the error budget, or infinity if an SLA bounds the plan."""
+    if plan.layout.zones == 1 or plan.choice.serverless or objective >= 1:
+        return math.inf
+    return (1 - availability) / (1 - objective)
+
+
+def misses_from_analysis(plan: Plan, figures: DesignScore) -> Iterator[Miss]:
+    """Yield the misses of the objective and the budget that the analysed figures of a plan show."""
+    objective, budget = objective_of(plan.asked), plan.asked.budget
+    if objective is not None and exceeds(1 - figures.availability, 1 - objective):
+        basis = "based on SLAs" if figures.availability < figures.expected else "expected"
+        yield Miss(
+            "objective",
+            f"{format_availability(figures.availability)} {basis} (target {written_share(objective)})",
+            _assumed_ratio(plan, figures.availability, objective),
+        )
+    if budget is not None and exceeds(figures.usd, budget):
+        yield Miss("budget", f"{money(figures.usd)}/month{staff_cost_remark(plan)}, over the {budget:,.0f} budget")

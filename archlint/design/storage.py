@@ -1,0 +1,339 @@
+"""Sizes the store, the cache, the search index and the log of a choice."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Iterator
+from functools import lru_cache, partial
+
+from archlint.design.choices import Choice, Layout, request_units
+from archlint.design.clouds import MEMORYDB, RDS_CLUSTER, Broker, Store
+from archlint.design.offers import Offers
+from archlint.design.sizing import (
+    HOT_SHARE,
+    MAX_BUSY,
+    MAX_NODE_BYTES,
+    Demand,
+    Size,
+    Spread,
+    StoreSize,
+    ceil_to_multiple,
+    count_after_loss,
+    count_to_survive_loss,
+    rounded_disk,
+    size_with_leader,
+    sizes_without_leader,
+)
+from archlint.design.workload import COMPRESSION, Workload
+from archlint.knowledge.planning.latency import Latency
+from archlint.knowledge.planning.rates import STATEMENTS, is_burstable, led_rates
+from archlint.records import replace
+from archlint.time_units import DAY, MONTH
+
+OPERATOR_COST = 12_000.0
+"""USD a month of one person who operates systems: Distributed systems framework, 2025."""
+SHARDING_STAFF, SHARD_STAFF, NODE_STAFF = 0.2, 0.05, 0.005
+"""Shares of an operator: for sharding in your own code, for each shard, and for each node that you run."""
+CLUSTER_STAFF = 0.15
+"""The same for each further shard that you run: it has its own failover, backups and upgrades. An estimate."""
+READ_HEAVY, CROSSING, MOST_CROSSING = 100e3, 30e3, 4.0
+"""Above READ_HEAVY reads a second from shards, each CROSSING more take an operator, up to MOST_CROSSING: estimates."""
+MIN_VCPU_TO_SPLIT = 16
+"""Processors of a primary above which no published figure shows more writes. A third shard comes only from there on."""
+MAX_READ_COPIES = 15
+HIT_RATIO = 0.81
+"""Reads that a cache answers: the general pool of Facebook (Atikoglu et al., 2012)."""
+TTL = 3600.0
+USABLE_MEMORY = 0.75
+"""The share of the memory of an ElastiCache or MemoryDB node that can hold data."""
+MANY_NODES = 60
+"""Above this many nodes of MemoryDB or a log, larger machines are used."""
+MAX_CACHE_NODES = 300
+INDEX_LAG = 2.0
+"""Seconds until a search finds a write."""
+
+
+def demand_of(choice: Choice, load: Workload) -> Demand:
+    """Return the writes, reads and bytes that the store is sized for, after growth and surge."""
+    # Behind a cache, leave room for twice its misses.
+    reads = load.store_reads * (2 * (1 - HIT_RATIO) if choice.cached else 1.0)
+    hot = 1 / (USABLE_MEMORY * 0.8) if choice.store is MEMORYDB else HOT_SHARE / 10 if load.events else HOT_SHARE
+    shards = 2 if "HorizontalScale" in load.needs else 1
+    shards = max(shards, len(choice.layout.regions) if choice.homed else 1)
+    data = stored_bytes(choice.store, load) * load.grown
+    of_one_key = load.hottest / choice.split if choice.makes_room else 0.0
+    return Demand(load.store_writes * load.most, reads * load.most, data, hot, shards, of_one_key)
+
+
+def stored_bytes(store: Store, load: Workload) -> float:
+    """Return the bytes of one copy of the data today, after compression."""
+    return load.data / (COMPRESSION if store.model == "time-series" else 1.0)
+
+
+def ordered_nodes(choice: Choice, size: StoreSize) -> int:
+    """Return the number of nodes that the owners order."""
+    uses_majority = choice.store.sold == "nodes" and choice.store.writes == "majority"
+    # Over several regions, one ordered node of Spanner includes all its copies.
+    return size.nodes // size.copies if uses_majority and choice.layout.is_wide else size.nodes
+
+
+def provisioned_units(choice: Choice, load: Workload) -> int:
+    """Return the request units a second of Cosmos DB to provision in each region."""
+    demand, regions = demand_of(choice, load), len(choice.layout.regions)
+    # Each region takes all writes, and its share of the reads with one region lost.
+    reads = demand.reads / max(1, regions - 1)
+    write, read = request_units(1, 0, load.record), request_units(0, 1, load.record)
+    mean = demand.writes * write + reads * read
+    # Each partition is throttled alone, so leave room for four standard deviations of its load in a second.
+    partitions = cosmos_partitions(load)
+    deviation = math.sqrt(partitions * (demand.writes * write**2 + reads * read**2))
+    # All partitions get the same units, so each gets what that of the busiest key needs.
+    mean *= 1 + (partitions - 1) * load.hottest / choice.split
+    return ceil_to_multiple(max(400, mean / MAX_BUSY, mean + 4 * deviation), 100)
+
+
+def cosmos_partitions(load: Workload) -> int:
+    """Return the number of Cosmos DB partitions. Each holds up to 50 GB and gets an equal share of the units."""
+    return math.ceil(load.data * load.grown / 50e9)
+
+
+def load_for_store(load: Workload) -> Workload:
+    """Return the workload without the parts that no store depends on."""
+    # The search for a conflict sizes the same store again and again, and this lets the cache find it.
+    return replace(load, needs=load.needs & {"HorizontalScale", "ElasticScale", "FaultTolerance"}, assumptions=())
+
+
+@lru_cache(maxsize=2048)
+def size_store(choice: Choice, load: Workload, offers: Offers) -> tuple[StoreSize, float]:
+    """Return the store size that is cheapest including staff, and the least USD a month that its provider bills."""
+    store, demand = choice.store, demand_of(choice, load)
+    if store.is_table:
+        return _size_table(choice, demand, load), _usage_cost(choice, load, offers)
+    if store.sold == "nodes":
+        size = _size_managed_nodes(choice, demand, offers)
+        return size, size.usd(0.0) + _usage_cost(choice, load, offers)
+    disk = offers.price(store.technology if store.managed else None, "storage") if has_disks(store) else 0.0
+    sizes = (_sizes_with_leader if store.leader else _sizes_without_leader)(choice, demand, load, offers)
+
+    def rank(size: StoreSize) -> tuple[float, float, int]:
+        usd = round(size.usd(disk) + OPERATOR_COST * store_staff(store, size, load), 2)
+        return size.overload_by_key(demand) if choice.makes_room else 0.0, usd, size.nodes
+
+    best = min(sizes, key=rank)
+    return best, best.usd(disk) + _usage_cost(choice, load, offers)
+
+
+def has_disks(store: Store) -> bool:
+    """Return whether the store's nodes have disks whose size the owners choose."""
+    return store.sold == "machines" and not store.is_aurora and store is not MEMORYDB
+
+
+def _size_table(choice: Choice, demand: Demand, load: Workload) -> StoreSize:
+    """Return the capacity of a store without nodes, which is sold by requests or request units."""
+    if choice.store.sold == "requests" and choice.store.units == math.inf:
+        return StoreSize(None, 0, 1, 3, max(12e3, 4 * demand.reads), max(4e3, 4 * demand.writes), 0.0)
+    units = provisioned_units(choice, load) if choice.store.sold == "units" else choice.store.units
+    reads = units * max(1, len(choice.layout.regions) - 1) / request_units(0, 1, load.record)
+    return StoreSize(None, 0, 1, 3, reads, units / request_units(1, 0, load.record), 0.0)
+
+
+def _size_managed_nodes(choice: Choice, demand: Demand, offers: Offers) -> StoreSize:
+    """Return the size of a store that is sold by nodes: Spanner or Bigtable."""
+    store, layout = choice.store, choice.layout
+    rates, uses_majority = offers.rates(store.technology), store.writes == "majority"
+    if uses_majority:
+        # A node of Spanner has its copies in one region. Over several regions it is paid three times or more.
+        sets, serving = max(3, len(layout.regions)) if layout.is_wide else 1, 1
+    else:
+        # Bigtable has a cluster in each of two zones, or in each region, and each cluster takes all writes.
+        sets = len(layout.regions) if layout.is_wide else min(2, layout.zones)
+        serving = max(1, sets - 1)
+    writes, reads = rates.writes or 1.0, (rates.reads or 1.0) * serving
+    bytes_per_node = offers.least(store.technology, "storage_per_node") or MAX_NODE_BYTES
+    busy = 0.45 if uses_majority and layout.is_wide else 0.65  # what Google advises for Spanner
+    nodes_per_set = ceil_to_multiple(
+        max((demand.writes / writes + demand.reads / reads) / busy, demand.data / bytes_per_node / MAX_BUSY)
+    )
+    copies = max(3, sets) if uses_majority else sets
+    return StoreSize(
+        offers.listed(store.technology, "node"),
+        nodes_per_set * sets,
+        1,
+        copies,
+        nodes_per_set * reads,
+        nodes_per_set * writes,
+        0.0,
+    )
+
+
+def is_sharded_by_hand(store: Store, size: StoreSize) -> bool:
+    """Return whether your own code must route between shards, because the store is relational and has several."""
+    return size.shards > 1 and store.model == "relational"
+
+
+def store_staff(store: Store, size: StoreSize, load: Workload) -> float:
+    """Return the number of engineers that it takes to operate the store."""
+    # Shards are made for writes and data: the more is read, the more queries have to cross them.
+    crossing = min(MOST_CROSSING, max(0.0, (load.store_reads * load.most - READ_HEAVY) / CROSSING))
+    shards = SHARDING_STAFF + SHARD_STAFF * size.shards + crossing if is_sharded_by_hand(store, size) else 0.0
+    clusters = CLUSTER_STAFF * (size.shards - 1) if is_sharded_by_hand(store, size) else 0.0
+    return shards + (0.0 if store.managed else store.care + NODE_STAFF * size.nodes + clusters)
+
+
+def _usage_cost(choice: Choice, load: Workload, offers: Offers) -> float:
+    """Return USD a month for the store's charges by use: requests, data, storage and request units."""
+    regions, month = len(choice.layout.regions), load.mean_share * MONTH
+    writes = month * load.store_writes
+    reads = month * load.store_reads * (1 - HIT_RATIO if choice.cached else 1.0)
+    used = {"writes": regions * writes, "reads": reads, "requests": reads + writes, "data_in": writes * load.record}
+    used["storage"] = 0.0 if has_disks(choice.store) else regions * load.data
+    unit = offers.listed(choice.store.technology, "other") if choice.store.sold == "units" else None
+    rented = 0.0 if unit is None else unit.of_units(regions * provisioned_units(choice, load)) * min(2, regions)
+    bill = partial(offers.bill, choice.store.technology, setting=choice.store.priced_as)
+    return rented + math.fsum(bill(pays, amount) for pays, amount in used.items())
+
+
+def _sizes_with_leader(choice: Choice, demand: Demand, load: Workload, offers: Offers) -> Iterator[StoreSize]:
+    """Yield the possible sizes of a store whose shards have a leader, for each machine and number of copies."""
+    store, layout = choice.store, choice.layout
+    listed = offers.machines(store.technology if store.managed else None, *store.machines)
+    machines = [machine.under((store.priced_as,)) for machine in listed]
+    min_copies = 1 if store.managed and len(layout.places) == 1 and "FaultTolerance" not in load.needs else load.copies
+    if store is MEMORYDB:
+        rate = offers.rates("redis", end="low").writes or 1.0, offers.rates("redis").reads or 1.0
+        yield from _with_few_nodes(size_with_leader(demand, machine, rate, min_copies) for machine in machines)
+        return
+    rates = replace(led_rates(offers.knowledge.capacities, store.technology), reads=1 / load.query)
+    max_bytes = (offers.limit("aurora", "volume_size_older") or MAX_NODE_BYTES) if store.is_aurora else MAX_NODE_BYTES
+    for machine in machines:
+        if is_burstable(machine) and offers.provider == "azure" and (min_copies > 1 or choice.from_replicas):
+            continue  # it has no standby and no replicas
+        node_rates = rates.of(machine)
+        must_split = "ElasticScale" in load.needs and 10 * load.store_writes > 0.99 * node_rates[0]
+        split = replace(demand, shards=max(2, demand.shards)) if must_split else demand
+        for copies, serving in _copy_options(choice, min_copies):
+            size = size_with_leader(split, machine, node_rates, copies, serving, max_bytes)
+            if size.shards <= max(2, demand.shards) or (machine.vcpu or 0) >= MIN_VCPU_TO_SPLIT:
+                yield size
+            if size.shards == split.shards:
+                break
+
+
+def _copy_options(choice: Choice, min_copies: int) -> Iterator[tuple[int, int]]:
+    """Yield each possible number of nodes in a shard, with how many answer reads when a zone or region is lost."""
+    store, layout, regions = choice.store, choice.layout, len(choice.layout.regions)
+    min_copies = (
+        3
+        if store is RDS_CLUSTER
+        else ceil_to_multiple(max(min_copies, 2 * regions), regions)
+        if layout.is_wide
+        else min_copies
+    )
+    if not choice.from_replicas:
+        yield min_copies, 1
+        return
+    standby = int(
+        store.managed and has_disks(store) and store is not RDS_CLUSTER and min_copies > 1
+    )  # it answers no reads
+    min_copies = max(min_copies, 2 + standby)
+    for copies in range(min_copies, (3 if store is RDS_CLUSTER else max(min_copies, MAX_READ_COPIES)) + 1, regions):
+        yield (
+            copies,
+            max(1, copies // regions - standby) if choice.homed else count_after_loss(copies - standby, layout.groups),
+        )
+
+
+def _sizes_without_leader(choice: Choice, demand: Demand, load: Workload, offers: Offers) -> Iterator[StoreSize]:
+    """Return the possible sizes of a store of equal nodes, one for each machine with at least 4 vCPUs."""
+    store, layout = choice.store, choice.layout
+    sets = 1 if store.writes == "majority" else len(layout.regions)
+    rates = offers.rates(store.technology)
+    if store.model == "time-series":
+        writes, reads = (rates.bytes or 1.0) / load.record, rates.reads or 1.0
+    elif store.writes == "majority":
+        writes = reads = STATEMENTS / load.transaction
+    else:
+        writes = reads = rates.writes or 1.0
+    spread = Spread(layout.groups, choice.store_zones, (2 * load.faults + 1) * sets)
+    machines = [machine for machine in offers.machines(None, *store.machines) if (machine.vcpu or 0) >= 4]
+    return sizes_without_leader(demand, (writes / sets, reads), machines, spread)
+
+
+def _with_room_for_partitions(partitions: int, size: StoreSize, spread: Spread) -> StoreSize:
+    """Return the size of a Kafka cluster, with more brokers if it needs them for this many partitions."""
+    vcpu = size.machine.vcpu if size.machine else None
+    # MSK advises 1,000 copies of partitions on a broker of up to 4 vCPU, 2,000 with 8, and 4,000 with more.
+    per_broker = min(4000, max(1000, 250 * (vcpu or 0)))
+    nodes = ceil_to_multiple(max(size.nodes, size.copies * partitions / (per_broker * MAX_BUSY)), spread.places)
+    factor = nodes / size.nodes
+    return replace(
+        size, nodes=nodes, reads=size.reads * factor, writes=size.writes * factor, disk=rounded_disk(size.disk / factor)
+    )
+
+
+def _with_few_nodes(sizes: Iterable[StoreSize]) -> list[StoreSize]:
+    """Return the sizes that have at most MANY_NODES nodes, or else the one with the fewest."""
+    all_sizes = list(sizes)
+    return [size for size in all_sizes if size.nodes <= MANY_NODES] or [min(all_sizes, key=lambda size: size.nodes)]
+
+
+def working_set(load: Workload) -> float:
+    """Return the bytes in a cache: the records that misses load within one TTL, at most all data."""
+    return min(load.data, load.store_reads * (1 - HIT_RATIO) * TTL * load.record)
+
+
+def size_cache(layout: Layout, load: Workload, offers: Offers) -> Size:
+    """Return the cheapest cache nodes that serve the load and hold the working set."""
+    # A node serves on one processor, however many it has.
+    node_rate = offers.rates("redis").reads or 1.0
+    by_rate = count_to_survive_loss(load.peak * load.queries * load.most / (node_rate * MAX_BUSY), layout.groups)
+    sizes = []
+    for machine in offers.machines(offers.cloud.cache.technology, *offers.cloud.cache.machines):
+        # Each entry is on two nodes of a region.
+        by_data = 2 * working_set(load) * load.grown / (USABLE_MEMORY * 0.8 * (machine.memory or math.inf))
+        count = ceil_to_multiple(max(by_rate, by_data), 2 * len(layout.regions))
+        sizes.append(Size(machine, count, count, node_rate))
+    small_sizes = [size for size in sizes if size.count <= MAX_CACHE_NODES] or sizes[-1:]
+    return min(small_sizes, key=lambda size: (size.usd, size.count))
+
+
+def size_index(layout: Layout, load: Workload, offers: Offers) -> StoreSize:
+    """Return the cheapest OpenSearch nodes, with three or more copies in each region that all index every write."""
+    copies = (2 * load.faults + 1) * len(layout.regions)
+    writes = (offers.rates("opensearch").writes or 1.0) * min(1.0, 300 / load.record) / copies
+    demand = Demand(load.writes * load.most, load.searches * load.most, load.indexed * load.grown, 3 * HOT_SHARE)
+    machines, disk = offers.machines(None, *offers.cloud.search.machines), offers.disk("search")
+    sizes = sizes_without_leader(
+        demand, (writes, 1 / load.search), machines, Spread(layout.groups, len(layout.places), copies)
+    )
+    return min(sizes, key=lambda size: (round(size.usd(disk) + OPERATOR_COST * index_staff(size), 2), size.nodes))
+
+
+def index_staff(size: StoreSize) -> float:
+    """Return the engineers that a search index takes. Whoever runs it, the shards of a large one must be planned."""
+    return NODE_STAFF * max(0, size.nodes - 12)
+
+
+def search_latency(load: Workload) -> Latency:
+    """Return the assumed latency of a search, from the workload's CPU time for one."""
+    source = "exponentially distributed with mean `search_time`, plus 1ms to reach the shards"
+    return Latency(load.search * math.log(2), load.search * math.log(100), source).farther(0.001)
+
+
+def retention_days(load: Workload) -> int:
+    """Return the days for which a topic keeps messages."""
+    # Three days are a weekend and a day to repair a consumer. A stream would fill too many disks in that time.
+    return 1 if load.streamed else 3
+
+
+def size_log(
+    layout: Layout, broker: Broker, messages: float, load: Workload, offers: Offers, partitions: int = 0
+) -> StoreSize:
+    """Return the cheapest Kafka brokers for this many messages a second at peak, and this many partitions."""
+    rate = (offers.rates("kafka").bytes or 1.0) / load.record
+    retained_bytes = messages * load.grown * load.record * retention_days(load) * DAY
+    spread = Spread(layout.groups, 3 * len(layout.regions), 3)
+    demand = Demand(messages * load.most, 0.0, retained_bytes, 0.0)
+    by_rate = sizes_without_leader(demand, (rate, rate), offers.machines(broker.seller, *broker.machines), spread)
+    sizes = _with_few_nodes(_with_room_for_partitions(partitions, size, spread) for size in by_rate)
+    return min(sizes, key=lambda size: (size.usd(offers.price(broker.seller, "storage")), size.nodes))

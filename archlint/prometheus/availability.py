@@ -1,0 +1,138 @@
+"""Measures an availability: the worst that a service, its proxies and its callers saw."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+
+from archlint.analysis.availability.measurements import FIELD, strictest_objective
+from archlint.prometheus.edges import calls_to
+from archlint.prometheus.figures import SCRAPE_TOLERANCE, TOLERANCE, Figure, format_time, format_window, may_be_chance
+from archlint.prometheus.history import History
+from archlint.prometheus.matching import AmbiguousError, Matching, setting_line
+from archlint.prometheus.outages import uncounted_outages
+from archlint.prometheus.routes import is_misleading
+from archlint.prometheus.traffic import Traffic, availability, failure_share, traffic_of, with_data
+from archlint.prometheus.unmatched import status_matcher
+from archlint.queries.monitoring.promql import with_matchers
+from archlint.queries.monitoring.series import Requests
+from archlint.records import replace
+from archlint.system.elements import Component, Element, Service, stated
+
+
+def service_availability(
+    service: Service, own: Traffic, served: Mapping[Element, Traffic], matching: Matching
+) -> Figure | None:
+    """Return the availability of a service that has metrics of its own, or None with a note."""
+    history = matching.history
+    # Only totals are compared, so the rate of each view is not queried.
+    others = [Traffic((source,), own.rate) for source in _seen_from_outside(service, own, matching)]
+    views = [view for view in others if not _missing_status_label(view, history)]
+    if _shows_failures(service, own, matching):
+        views = [own, *(view for view in views if not _may_be_chance(service, [view], history))]
+    if not views:
+        return None
+    worst = _worst(views, history)
+    figure = _certain_availability(service, [worst], matching)
+    if figure is None or _misses_an_outage(service, own, views, failure_share([worst], history), matching):
+        return None
+    # An outage hits each flow, so only the failures that the service counts can belong to one of them.
+    if is_misleading(availability(service, views[:1], history) or figure, own, served, matching):
+        return None
+    if worst is own:
+        return figure
+    return replace(figure, basis=replace(figure.basis, remark=f"counted by a {worst.sources[0].convention.counted_by}"))
+
+
+def callee_availability(component: Component, callers: Sequence[Traffic], matching: Matching) -> Figure | None:
+    """Return the availability of a component from the metrics of its callers, or None with a note."""
+    if not _shows_failures(component, callers[0], matching):
+        return None
+    failing = failure_share(callers, matching.history)
+    if isinstance(component, Service) and _misses_an_outage(component, None, callers, failing, matching):
+        return None
+    return _certain_availability(component, callers, matching)
+
+
+def _seen_from_outside(service: Service, own: Traffic, matching: Matching) -> Iterator[Requests]:
+    """Yield the requests to a service as its proxies, gateways and callers count them."""
+    series = matching.series(service)
+    # A configured `convention` chooses the load, but must not hide an outage.
+    for convention in matching.mapping.conventions:
+        if convention.counted_by in ("proxy", "gateway") and convention.name != own.sources[0].convention.name:
+            with suppress(AmbiguousError):
+                yield from with_data(series.as_callee(convention), series, matching)[:1]
+    yield from calls_to(service, matching)
+
+
+def _worst(views: Sequence[Traffic], history: History) -> Traffic:
+    """Return the view with the largest share of failures: the first, unless another one clearly has more."""
+    worst = views[0]
+    for view in views[1:]:
+        least = failure_share([worst], history) * SCRAPE_TOLERANCE
+        if failure_share([view], history) <= least:
+            continue
+        # Only its rate shows how much time has data, and whether a counter jumps.
+        traffic = traffic_of(view.sources, history)
+        if traffic is not None and failure_share([traffic], history) > least:
+            worst = traffic
+    return worst
+
+
+def _misses_an_outage(
+    service: Service, own: Traffic | None, views: Sequence[Traffic], failing: float, matching: Matching
+) -> bool:
+    """Return whether the share `failing` leaves out a time in which the service was not up. If so, note it."""
+    outages = uncounted_outages(service, own, views, matching)
+    seconds = sum(outage.seconds for outage in outages)
+    if seconds <= TOLERANCE * failing * matching.history.window.seconds:
+        return False
+    first = format_time(min(outage.start for outage in outages))
+    advice = "Scrape its ingress or its callers"
+    if stated(service.spec, FIELD) is not None:
+        advice += ", and remove the current value from the manifest"
+    matching.note(
+        f"skipped `{FIELD}` for '{service.name}' because it was down or had no metrics for "
+        f"{format_window(seconds)} (first at {first}), and no caller counted the failures. {advice}"
+    )
+    return True
+
+
+def _missing_status_label(traffic: Traffic, history: History) -> str:
+    """Return a label that would show failures and that the requests do not have, or an empty string."""
+    source = traffic.sources[0]
+    labels = source.status_labels()
+    return next((label for label in labels if not history.exists(with_matchers(source.counted, f'{label}!=""'))), "")
+
+
+def _shows_failures(component: Component, traffic: Traffic, matching: Matching) -> bool:
+    """Return whether the requests have the labels that show failures. If not, note how to count them."""
+    label = _missing_status_label(traffic, matching.history)
+    if label:
+        advice = "No other label identifies failures, so its availability wasn't measured"
+        if failed := status_matcher(traffic.sources[0].counted, matching.history):
+            advice = f"To count failures, set: {setting_line(component.name, 'failed', failed)}"
+        matching.note(f"the request metrics for '{component.name}' have no `{label}` label. {advice}")
+    return not label
+
+
+def _certain_availability(component: Component, traffics: Sequence[Traffic], matching: Matching) -> Figure | None:
+    """Return the availability in this traffic, or None with a note if too few requests failed to tell it."""
+    if _may_be_chance(component, traffics, matching.history):
+        failures, requests = _failures_and_requests(traffics, matching.history)
+        matching.note(
+            f"{failures} of {requests:,} requests to '{component.name}' failed, which is too few to measure "
+            "its `availability`. Use a longer --window"
+        )
+        return None
+    return availability(component, traffics, matching.history)
+
+
+def _may_be_chance(component: Component, traffics: Sequence[Traffic], history: History) -> bool:
+    return may_be_chance(*_failures_and_requests(traffics, history), strictest_objective(component.system))
+
+
+def _failures_and_requests(traffics: Sequence[Traffic], history: History) -> tuple[int, int]:
+    failures = sum(history.total(traffic.failed) for traffic in traffics)
+    requests = sum(history.total(traffic.counted) for traffic in traffics)
+    return round(failures), round(requests)

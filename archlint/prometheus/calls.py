@@ -1,0 +1,191 @@
+"""Measures calls: how many each request makes, and the size and hold time of their connection pools."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from archlint.knowledge.metrics.figures import PoolMetrics, figure_rules
+from archlint.knowledge.metrics.mapping import PER_SECOND, unit_of
+from archlint.manifest.grammar import decimal
+from archlint.manifest.names import normal
+from archlint.prometheus.edges import Edges
+from archlint.prometheus.exporters import pooler_wait
+from archlint.prometheus.figures import SCRAPE_TOLERANCE, Basis, Figure, manifest_value, quantity, spread_of
+from archlint.prometheus.matching import Matching
+from archlint.prometheus.requests import MANY_FAILURES, attempts_of
+from archlint.prometheus.traffic import Traffic, basis_of, tries_per_request
+from archlint.queries.monitoring.promql import one_of
+from archlint.records import dataclass
+from archlint.system.elements import NONE, Call, Component, Datastore, Element, Service, stated
+from archlint.system.naming import name_element
+
+
+@dataclass(frozen=True, slots=True)
+class _Pool:
+    metrics: PoolMetrics
+    matchers: str
+
+
+class CallFigures:
+    """Measures the outgoing calls of services. `served` is the traffic of components and flows, including retries."""
+
+    def __init__(self, matching: Matching, served: Mapping[Element, Traffic], edges: Edges) -> None:
+        self._matching, self._history, self._served, self._edges = matching, matching.history, served, edges
+
+    def of_caller(self, caller: Service) -> Iterator[Figure]:
+        """Yield the pool size, hold time and frequency of each call of a service. Raises AmbiguousError."""
+        pools = self._pools(caller)
+        for call in caller.calls:
+            # Metrics tell neither two calls to one target apart, nor two that share a pool.
+            is_only = sum(other.target is call.target for other in caller.calls) == 1
+            edge = self._edges.get((caller.name, call.target.name)) if is_only and call.target else None
+            if pool := pools.get(call):
+                yield from self._pool_size(call, pool)
+                uses = self._hold_rate_query(pool, "count")
+                if list(pools.values()).count(pool) == 1 and (hold := self._hold_time(call, pool)):
+                    yield hold
+                    yield from self._frequency(call, uses, None)  # a query is no use of the pool: one may make ten
+                    continue
+            if edge:
+                yield from self._frequency(call, edge[0].rate(), edge[0].failure_rate())
+
+    # -- share and per_request
+
+    def _frequency(self, call: Call, counted: str, failed: str | None) -> Iterator[Figure]:
+        """Yield the `share` or `per_request` of a call, without its retries, if there is enough data.
+
+        `counted` and `failed` are the queries for the rates of all tries and of the failed tries.
+        """
+        history, requests = self._history, self._requests_that_make(call)
+        hourly = history.hourly(counted) if requests else {}
+        first, last = min(hourly, default=0), max(hourly, default=0)  # its metric may be younger than the caller's
+        request_count = sum(
+            count
+            for traffic in requests
+            for hour, count in history.hourly(traffic.counted).items()
+            if first <= hour <= last
+        )
+        calls = sum(hourly.values())
+        if calls < 1 or request_count < 1:
+            return
+        failure_share, attempts = history.total(failed) / calls if failed else 0, attempts_of(call)
+        tries = tries_per_request(failure_share, attempts or 1)
+        if attempts is None and calls > request_count:  # written as `per_request`, retries would count twice
+            tries = calls / max(request_count, calls * (1 - failure_share))
+            if failure_share > MANY_FAILURES:
+                self._matching.note(
+                    f"{name_element(call)} averages {calls / request_count:.2f} attempts per request, and "
+                    f"{failure_share:.0%} fail. Some may be retries, so set its `retries` (`none` if it doesn't retry)"
+                )
+        query = history.total_query(f"({counted}) / ({' + '.join(traffic.counted for traffic in requests)})")
+        remark = f"divided by {tries:.2f} attempts per call" if round(tries, 2) > 1 else ""
+        covered = min(requests[0].rate.covered, last - first + history.tile)
+        yield _calls_per_request(call, calls / request_count / tries, calls, basis_of(query, covered, history, remark))
+
+    def _requests_that_make(self, call: Call) -> list[Traffic]:
+        """Return the traffic of the caller, or of the flows, whose requests make this call.
+
+        The list is empty if that traffic is not known, or if messages or a timer also make the call.
+        """
+        caller = call.caller
+        if call.trigger != "request" or caller.consumes:
+            return []
+        sources: Sequence[Element] = call.in_flows if call.made_for else [caller]
+        if call.made_for and (call.in_operations or any(flow.entry is not caller for flow in call.in_flows)):
+            return []
+        return [self._served[source] for source in sources] if all(source in self._served for source in sources) else []
+
+    # -- pools
+
+    def _pools(self, caller: Service) -> dict[Call, _Pool]:
+        """Return the connection pool of each call of a service, from the first pool metrics that have data."""
+        series = self._matching.series(caller)
+        for metrics in figure_rules().pools:
+            for matchers in series.as_caller(["$service", 'application="$name"']):
+                for metric in (f"{metrics.hold}_count", metrics.size):
+                    selector = f"{self._matching.metric(metric)}{{{matchers}}}"
+                    if (narrowing := self._matching.narrowing(selector, series)) is not None:
+                        rows = self._history.rows(selector, [metrics.label])
+                        names = sorted(dict(row).get(metrics.label, "") for row in rows)
+                        return self._assign_pools(caller, _Pool(metrics, _join_matchers(matchers, narrowing)), names)
+        return {}
+
+    def _assign_pools(self, caller: Service, all_pools: _Pool, names: Sequence[str]) -> dict[Call, _Pool]:
+        """Match the measured pools to calls by the name of the pool or of its store, and note the unmatched pools."""
+        metrics = all_pools.metrics
+        calls = [call for call in caller.calls if isinstance(call.target, Datastore) and call.spec.pool != NONE]
+        pooled = [call for call in calls if call.spec.pool is not None] or calls
+        # A single pool belongs to the only store, whatever its name.
+        if len(names) == 1 and len({stated(call.spec, "pool.name") or call.name for call in pooled}) == 1:
+            return dict.fromkeys(pooled, all_pools)
+        pools, unmatched = {}, dict.fromkeys(names)
+        for call in calls:
+            matching_names = [name for name in names if _is_pool_of(name, call)]
+            if len(matching_names) == 1:
+                pools[call] = _Pool(metrics, _join_matchers(all_pools.matchers, one_of(metrics.label, matching_names)))
+                unmatched.pop(matching_names[0], None)
+        for name in unmatched:
+            label = f"pool '{name}'" if name else "the pool"
+            setting = f"`pool: {{name: {name}}}`" if name else "`pool`"
+            self._matching.note(
+                f"{label} in '{caller.name}' doesn't match any datastore call. Add the call with {setting}"
+            )
+        return pools
+
+    def _pool_size(self, call: Call, pool: _Pool) -> Iterator[Figure]:
+        """Yield the figure `pool.size`: the newest value of the pool's size metric, if it is above 0."""
+        query = f"max({self._matching.metric(pool.metrics.size)}{{{pool.matchers}}})"
+        points, covered, day = self._history.newest_levels(query)
+        if points and (size := round(points[max(points)])) > 0:
+            yield Figure(call, "pool.size", size, size, size, Basis(query, day.end, day.seconds, covered))
+
+    def _hold_rate_query(self, pool: _Pool, suffix: str) -> str:
+        """Return the query for the rate of the `count` or the `sum` of a pool's hold time histogram."""
+        return f"sum(rate({self._matching.metric(f'{pool.metrics.hold}_{suffix}')}{{{pool.matchers}}}[5m]))"
+
+    def _hold_time(self, call: Call, pool: _Pool) -> Figure | None:
+        """Return the figure `pool.hold`: the mean time that a call holds a connection, or None without data."""
+        history, uses, spent = self._history, self._hold_rate_query(pool, "count"), self._hold_rate_query(pool, "sum")
+        count = history.total(uses)
+        if count < 1 or not history.total(spent):
+            return None
+        hold = history.total(spent) / count / PER_SECOND[unit_of(pool.metrics.hold) or "s"]
+        served = self._served.get(call.caller)
+        covered = min(len(history.hourly(uses)) * history.tile, served.rate.covered if served else float("inf"))
+        basis = basis_of(history.total_query(f"{spent} / {uses}"), covered, history)
+        for pooler in call.through:
+            hold, basis = self._without_wait(pooler, hold, basis)
+        return quantity(call, "pool.hold", hold, "duration", basis, count)
+
+    def _without_wait(self, pooler: Component, hold: float, basis: Basis) -> tuple[float, Basis]:
+        """Return the hold time in seconds without the wait at a pooler, and the basis with a remark on that."""
+        # A client holds its connection while it waits at the pooler. The pooler's wait is the mean of all its clients.
+        wait = pooler_wait(pooler, self._matching)
+        if wait is None or wait >= hold:
+            return hold, basis
+        remark = f"excluding {manifest_value(wait, 'duration')} spent waiting at '{pooler.name}'"
+        return hold - wait, basis_of(basis.query, basis.covered, self._history, remark)
+
+
+def _calls_per_request(call: Call, ratio: float, calls: float, basis: Basis) -> Figure:
+    """Return the measured calls per request as a figure for either `per_request` or `share`."""
+    # Only the product of `share` and `per_request` can be measured. It goes to the field that the manifest leaves open.
+    share, per_request = call.spec.share or 1, call.spec.per_request or 1
+    is_made_by_all = per_request > 1 and share == 1 and ratio >= 1
+    if ratio > per_request * SCRAPE_TOLERANCE or is_made_by_all:
+        return quantity(call, "per_request", ratio / share, "amount", basis, calls)
+    share, spread = min(1, ratio / per_request), spread_of(calls)
+    value = "100%" if share * SCRAPE_TOLERANCE >= 1 else f"{decimal(100 * share, 3)}%"
+    return Figure(call, "share", value, share / (1 + spread), share * (1 + spread), basis)
+
+
+def _is_pool_of(name: str, call: Call) -> bool:
+    """Return whether a measured pool belongs to a call: by the stated `pool.name`, else by the call's name."""
+    if (stated_name := stated(call.spec, "pool.name")) is not None:
+        return bool(stated_name == name)
+    words = "".join(letter if letter.isalnum() else "-" for letter in name.lower())
+    return f"-{normal(call.name)}-" in f"-{words}-"
+
+
+def _join_matchers(*matchers: str) -> str:
+    return ", ".join(filter(None, matchers))

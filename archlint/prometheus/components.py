@@ -1,0 +1,78 @@
+"""Drafts components from metrics alone, without files: services, the targets of their calls, and exporters."""
+
+from __future__ import annotations
+
+from archlint.importers.drafting.draft import Draft, Section
+from archlint.importers.drafting.names import as_name
+from archlint.importers.drafting.observed import Graph, is_bare_address
+from archlint.importers.reading.files import ParsedFile
+from archlint.knowledge.metrics.figures import figure_rules
+from archlint.knowledge.metrics.mapping import Convention
+from archlint.production.parts import Origin
+from archlint.prometheus.edges import conventions_of_callers, is_public
+from archlint.prometheus.exporters import queues_of
+from archlint.prometheus.history import Row
+from archlint.prometheus.matching import Matching, name_in
+from archlint.prometheus.unmatched import own_metrics
+
+_MEASURED = Origin(ParsedFile("", ""), 0, 0).based_on("measured")
+_MAX_JOBS = 100
+
+
+def draft_observed(draft: Draft, matching: Matching) -> None:
+    """Add the services, stores, brokers, queues and calls that the metrics show to the draft."""
+    graph = Graph()
+    scraped: set[tuple[str, Row]] = set()
+    for name, rows in sorted(matching.servers().items(), key=lambda server: (len(server[0]), server[0])):
+        # Another job may scrape the same instances.
+        instances = {(metric, row - {("job", name)}) for metric, row in rows}
+        if not instances <= scraped or any(not row for _, row in instances):
+            graph.add(name, _MEASURED)
+        scraped |= instances
+    brokers: dict[str, list[str]] = {}
+    for program in matching.exporters():
+        exporter, name = program.exporter, program.name.removesuffix("-exporter").removesuffix("-metrics")
+        name = graph.add(name, _MEASURED, exporter.section, exporter.technology)
+        if exporter.queues:
+            brokers[name] = queues_of(exporter, program.matchers, matching)
+    for convention in conventions_of_callers(matching):
+        _add_calls(graph, convention, matching)
+    _add_other_services(graph, matching)
+    graph.draft(draft)
+    for name, queues in brokers.items():
+        if broker := draft.find(name):
+            for queue in filter(lambda queue: as_name(queue) == queue, queues):  # a note names the others
+                broker.topic(queue, _MEASURED)
+
+
+def _add_other_services(graph: Graph, matching: Matching) -> None:
+    """Add the scraped jobs whose request metrics follow no known convention, and note the jobs without any.
+
+    The measurement later prints a line of configuration for each added job.
+    """
+    servers = matching.servers()
+    used = {*servers, *(name_in(row, ["job"]) for rows in servers.values() for _, row in rows)}
+    targets = [target for exporter in figure_rules().exporters for target in matching.targets(exporter)]
+    programs = {matching.program_of(dict(row)) for row in matching.history.rows('up{job!=""}', matching.naming)}
+    others = (program for program in programs - set(map(matching.program_of, targets)) if program[1] not in used)
+    for index, (matchers, job) in enumerate(sorted(others)):
+        if index < _MAX_JOBS and own_metrics(f"{{{matchers}}}", matching):
+            graph.add(job, _MEASURED)
+        else:
+            matching.note_of(
+                "skipped jobs with no recognised request metrics: {}. Add any that are services by hand", f"'{job}'"
+            )
+
+
+def _add_calls(graph: Graph, convention: Convention, matching: Matching) -> None:
+    """Add the calls that callers count in this convention to the graph, with their callers and targets."""
+    callers, callees = matching.naming_labels(convention.caller), matching.naming_labels(convention.service)
+    is_store = "database-client" in convention.used_for
+    for row in sorted(
+        matching.history.rows(matching.all_of(convention, convention.caller), matching.naming), key=sorted
+    ):
+        caller, host = name_in(row, callers), name_in(row, callees)
+        if caller not in ("", "user") and host and not is_bare_address(host):
+            section: Section = "datastores" if is_store else "externals" if is_public(host) else "services"
+            callee = graph.add(host if section == "externals" else host.partition(".")[0], _MEASURED, section)
+            graph.call(graph.add(caller, _MEASURED), callee, _MEASURED)

@@ -1,0 +1,78 @@
+"""Compares measured figures with those that a manifest states."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+
+from archlint.drift.comparison import Drift, Kind
+from archlint.manifest.defaults import default_path, merge_defaults
+from archlint.manifest.routes import format_route
+from archlint.manifest.text.problems import Path
+from archlint.manifest.text.tree import value_at
+from archlint.manifest.units import Ranged
+from archlint.prometheus.edges import Edges, unstated_calls
+from archlint.prometheus.figures import Figure
+from archlint.system.elements import NONE, System, stated
+from archlint.system.fields import shown
+
+_ROUNDING = 1e-9
+
+
+def drift_from(system: System, figures: Iterable[Figure], edges: Edges) -> list[Drift]:
+    """Return the stated figures that differ from the measured ones, and the unstated calls, in manifest order."""
+    drifts = list(differences(system, figures))
+    for caller, callee in unstated_calls(system, edges):
+        message = f"'{caller.name}' calls '{callee.name}', but the manifest doesn't declare that call"
+        query = edges[caller.name, callee.name][0].rate()
+        drifts.append(_drift(system, "only-in-source", caller.path, message, f"measured by {query}"))
+    return sorted(drifts, key=lambda drift: (drift.place, drift.route))
+
+
+def differences(system: System, figures: Iterable[Figure]) -> Iterator[Drift]:
+    """Yield a drift for each stated value that lies outside of the range that the measurement allows."""
+    data = merge_defaults(system.document.data or {})
+    for figure in figures:
+        path, value = figure.path, stated(figure.element.spec, figure.field)
+        if value is None and figure.field.startswith("replicas.") and stated(figure.element.spec, "replicas"):
+            path = path[:-1]  # a fixed number, where an autoscaler has bounds
+            value = number if isinstance(number := stated(figure.element.spec, "replicas"), int) else None
+        bounds = _bounds(value)
+        if bounds is None or (bounds[0] <= figure.high * (1 + _ROUNDING) and bounds[1] >= figure.low * (1 - _ROUNDING)):
+            continue
+        text = shown(value_at(data, path), value)
+        label = figure.level or ("" if path == figure.path else figure.field)
+        measured = f"{figure.value} ({label})" if label else figure.value
+        message = f"`{format_route(path, data)}` is {text} in the manifest but was measured at {measured}"
+        yield _drift(system, "differs", path, message, figure.origin_with_query, text, str(figure.value))
+
+
+def _bounds(value: object) -> tuple[float, float] | None:
+    """Return the low and high end of a stated number, range or replica count, or None for any other value."""
+    if isinstance(value, Ranged):
+        return value.low, value.high
+    if isinstance(value, int | float):
+        return value, value
+    if value == NONE:
+        return None
+    with suppress(TypeError, ValueError):  # of replicas
+        return float(stated(value, "min")), float(stated(value, "max"))
+    return None
+
+
+def _drift(
+    system: System,
+    kind: Kind,
+    path: Path,
+    message: str,
+    origin: str,
+    stated_text: str | None = None,
+    measured_text: str | None = None,
+) -> Drift:
+    """Return a drift that is located at the nearest place of `path` in the manifest."""
+    document = system.document
+    place = document.spans.nearest(default_path(document, path) or path)[1]
+    component = system.name if path[0] == "system" else str(path[1])
+    return Drift(
+        kind, format_route(path, document.data), message, component, place, None, stated_text, measured_text, origin
+    )

@@ -1,0 +1,198 @@
+"""Finds which component calls which, from the metrics of the callers."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from archlint.importers.drafting.observed import is_bare_address, is_outside
+from archlint.knowledge.metrics.mapping import Convention
+from archlint.manifest.names import normal
+from archlint.prometheus.history import Row
+from archlint.prometheus.matching import MAX_LISTED, AmbiguousError, Matching, constant_matchers, name_in, setting_line
+from archlint.prometheus.traffic import with_data
+from archlint.queries.monitoring.promql import MATCHER, negate, one_of, with_matchers
+from archlint.queries.monitoring.series import Requests, Series
+from archlint.records import replace
+from archlint.system.elements import Component, External, Service, System
+
+Edges = dict[tuple[str, str], list[Requests]]
+"""By the names of caller and callee: their calls, once for each convention that counts them."""
+
+
+_UNKNOWN = ("", "unknown")
+_NO_SERVICE = (*_UNKNOWN, "PassthroughCluster")
+"""Istio has one name for all addresses that it does not know."""
+
+
+def conventions_of_callers(matching: Matching) -> Iterator[Convention]:
+    """Yield the conventions that name the caller of a request and whose metric the server has, without messages."""
+    for convention in matching.mapping.conventions:
+        if convention.caller and matching.metric(convention.requests) in matching.history.names:
+            no_messages = f", {negate(convention.messages)}" if convention.messages else ""
+            yield replace(convention, caller=tuple(template + no_messages for template in convention.caller))
+
+
+def calls_to(target: Component, matching: Matching) -> Iterator[Requests]:
+    """Yield the calls to a component from all callers, also those outside the manifest, in each convention.
+
+    Failures that are the caller's own fault count as answers.
+    """
+    for convention in conventions_of_callers(matching):
+        for requests, _ in _as_callee(target, convention, matching):
+            failed = with_matchers(requests.failed, negate(convention.own_fault))
+            for matchers in dict.fromkeys(map(constant_matchers, convention.caller)):
+                calls = replace(requests, failed=failed).narrowed(matchers)
+                if matching.history.exists(calls.counted):
+                    yield calls
+
+
+def find_edges(system: System, matching: Matching) -> Edges:
+    """Return the measured calls between the system's components, and note the called hosts that match none."""
+    edges: Edges = {}
+    targets = [*system.services.values(), *system.datastores.values(), *system.caches.values()]
+    targets += [*system.externals.values(), *system.networks.values()]
+    unmatched: dict[str, tuple[str, str]] = {}
+    # Each component is queried once as a caller and once as a callee. A series that both have is an edge.
+    for convention in conventions_of_callers(matching):
+        callees = [(target, *match) for target in targets for match in _as_callee(target, convention, matching)]
+        for caller in system.services.values():
+            series = matching.series(caller)
+            matchers, rows = _as_caller(series, convention, matching)
+            for target, requests, callee_rows in callees:
+                if target is not caller and not rows.isdisjoint(callee_rows):
+                    _add_edge(edges, (caller.name, target.name), requests.narrowed(matchers), series, matching)
+            _note_messages(caller, convention, matching)
+            unmatched_rows = rows.difference(*(callee_rows for _, _, callee_rows in callees))
+            for row in sorted(unmatched_rows, key=sorted) if _should_list_unmatched(convention, caller, edges) else ():
+                unmatched = dict(_unmatched_host(caller, row, convention, matching)) | unmatched
+    for host, (name, line) in sorted(unmatched.items())[:MAX_LISTED]:
+        matching.note(f"'{name}' calls `{host}`, which doesn't match any component. To map it, set: {line}")
+    if len(unmatched) > MAX_LISTED:
+        matching.note(f"{len(unmatched) - MAX_LISTED} more call targets don't match any component")
+    return edges
+
+
+def _note_messages(sender: Service, convention: Convention, matching: Matching) -> None:
+    """Note the services that get messages from the sender, if the manifest has no topic between the two."""
+    if not convention.messages:
+        return
+    templates = (template.replace(negate(convention.messages), convention.messages) for template in convention.caller)
+    _, rows = _as_caller(matching.series(sender), replace(convention, caller=tuple(templates)), matching)
+    names = {name_in(row, matching.naming_labels(convention.service)) for row in rows}
+    for receiver in sender.system.services.values():
+        name = matching.series(receiver).setting("name") or receiver.name
+        if name in names and not (sender.publishes and receiver.consumes):
+            matching.note_of(
+                "found messaging rather than calls for {}. Declare it with `publishes` and `consumes`",
+                f"{sender.name} -> {receiver.name}",
+            )
+
+
+def _should_list_unmatched(convention: Convention, caller: Component, edges: Edges) -> bool:
+    """Return whether to list a caller's unmatched calls in this convention."""
+    # `address` names labels of today's OpenTelemetry. The calls that it has matched would be listed again under the old
+    # names.
+    conventions = (sources[0].convention for (name, _), sources in edges.items() if name == caller.name)
+    return "$address" in convention.service or all(other is convention for other in conventions)
+
+
+def _add_edge(edges: Edges, ends: tuple[str, str], requests: Requests, series: Series, matching: Matching) -> None:
+    """Add the requests to the edge between `ends` if they have data. If they are ambiguous, add a note instead."""
+    try:
+        if sources := with_data([requests], series, matching):
+            edges.setdefault(ends, []).extend(sources)
+    except AmbiguousError as error:
+        matching.note(str(error))
+
+
+def _as_caller(series: Series, convention: Convention, matching: Matching) -> tuple[str, set[Row]]:
+    """Return the first matchers that select a component's outgoing calls, and their label rows; or empty ones."""
+    for matchers in series.as_caller(convention.caller):
+        if rows := matching.history.rows(f"{matching.metric(convention.requests)}{{{matchers}}}", matching.naming):
+            return matchers, rows
+    return "", set()
+
+
+def _as_callee(target: Component, convention: Convention, matching: Matching) -> Iterator[tuple[Requests, set[Row]]]:
+    """Yield the first selection of calls to the target that has data, with its label rows."""
+    series = matching.series(target)
+    for requests in series.as_callee(convention):
+        rows = matching.history.rows(requests.counted, matching.naming)
+        loose_labels = [
+            matcher[1] for matcher in MATCHER.finditer(requests.counted) if matcher[0].startswith(f'{matcher[1]}=~".*')
+        ]
+        if loose_labels and not series.setting("address"):  # `.*api.*` would count the calls to api.stripe.com
+            name, hosts = series.setting("name") or target.name, {dict(row).get(loose_labels[0], "") for row in rows}
+            target_hosts = {host for host in hosts if _is_host_of(host, name, target)}
+            rows = {row for row in rows if dict(row).get(loose_labels[0]) in target_hosts}
+            requests = requests.narrowed(one_of(loose_labels[0], target_hosts) if target_hosts != hosts else "")
+        if rows:
+            yield _with_unanswered(requests, rows, matching)
+            return
+
+
+def _with_unanswered(requests: Requests, rows: set[Row], matching: Matching) -> tuple[Requests, set[Row]]:
+    """Return the calls to a target and their rows, together with the calls that found no instance of it."""
+    convention, history = requests.convention, matching.history
+    instance = next(MATCHER.finditer(requests.counted))
+    addresses = {dict(row).get(convention.called_as, "") for row in rows}.difference(_NO_SERVICE)
+    if not addresses or instance[1] == convention.called_as:
+        return requests, rows
+    called = one_of(convention.called_as, addresses)
+    if not history.exists(requests.counted.replace(instance[0], f"{one_of(instance[1], _UNKNOWN)}, {called}")):
+        return requests, rows
+    names = {dict(row)[instance[1]] for row in rows}
+    widened = requests.replacing(instance[0], f"{one_of(instance[1], {*names, *_UNKNOWN})}, {called}")
+    return widened, history.rows(widened.counted, matching.naming)
+
+
+def _is_host_of(host: str, name: str, target: Component) -> bool:
+    """Return whether a called host name means the component that has this name."""
+    parts = normal(host).partition(":")[0].split(".")
+    if ".".join(parts) == normal(name) or (isinstance(target, External) and normal(name) in parts):
+        return True
+    return parts[0] == normal(name) and not (isinstance(target, Service) and is_public(host))
+
+
+def is_public(host: str) -> bool:
+    """Return whether a host is outside of the cluster and has at least three parts."""
+    # A name of two parts, such as `orders.shop`, is a service and its namespace.
+    return is_outside(host) and host.count(".") > 1
+
+
+def _unmatched_host(
+    caller: Component, row: Row, convention: Convention, matching: Matching
+) -> Iterator[tuple[str, tuple[str, str]]]:
+    """Yield the host of a call that matches no component, with the caller's name and the setting to match it."""
+    host, labels = name_in(row, matching.naming_labels(convention.service)), dict(row)
+    if not host:
+        matching.note(f"some calls from '{caller.name}' weren't measured because no label identifies their target")
+        return
+    if "server_address" in labels:
+        address_labels: Sequence[str] = ["server_address"]
+        if is_bare_address(host) and "server_port" in labels:
+            address_labels, host = [*address_labels, "server_port"], f"{host}:{labels['server_port']}"
+        matchers = ", ".join(one_of(label, [labels[label]]) for label in address_labels)
+        yield host, (caller.name, setting_line("NAME", "address", matchers))
+    elif not is_bare_address(host):
+        yield host, (caller.name, setting_line("NAME", "name", host))
+
+
+def unstated_calls(system: System, edges: Edges) -> list[tuple[Service, Component]]:
+    """Return the measured pairs of caller and callee that the manifest does not relate in any way.
+
+    A network does not count as a callee.
+    """
+    pairs = [(system.services[caller], system.components[callee]) for caller, callee in edges]
+    return [
+        (caller, callee)
+        for caller, callee in pairs
+        if callee.name not in system.networks
+        and not any(callee in _with_fallbacks_and_replicas(edge.targets, edge.fallbacks) for edge in caller.outgoing)
+    ]
+
+
+def _with_fallbacks_and_replicas(
+    targets: Sequence[Component], fallbacks: Sequence[Component | None]
+) -> list[Component | None]:
+    return [*targets, *fallbacks, *(replica for target in targets for replica in target.replicas)]

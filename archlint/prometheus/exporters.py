@@ -1,0 +1,379 @@
+"""Measures Kubernetes, stores and brokers by the rules in `knowledge/metrics/figures.yaml`."""
+
+from __future__ import annotations
+
+import math
+import re
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
+from itertools import accumulate, groupby, pairwise
+
+from archlint.analysis.technology import logical_stores, runs, server_of
+from archlint.knowledge.metrics.figures import Exporter, FigureRule, figure_rules
+from archlint.knowledge.words import word_set
+from archlint.prometheus.client import Points
+from archlint.prometheus.figures import TOLERANCE, Basis, Figure, manifest_value, proportion, quantity
+from archlint.prometheus.history import DAY, Backlog, History
+from archlint.prometheus.matching import MAX_LISTED, Matching, setting_line
+from archlint.prometheus.partitions import hottest_key
+from archlint.prometheus.traffic import basis_of, mean_figure, peak_figure
+from archlint.queries.monitoring.promql import MATCHER, first_selector, metric_of, one_of, with_matchers
+from archlint.records import replace
+from archlint.system.elements import Broker, Component, Consume, Element, Topic, stated
+
+_LOOKBACK, _COUNT_TOLERANCE = 300, 10
+_SHORTEST_SLOPE = 0.95 * DAY
+"""The least time with data for a growth rate. Within a day, a size follows the load and the cleanup."""
+_GENERIC_DATABASE_WORDS = word_set("any database") | {"store"}
+
+
+def exported_figures(component: Component, matching: Matching) -> Iterator[Figure]:
+    """Yield the figures that exporters show for a component, and for a broker's topics and their consumers.
+
+    Raises AmbiguousError.
+    """
+    if server_of(component) is None:  # an exporter shows the whole server
+        yield from _element_figures(component, component, {component.kind}, matching)
+    topics = list(component.topics.values()) if isinstance(component, Broker) else []
+    exporter = matching.series(component).exporter
+    if isinstance(component, Broker) and exporter and exporter.queues:
+        _note_queues(component, exporter, matching)
+    for topic in topics:
+        yield from _topic_figures("load.peak", topic, topic, _rule_kinds("topic", len(topics)), matching)
+        for consume in topic.consumers:
+            yield from _topic_figures(
+                "peak_lag", consume, topic, _rule_kinds("consume", len(topic.consumers)), matching
+            )
+            _note_groups(consume, topic, matching)
+
+
+def _topic_figures(field: str, element: Element, topic: Topic, kinds: set[str], matching: Matching) -> list[Figure]:
+    """Return the figures of a topic or its consumer. If the broker is monitored and `field` is missing, note why."""
+    figures = list(_element_figures(element, topic.broker, kinds, matching))
+    exporter, fields = matching.series(topic.broker).exporter, {figure.field for figure in figures}
+    if exporter is None or field in fields or matching.metric(exporter.metric) not in matching.history.names:
+        return figures
+    if not any(rule.field == field for rule in _rules(topic.broker, kinds)):
+        reason = "the broker doesn't report it separately"
+    elif exporter.queues and topic.name.partition("/")[2] in _first_label_values(exporter.queues[0], matching):
+        reason = f"no sample shows {'a backlog being drained' if isinstance(element, Consume) else 'a new message'}"
+    else:
+        reason = "there are no samples for it"
+        if exporter.without_queues:
+            reason += f". If there was traffic, {exporter.without_queues}"
+    name = f"'{element.owner.name}' on '{topic.name}'" if isinstance(element, Consume) else f"'{topic.name}'"
+    matching.note_of(f"couldn't measure `{field}` for {{}} because {reason}", name)
+    return figures
+
+
+def queues_of(exporter: Exporter, matchers: str, matching: Matching) -> list[str]:
+    """Return the sorted names of the queues that an exporter shows for these matchers."""
+    # A second job may scrape the queues from the same instances, at another path.
+    if instances := matching.history.values_of("instance", f"{matching.metric(exporter.metric)}{{{matchers}}}"):
+        other_matchers = (matcher[0] for matcher in MATCHER.finditer(matchers) if matcher[1] != "job")
+        matchers = ", ".join((*other_matchers, one_of("instance", instances)))
+    return sorted(
+        {name for queues in exporter.queues for name in _first_label_values(with_matchers(queues, matchers), matching)}
+    )
+
+
+def _first_label_values(selector: str, matching: Matching) -> list[str]:
+    """Return the values that the first label in a selector has."""
+    return matching.history.values_of(next(MATCHER.finditer(selector))[1], selector)
+
+
+def _note_queues(broker: Broker, exporter: Exporter, matching: Matching) -> None:
+    """Note the queues that a broker's exporter shows and the manifest does not have, or that it shows none."""
+    for matchers in matching.series(broker).as_caller(["$exporter"]):
+        if matching.history.exists(f"{matching.metric(exporter.metric)}{{{matchers}}}"):
+            queues = queues_of(exporter, matchers, matching)
+            stated_names = {topic.name.partition("/")[2] for topic in broker.topics.values()}
+            if not queues and exporter.without_queues:
+                matching.note(f"'{broker.name}' has no per-queue metrics. To get them, {exporter.without_queues}")
+            for queue in queues:
+                if queue not in stated_names:
+                    matching.note_of(
+                        f"skipped queues that '{broker.name}' doesn't list in `topics`: {{}}", f"'{queue}'"
+                    )
+            return
+
+
+def _note_groups(consume: Consume, topic: Topic, matching: Matching) -> None:
+    """Note the consumer groups that read the topic, if the group of this consumer is not among them."""
+    series, expected_group = matching.series(topic.broker), consume.spec.group or consume.owner.name
+    for rule in _rules(topic.broker, {"consume"}):
+        selector = first_selector(rule.query)
+        for matcher in (candidate for candidate in MATCHER.finditer(selector) if candidate[3] == '"$group"'):
+            label = matcher[1]
+            variants = series.filled(selector.replace(matcher[0], f'{label}!=""'), topic=topic.name.partition("/")[2])
+            groups = {dict(row)[label] for variant in variants for row in matching.history.rows(variant, [label])}
+            if groups and expected_group not in groups:
+                name, group_names = consume.owner.name, ", ".join(sorted(groups)[:MAX_LISTED])
+                matching.note(
+                    f"'{topic.name}' has no consumer group '{expected_group}'. "
+                    f"Set `group` on the '{name}' consumer (found: {group_names})"
+                )
+
+
+def pooler_wait(pooler: Component, matching: Matching) -> float | None:
+    """Return the mean seconds that a transaction waits for a connection at a pooler, or None without data."""
+    for rule in _rules(pooler, {"pooler"}):
+        for filled in _filled_rules(rule, pooler, pooler, matching):
+            waited, transactions, _ = _ratio(filled, matching.history)
+            if transactions >= 1:
+                return waited / transactions
+    return None
+
+
+def _rule_kinds(kind: str, count: int) -> set[str]:
+    """Return the kinds of rules for a topic or consumer: `kind`, and also `only-KIND` if `count` is 1."""
+    return {kind, f"only-{kind}"} if count == 1 else {kind}
+
+
+def _rules(host: Component, kinds: set[str]) -> Iterator[FigureRule]:
+    """Yield the figure rules for these kinds of element that apply to the technology of the host."""
+    return (rule for rule in figure_rules().figures if rule.of in kinds and (not rule.runs or runs(host, *rule.runs)))
+
+
+def _element_figures(element: Element, host: Component, kinds: set[str], matching: Matching) -> Iterator[Figure]:
+    """Yield each field's figure from the first rule that gives one, and note why other fields are not measured.
+
+    `host` is the component whose exporter has the metrics: the element itself, or its broker.
+    """
+    measured_keys: list[str] = []
+    refused: dict[str, str] = {}
+    has_series: dict[str, bool] = {}
+    for rule in _rules(host, kinds):
+        key = f"{rule.shows}:{rule.field}."
+        if any(other.startswith(key) for other in measured_keys):
+            continue
+        filled = next(_filled_rules(rule, element, host, matching), None)
+        has_series[rule.field] = has_series.get(rule.field) or filled is not None
+        if filled is None:
+            continue
+        if filled.at_least and _counts_too_few(filled, matching.history):
+            if rule.because:
+                matching.note_of(
+                    f"the load on {{}} was measured at the consumers because {rule.because}", f"'{element.name}'"
+                )
+        elif filled.unless and matching.history.exists(filled.unless):
+            refused.setdefault(rule.field, rule.because)
+        elif rule.take == "slope" and matching.history.levels(filled.query)[1] < _SHORTEST_SLOPE:
+            refused.setdefault(rule.field, "it needs at least a day of data")
+        elif figure := _figure(element, filled, matching.history):
+            measured_keys.append(key)
+            if _can_state(element, rule.field):
+                yield figure
+            else:
+                matching.note(f"a replica of '{element.name}' lags by {figure.value}. Set `nodes` to import the lag")
+    if measured_keys and element is host:
+        _note_missing([rule for rule in _rules(host, kinds) if not has_series.get(rule.field, True)], host, matching)
+    for field, reason in refused.items():
+        if f":{field}." not in measured_keys:
+            matching.note(f"couldn't measure `{field}` for '{element.name}' because {reason}")
+
+
+def _counts_too_few(rule: FigureRule, history: History) -> bool:
+    """Return whether the rule's query counts clearly less than its lower bound `at_least`."""
+    # The two counters are read at different times, so they may differ by a few.
+    return history.total(rule.at_least) > history.total(rule.query) * (1 + TOLERANCE / 2) + _COUNT_TOLERANCE
+
+
+def _note_missing(rules: Sequence[FigureRule], component: Component, matching: Matching) -> None:
+    """Note the fields whose metric has no series. An exporter may show it only with an option or in another release."""
+    for field in dict.fromkeys(rule.field for rule in rules if rule.runs and _can_state(component, rule.field)):
+        metric = matching.metric(metric_of(next(rule.query for rule in rules if rule.field == field)))
+        matching.note_of(
+            f"couldn't measure {{}} for '{component.name}' because `{metric}` has no matching series", f"`{field}`"
+        )
+
+
+def _can_state(element: Element, field: str) -> bool:
+    """Return whether the field may be written: a `replication.` field only if the element has stated replicas."""
+    if not field.startswith("replication."):
+        return True
+    # A lag would state a replication of which the manifest knows nothing.
+    spec = element.spec
+    return bool(stated(spec, "replication") or stated(spec, "replica_of") or (stated(spec, "nodes") or 1) > 1)
+
+
+def _filled_rules(rule: FigureRule, element: Element, host: Component, matching: Matching) -> Iterator[FigureRule]:
+    """Yield the rule with this element's names filled into its queries, once for each variant that has data."""
+    series = matching.series(host)
+    topic = element.topic if isinstance(element, Consume) else element if isinstance(element, Topic) else None
+    group = element.spec.group or element.owner.name if isinstance(element, Consume) else ""
+    name = topic.name.partition("/")[2] if topic else ""
+    queries = [
+        series.filled(template or rule.query, topic=name, group=group)
+        for template in (rule.query, rule.per, rule.at_least, rule.unless)
+    ]
+    for *counts, unless in zip(*queries, strict=True):
+        if (narrowing := matching.narrowing(counts[0], series)) is not None:
+            narrowing = ", ".join(filter(None, (narrowing, _database_matcher(counts[0], host, matching))))
+            query, per, at_least = (with_matchers(count, narrowing) for count in counts)
+            yield replace(
+                rule, query=query, per=per, at_least=rule.at_least and at_least, unless=rule.unless and unless
+            )
+
+
+def _database_matcher(query: str, store: Component, matching: Matching) -> str:
+    """Return a matcher for the store's database if the query adds up several, or "" if none is needed or known.
+
+    A note says which databases are counted.
+    """
+    exporter, matchers = matching.series(store).exporter, list(MATCHER.finditer(first_selector(query)))
+    if exporter is None or not exporter.databases or logical_stores(store):
+        return ""
+    label = next(MATCHER.finditer(exporter.databases))[1]
+    if all(matcher[1] != label for matcher in matchers):
+        return ""
+    databases = databases_of(exporter, ", ".join(matcher[0] for matcher in matchers), matching)
+    if len(databases) < 2:
+        return ""
+    if database := database_of(store, databases):
+        matching.note_of(
+            "size and load cover only one of the server's databases: {}", f"`{database}` for '{store.name}'"
+        )
+        return one_of(label, [database])
+    labels = ", ".join(filter(None, (matching.series(store).setting("labels"), one_of(label, ["", "DATABASE"]))))
+    names, line = ", ".join(databases[:MAX_LISTED]), setting_line(store.name, "labels", labels)
+    matching.note(f"size and load for '{store.name}' are summed over the databases {names}. To pick one, set: {line}")
+    return ""
+
+
+def databases_of(exporter: Exporter, matchers: str, matching: Matching) -> list[str]:
+    """Return the names of the databases that an exporter shows for these matchers."""
+    return _first_label_values(with_matchers(exporter.databases, matchers), matching) if exporter.databases else []
+
+
+def database_of(store: Component, databases: Sequence[str]) -> str:
+    """Return the only database that is named like the store, or an empty string.
+
+    For example, `orders` or `orders_production` is named like `orders-db`.
+    """
+    similar = [name for name in databases if _distinctive_words(name) == _distinctive_words(store.name) != set()]
+    return similar[0] if len(similar) == 1 else ""
+
+
+def _distinctive_words(name: str) -> set[str]:
+    """Return the words of a name, without those that any database may have."""
+    return set(re.split("[-_]", name.lower())) - _GENERIC_DATABASE_WORDS
+
+
+def _figure(element: Element, rule: FigureRule, history: History) -> Figure | None:
+    """Return the figure that a filled rule measures, in the way that its `take` says, or None without data."""
+    if rule.take in ("peak", "mean"):
+        rate = history.rate(rule.query)
+        if rate is None or rate.peak <= 0:
+            return None
+        if rule.take == "peak":
+            return peak_figure(element, rule.field, rate, history)
+        return mean_figure(element, rule.field, rule.query, rate, history)
+    if rule.take == "ratio":
+        part, whole, basis = _ratio(rule, history)
+        return proportion(element, rule.field, part, whole, basis) if whole >= 1 and part >= 0 else None
+    if rule.take == "wait":
+        return _backlog_wait_figure(element, rule, history)
+    if rule.take == "skew":
+        return hottest_key(element, rule, history)
+    if rule.take in ("last", "median"):
+        points, covered, day = history.newest_levels(rule.query)
+        return _gauge_figure(element, rule, points, Basis(rule.query, day.end, day.seconds, covered))
+    points, covered = history.levels(rule.query)
+    return _gauge_figure(element, rule, points, basis_of(rule.query, covered, history))
+
+
+def _ratio(rule: FigureRule, history: History) -> tuple[float, float, Basis]:
+    """Return the totals of the rule's `query` and of its `per` over the window, and the basis of their ratio."""
+    rate = history.rate(rule.per)
+    query = history.total_query(f"({rule.query}) / ({rule.per})")
+    return history.total(rule.query), history.total(rule.per), basis_of(query, rate.covered if rate else 0, history)
+
+
+def _backlog_wait_figure(element: Element, rule: FigureRule, history: History) -> Figure | None:
+    """Return the longest time that messages waited, as a figure, or None. It is never 0 if a message waited."""
+    leaving = history.rate(rule.per)
+    if leaving is None:
+        return None
+    backlogs, covered = history.backlogs(rule.query, leaving)
+    if not backlogs:
+        return None
+    wait, step = max((longest_wait(backlog), backlog.step) for backlog in backlogs)
+    has_waited = any(count > 0 for backlog in backlogs for count in backlog.waiting.values())
+    if not wait and (has_waited or not leaving.peak):  # exporters give 0 for what a server does not count
+        return None
+    basis = basis_of(f"{rule.query} against {leaving.query}", covered, history, f"sampled every {step}s")
+    low, high = wait / (1 + TOLERANCE) - step, wait * (1 + TOLERANCE) + step
+    return Figure(element, rule.field, manifest_value(wait, rule.unit), low, high, basis)
+
+
+def longest_wait(backlog: Backlog) -> float:
+    """Return the longest time, in seconds, until the messages that wait at one moment have left.
+
+    A wait ends at the latest when the backlog is empty or the data ends.
+    """
+    waiting, step = backlog.waiting, backlog.step
+    # One message is no backlog: the marker of a transaction in Kafka is never consumed.
+    times = sorted(timestamp for timestamp, count in waiting.items() if count > 1)
+    # Backlog divided by rate would be endless while a consumer stands still, and hours for two messages in a quiet
+    # night. So count the messages that leave.
+    longest = 0.0
+    for _, run in groupby(enumerate(times), lambda pair: pair[1] - pair[0] * step):
+        backlog_times = [timestamp for _, timestamp in run]
+        # The last ones leave before the next sample. Only a fine step is short enough to count for them.
+        later = [*backlog_times[1:], backlog_times[-1] + step] if backlog.is_fine else backlog_times[1:]
+        consumed = [0.0, *accumulate(backlog.rates.get(timestamp, 0) * step for timestamp in later)]
+        for start, timestamp in enumerate(backlog_times):
+            target = consumed[start] + waiting[timestamp]
+            end = bisect_left(consumed, target)
+            steps = (
+                len(consumed) - 1
+                if end == len(consumed)
+                else end - (consumed[end] - target) / (consumed[end] - consumed[end - 1])
+            )
+            longest = max(longest, (steps - start) * step)
+        if backlog.is_fine:
+            longest = max([longest, *(steps * step for steps in _standstills(backlog, backlog_times))])
+    return longest
+
+
+def _standstills(backlog: Backlog, backlog_times: Sequence[int]) -> Iterator[float]:
+    """Yield, for each stretch in which no message leaves, how many steps the oldest message waits."""
+    for is_leaving, run in groupby(pairwise(backlog_times), lambda step: bool(backlog.rates.get(step[1]))):
+        if not is_leaving:
+            steps = list(run)
+            first, second = (backlog.waiting[timestamp] for timestamp in steps[0])
+            # The message arrived before the first sample that shows it.
+            before = min(1, first / (second - first)) if second > first else 0.5
+            yield before + len(steps) + 0.5
+
+
+def _gauge_figure(element: Element, rule: FigureRule, points: Points, basis: Basis) -> Figure | None:
+    """Return the last value, slope, median, p99 or maximum of a gauge as a figure, or None if it is not above 0."""
+    if not points:
+        return None
+    ordered, first, last = sorted(points.values()), min(points), max(points)
+    # A sample lasts for five minutes after its series has ended.
+    last = min(timestamp for timestamp in points if timestamp >= last - _LOOKBACK and points[timestamp] == points[last])
+
+    def quantile(share: float) -> float:
+        """Return the value that this share of the samples lies below."""
+        return ordered[min(len(ordered) - 1, int(share * len(ordered)))]
+
+    value, low, high = {
+        "last": (points[last], None, None),
+        "slope": ((points[last] - points[first]) / max(1, last - first), None, None),
+        "median": (quantile(0.5), quantile(0.05), quantile(0.95)),
+        "p99": (quantile(0.99), quantile(0.98) / 2, ordered[-1] * 2),  # a sample in five minutes shows little of it
+        "highest": (ordered[-1], ordered[-1] / (1 + TOLERANCE) - 1, ordered[-1] * (1 + TOLERANCE) + 1),
+    }[rule.take]
+    # Exporters also give 0 for something that does not exist.
+    if value <= 0:
+        return None
+    if rule.shows:
+        low, high = value, math.inf
+    if low is None or high is None:
+        if rule.unit != "count":
+            return quantity(element, rule.field, value, rule.unit, basis)
+        low = high = value
+    return Figure(element, rule.field, manifest_value(value, rule.unit), low, high, basis, rule.shows)

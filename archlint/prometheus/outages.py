@@ -1,0 +1,85 @@
+"""Finds the outages of a service that no metric counts. A service that is down counts no failures."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from itertools import groupby
+
+from archlint.prometheus.history import MINUTE, History, Span
+from archlint.prometheus.matching import Matching
+from archlint.prometheus.traffic import Traffic, counted_in
+from archlint.queries.monitoring.promql import first_selector, rate_over
+from archlint.system.elements import Service, stated
+
+_INSTANCE_COUNTS = ("targets-up", "available-replicas", "ready-pods")
+_MOST_EXAMINED = 20
+_TARGETS = 'up{job!=""}'
+
+
+def uncounted_outages(
+    service: Service, own: Traffic | None, views: Sequence[Traffic], matching: Matching
+) -> list[Span]:
+    """Return the times in which the service was not up, and none of the views counted its requests.
+
+    `own` is the traffic by its own metrics. `views` are all who count its requests.
+    """
+    if stated(service.spec, "replicas.min") == 0:
+        return []
+    history = matching.history
+    counts = [
+        query for query in matching.series(service).named(*_INSTANCE_COUNTS) if history.exists(first_selector(query))
+    ]
+    down = {minute for query in counts for minute in history.minutes_with(f"{query} == 0")}
+    if own is not None:
+        down |= _minutes_without_metrics(own, counts, matching)
+    outages = sorted(_spans_of(down), key=lambda outage: -outage.seconds)
+    uncounted = [
+        outage for outage in outages[:_MOST_EXAMINED] if not any(_counts(view, outage, history) for view in views)
+    ]
+    # Each outage takes a few queries. If the longest ones are counted, so are the others.
+    return [*uncounted, *outages[_MOST_EXAMINED:]] if uncounted else []
+
+
+def _minutes_without_metrics(own: Traffic, counts: Sequence[str], matching: Matching) -> set[int]:
+    """Return the minutes, since its first requests, in which a service has neither requests nor instances."""
+    history, rate = matching.history, own.rate
+    if rate.covered >= history.window.end - rate.span.start - rate.range:
+        return set()
+    missing = set(range(history.window.end, rate.span.start + rate.range, -MINUTE))
+    for source in own.sources:
+        missing -= history.minutes_with(rate_over(source.rate(), rate.range))
+    for query in counts:
+        # A series that just ends still has a value for five minutes.
+        missing -= history.minutes_with(f"{query} and count(count_over_time({first_selector(query)}[{rate.range}s]))")
+    if not missing or len(history.rows(_TARGETS, matching.naming)) < 2:
+        return missing
+    # Where all other programs are missing too, it was Prometheus that did not run.
+    scraped = history.minutes_with(f"count(count_over_time({_TARGETS}[{rate.range}s]))")
+    reach = (rate.range // MINUTE + 1) * MINUTE
+    start, end = history.window.start, history.window.end
+    return {
+        minute
+        for minute in missing
+        if all(near in scraped for near in range(minute - reach, minute + reach + 1, MINUTE) if start < near <= end)
+    }
+
+
+def _spans_of(minutes: Iterable[int]) -> list[Span]:
+    """Return a span for each run of minutes that follow each other."""
+    runs = groupby(enumerate(sorted(minutes)), lambda pair: pair[1] - pair[0] * MINUTE)
+    ends = ([minute for _, minute in run] for _, run in runs)
+    return [Span(run[0] - MINUTE, run[-1]) for run in ends]
+
+
+def _counts(view: Traffic, outage: Span, history: History) -> bool:
+    """Return whether a view has counted the requests of an outage, as failed or as answered."""
+    margin = view.rate.range
+    around = Span(outage.start - margin, min(outage.end + margin, history.window.end))
+    failed = counted_in(view.failed, around, history)
+    during = counted_in(view.counted, around, history) * outage.seconds / around.seconds
+    if failed > during / 2:
+        return True
+    # A service may answer although its scrapes fail. It may still have run in the first minute.
+    inside = Span(outage.start + MINUTE, outage.end)
+    usual = history.total(view.counted) / view.rate.covered * inside.seconds
+    return inside.seconds > 0 and counted_in(view.counted, inside, history) > usual / 2

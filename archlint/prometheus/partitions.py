@@ -1,0 +1,57 @@
+"""Measures the busiest partition of a topic, as the share of its hottest key.
+
+Metrics show partitions, and no keys. The checks give a partition its hottest key and an even part of the other keys. So
+the figure is the share at which they compute the load that was measured.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+
+from archlint.analysis.load.busiest_units import key_share_at
+from archlint.knowledge.metrics.figures import FigureRule
+from archlint.manifest.grammar import decimal
+from archlint.prometheus.figures import Figure, spread_of
+from archlint.prometheus.history import History, Rate, Row
+from archlint.prometheus.traffic import basis_of, busiest_span
+from archlint.system.elements import NONE, Element, present, stated
+
+_ENOUGH_MESSAGES = 500
+"""Fewer messages may be one batch, which a producer sends to one partition whatever the keys are."""
+
+
+def hottest_key(topic: Element, rule: FigureRule, history: History) -> Figure | None:
+    """Return the share of a topic's hottest key as a figure, or None for one partition or too few messages."""
+    whole = history.rate(rule.per)
+    busiest = history.rate(f"max({rule.query})")
+    if whole is None or busiest is None or whole.peak <= 0:
+        return None
+    counts = _counts_at_peak(rule.query, busiest, history)
+    if len(counts) < 2 or sum(counts) < _ENOUGH_MESSAGES:
+        return None
+    # The checks multiply the share by the peak of the topic, which may be at another time.
+    share = min(max(counts) / sum(counts), busiest.peak / whole.peak)
+    margin = 1 + spread_of(sum(counts) / len(counts))
+    # The field holds the share before a split.
+    split = present(stated(topic.spec, "partition_key.split")) or 1
+    low = key_share_at(share / margin, len(counts)) * split
+    high = share * margin * split
+    remark = f"the busiest of {len(counts)} partitions gets {_percent(share)}"
+    basis = basis_of(f"{busiest.query} / {whole.query}", busiest.covered, history, remark)
+    written = stated(topic.spec, rule.field)
+    # Even partitions do not show that no key repeats. Then, and without a key, the share is only reported.
+    if written == NONE or (written is None and low <= 0):
+        return Figure(topic, rule.field, _percent(share), low, high, basis, "share of the busiest partition")
+    return Figure(topic, rule.field, _percent(key_share_at(share, len(counts)) * split), min(low, 1), high, basis)
+
+
+def _counts_at_peak(query: str, busiest: Rate, history: History) -> list[float]:
+    """Return the messages of each partition in the time in which the busiest one has its peak."""
+    counts: defaultdict[Row, float] = defaultdict(float)
+    for labels, count in history.counted_in(query, busiest_span(busiest)):
+        counts[frozenset(labels.items())] += count
+    return list(counts.values())
+
+
+def _percent(share: float) -> str:
+    return f"{decimal(round(100 * min(1, max(0, share)), 2), 3)}%"

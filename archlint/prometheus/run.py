@@ -1,0 +1,154 @@
+"""One run against a server: measures the figures of a system, and finds its components if no file names them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from functools import cached_property
+
+from archlint.analysis.limits.filling import read_settings
+from archlint.files.errors import UsageError
+from archlint.importers.drafting.draft import Draft
+from archlint.knowledge.catalogue import Catalogue
+from archlint.knowledge.metrics.mapping import MetricMapping
+from archlint.manifest.formatting import format_quantity
+from archlint.manifest.loading import Loaded
+from archlint.manifest.text.public_names import PublicNames, declared_names
+from archlint.prometheus.alerts import warn_of_requests_without_alerts
+from archlint.prometheus.calls import CallFigures
+from archlint.prometheus.client import Client
+from archlint.prometheus.components import draft_observed
+from archlint.prometheus.edges import Edges, find_edges
+from archlint.prometheus.exporters import exported_figures
+from archlint.prometheus.figures import Figure, format_time, format_window
+from archlint.prometheus.history import MINUTE, History, Span
+from archlint.prometheus.matching import AmbiguousError, Matching
+from archlint.prometheus.requests import Callers, RequestFigures
+from archlint.prometheus.traffic import Traffic
+from archlint.prometheus.unmatched import note_unmatched
+from archlint.queries.monitoring.series import unused_names
+from archlint.records import replace
+from archlint.system.elements import Broker, Component, Job, Network, Service, System, Topic
+from archlint.system.elements import Client as Users
+from archlint.system.workspace import link
+
+_MIN_COVERED_SHARE = 0.9
+
+
+class Monitoring:
+    """The measurements of one run against a server. All methods raise UsageError if the server fails."""
+
+    def __init__(self, client: Client, window: Span, mapping: MetricMapping, catalogue: Catalogue) -> None:
+        self._history, self._catalogue = History(client, window, mapping), catalogue
+        self._mapping = mapping
+        self._edges: Edges | None = None
+        self._progress = ""
+        self._manifests: list[object] = []
+
+    @property
+    def notes(self) -> list[str]:
+        """Return the notes for the user, without credentials."""
+        names = PublicNames(declared_names(self._manifests), self._manifests)
+        return [names.redact_with_literals(note) for note in self._matching.notes]
+
+    def progress_line(self) -> str:
+        return f"querying Prometheus: {self._history.client.asked:,} queries{self._progress}"
+
+    def system_of(self, loaded: Loaded) -> System:
+        """Return the linked system of a manifest, with the fields that its technology settings imply."""
+        workspace = link([loaded], self._catalogue)
+        read_settings(workspace, self._catalogue)
+        return next(iter(workspace.systems.values()))
+
+    def edges(self, system: System) -> Edges:
+        """Return the measured calls between the components. They are queried only once."""
+        # The edges go by names, so they stay valid after calls are added to the manifest.
+        if self._edges is None:
+            self._edges = find_edges(system, self._matching)
+        return self._edges
+
+    @cached_property
+    def _matching(self) -> Matching:
+        """Return the matcher of components and series. Raises UsageError if the window has no data."""
+        if not self._history.names:
+            window = format_window(self._history.window.seconds)
+            raise UsageError(f"Prometheus has no data in the {window} window; check --until and --tenant")
+        return Matching(self._history, self._mapping)
+
+    def figures(self, system: System) -> list[Figure]:
+        """Measure and return all figures of a system, and note what could not be measured."""
+        self._manifests.append(system.document.data)
+        matching = self._matching
+        for note in unused_names(matching.mapping, [system]):
+            matching.note(note)
+        edges = self.edges(system)
+        requests = RequestFigures(matching)
+        calls = CallFigures(matching, requests.served, edges)
+        components = [
+            component for component in system.components.values() if not isinstance(component, Topic | Users | Job)
+        ]
+        figures, unmeasured = [], []
+        # A note on its queues says why a broker with an exporter has no figures.
+        brokers = [
+            component
+            for component in components
+            if matching.match_exporter(component) and isinstance(component, Broker)
+        ]
+        for index, component in enumerate(components):
+            self._progress = f", {index} of {len(components)} components"
+            callers = {caller: sources for (caller, callee), sources in edges.items() if callee == component.name}
+            try:
+                component_figures = list(self._component_figures(component, callers, requests, calls))
+            except AmbiguousError as error:
+                matching.note(str(error))
+                continue
+            figures += component_figures
+            is_seen = (
+                component in requests.counted or component.consumes
+                if isinstance(component, Service)
+                else component_figures
+            )
+            if not is_seen and component not in brokers:
+                unmeasured.append(component)
+        figures += filter(None, [requests.growth(system)])
+        note_unmatched(components, unmeasured, matching)
+        warn_of_requests_without_alerts(requests.sources, matching)
+        self._note_limits(requests.served.values())
+        stored_query = self._history.spelling.query
+        return [
+            replace(figure, basis=replace(figure.basis, query=stored_query(figure.basis.query))) for figure in figures
+        ]
+
+    def _component_figures(
+        self, component: Component, callers: Callers, requests: RequestFigures, calls: CallFigures
+    ) -> Iterator[Figure]:
+        """Yield the figures of one component: of its requests, from its exporter, and of its outgoing calls."""
+        if isinstance(component, Service | Network):
+            yield from requests.of_server(component, callers)
+        else:
+            yield from requests.of_callee(component, callers)
+        for figure in exported_figures(component, self._matching):
+            if not (component in requests.served and figure.field.startswith("load.")):
+                yield figure
+        if isinstance(component, Service):
+            yield from calls.of_caller(component)
+
+    def _note_limits(self, served: Iterable[Traffic]) -> None:
+        """Note what limits the measurement: little data, slow scrapes, jumps, and metrics whose names have no unit."""
+        rates, window = [traffic.rate for traffic in served], self._history.window.seconds
+        if rates and (covered := max(rate.covered for rate in rates)) < _MIN_COVERED_SHARE * window:
+            shown = f"{format_quantity(covered, 'duration')} of {format_window(window)}"
+            self._matching.note(f"the data covers only {shown}, so any peak outside that time is missed")
+        if rates and (interval := max(rate.interval for rate in rates)) >= MINUTE:
+            self._matching.note(
+                f"request metrics are scraped every {interval}s, so the busiest minute may exceed the measured peak"
+            )
+        for selector, jumps in self._history.jumps.items():
+            first = format_time(min(jump.end for jump in jumps))
+            times = f"at {first}" if len(jumps) == 1 else f"{len(jumps)} times since {first}"
+            self._matching.note(f"the counter `{selector}` jumped {times}. Jumps are excluded from its peak and mean")
+        for name in self._history.spelling.unread:
+            self._matching.note(f"skipped `{name}` because its name has no unit. Enable unit suffixes in Prometheus")
+
+    def draft_components(self, draft: Draft) -> None:
+        """Add the components and calls that the metrics show to the draft."""
+        draft_observed(draft, self._matching)

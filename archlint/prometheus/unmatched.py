@@ -1,0 +1,184 @@
+"""Writes notes on the series that match no component and on the components that are not measured, each with a fix."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+from difflib import get_close_matches
+from itertools import islice
+
+from archlint.analysis.technology import runs, server_of
+from archlint.knowledge.metrics.mapping import unit_of
+from archlint.manifest.names import normal
+from archlint.phrases import listed_names
+from archlint.prometheus.exporters import database_of, databases_of
+from archlint.prometheus.history import History
+from archlint.prometheus.matching import MAX_LISTED, Matching, setting_line, toml_line
+from archlint.queries.monitoring.promql import MATCHER, accepts, negate, one_of
+from archlint.system.elements import Component, Service
+
+_STATUS_LABEL = re.compile("status|code|outcome|result")
+_HTTP_STATUS = re.compile(r"[1-5](\d\d|xx|XX)")
+_FAILED = "(?i)(server_)?error|fail(ed|ure)?"
+_MAX_METRICS = 30
+_NOT_INCOMING_REQUESTS = re.compile("client|outgoing|outbound|upstream|^(promhttp|prometheus|go|scrape)_")
+
+
+def note_unmatched(components: Sequence[Component], unmeasured: Sequence[Component], matching: Matching) -> None:
+    """Note the services and exporters that match no component, and the components whose load is not measured."""
+    for store in unmeasured:
+        if server := server_of(store):
+            matching.note_of(f"load and size for {{}} are only measured as part of '{server.name}'", f"'{store.name}'")
+    unmeasured = [component for component in unmeasured if not server_of(component)]
+    known = {normal(matching.series(component).setting("name") or component.name) for component in components}
+    names = [
+        name
+        for name, rows in sorted(matching.servers().items())
+        if normal(name) not in known and not any(matching.is_matched(metric, row) for metric, row in rows)
+    ]
+    services = [component for component in unmeasured if isinstance(component, Service)]
+    unscraped = [service.name for service in services if not matching.found_by(service, "target", "up")]
+    owners = {similar: name for name in unscraped for similar in get_close_matches(name, names, 1, 0.5)}
+    for name in sorted(names, key=lambda name: name not in owners)[:MAX_LISTED]:
+        line = setting_line(owners.get(name, "NAME"), "name", name)
+        matching.note(f"the request metrics for `{name}` don't match any component. To map them, set: {line}")
+    if len(names) > MAX_LISTED:
+        matching.note(f"{len(names) - MAX_LISTED} more services don't match any component")
+    for note in islice(_unmatched_exporter_notes(unmeasured, matching), MAX_LISTED):
+        matching.note(note)
+    _note_shared_jobs(components, unmeasured, matching)
+    for service in services[:MAX_LISTED]:
+        note_own_metrics(service, matching)
+    if unmeasured:
+        listed = listed_names(component.name for component in unmeasured)
+        matching.note(f"no load metrics found for {listed}. Set custom metric names under `metrics` in archlint.toml")
+
+
+def _unmatched_exporter_notes(unmeasured: Sequence[Component], matching: Matching) -> Iterator[str]:
+    """Yield a note for each exporter job that matches no component, with the setting that would match it.
+
+    If a job's instances or databases belong to several components, there is a note for each of them.
+    """
+    unmatched = [scraped for scraped in matching.exporters() if scraped.unmatched]
+    for scraped in unmatched:
+        exporter, choices = scraped.exporter, {scraped.name: scraped.matchers}
+        candidates = [component for component in unmeasured if runs(component, *exporter.runs)]
+        if len(scraped.instances) > 1 and (len(candidates) > 1 or scraped.unmatched != scraped.instances):
+            choices = {
+                instance: f"{scraped.matchers}, {one_of('instance', [instance])}" for instance in scraped.unmatched
+            }
+        is_only = len(choices) == sum(other.exporter is exporter for other in unmatched) == 1
+        for place, matchers in choices.items():
+            by_name = [store.name for store in candidates if (is_only and len(candidates) == 1) or store.name in place]
+            databases = databases_of(exporter, matchers, matching) if is_only else []
+            by_database = [store.name for store in candidates if database_of(store, databases)]
+            for name in by_database or (by_name if len(by_name) == 1 else ["NAME"]):
+                line = setting_line(name, "exporter", matchers)
+                yield f"the {exporter.technology} exporter at `{place}` matches no component. To map it, set: {line}"
+
+
+def _note_shared_jobs(components: Sequence[Component], unmeasured: Sequence[Component], matching: Matching) -> None:
+    """Note the setting that the alerts need for each component that was found in a job of several programs."""
+    # The alerts select by job, so they need a setting for a component that only another label names.
+    targets = {
+        service.name: matching.found_by(service, "target", "up")
+        for service in components
+        if isinstance(service, Service)
+    }
+    is_for_all = len(set(targets.values()) - {""}) == 1
+    for component in components:
+        series, template, keys = matching.series(component), "", ("components", component.name, "target")
+        if series.exporter and not series.takes_only_exporter():
+            template, keys = matching.found_by(component, "exporter", series.exporter.metric), (*keys[:2], "exporter")
+        elif is_for_all or component not in unmeasured:  # else the line for its metrics has it
+            template = targets.get(component.name, "")
+        if template in matching.in_shared_jobs:
+            line = toml_line(["target"] if is_for_all and component.name in targets else keys, template)
+            matching.note_of(
+                f"found {{}} in a shared scrape job. For alerts to work, set: {line}", f"'{component.name}'"
+            )
+
+
+def note_own_metrics(service: Component, matching: Matching) -> None:
+    """Note the settings that would read a service's request metrics, if it has some that no convention names."""
+    series, target = matching.series(service), matching.found_by(service, "target", "up")
+    settings = own_metrics(series.filled(f"{{{target or '$target'}}}")[0], matching)
+    if settings and target in matching.in_shared_jobs:
+        settings["target"] = target
+    if "labels" in settings and series.setting("labels"):
+        settings["labels"] += f", {series.setting('labels')}"
+    if settings:
+        matching.with_own_metrics.add(service)
+        # An inline table is one line, but it must be all that is stated of the component.
+        all_settings = {**matching.mapping.components.get(service.name, {}), **settings}
+        caveat = "" if "failed" in settings else " with no label for failures"
+        line = toml_line(("components", service.name), all_settings)
+        matching.note(f"'{service.name}' has custom metrics{caveat}. If they count its requests, set: {line}")
+
+
+def own_metrics(target: str, matching: Matching) -> dict[str, str]:
+    """Return suggested settings for the metrics of a scraped target whose names look like request metrics.
+
+    `target` is `{matchers}`. The result is empty if there are no such metrics.
+    """
+    history = matching.history
+    day = history.newest_day(f"up{target}") or history.last_day
+    names = [name.replace(".", "_") for name in sorted(history.names_of(target, day))]
+    names = [
+        name for name in names if re.search("request|response|http", name) and not _NOT_INCOMING_REQUESTS.search(name)
+    ]
+    # A native histogram has no suffix, and its name ends with the unit.
+    timed = [
+        name
+        for name in names
+        if unit_of(name)
+        and (name.endswith("_count") or (unit_of(name.rpartition("_")[2]) and not name.endswith("_total")))
+    ]
+    counters = [name for name in names if name.endswith("_total") and not unit_of(name) and "bytes" not in name]
+    labels = {name: history.labels_of(name + target) for name in (*timed, *counters)[:_MAX_METRICS]}
+    # The one with the most labels tells routes and failures apart.
+    ordered = sorted(labels, key=lambda name: (name not in timed, -len(labels[name])))
+    failed = {name: next(_failure_matchers(name + target, labels[name], history), "") for name in ordered}
+    if not ordered or (ordered[0] not in timed and not any(failed.values())):
+        return {}
+    counted = next((name for name in ordered if failed[name]), ordered[0])
+    settings = {
+        "histogram": next((name.removesuffix("_count") for name in (counted, *ordered) if name in timed), ""),
+        "requests": "" if counted in timed else counted,
+        "failed": failed[counted],
+        "labels": ", ".join(_probe_exclusions(counted + target, labels[counted], matching)),
+    }
+    return {key: value for key, value in settings.items() if value}
+
+
+def status_matcher(selector: str, history: History) -> str:
+    """Return a matcher for the failed requests of a selector, or an empty string if no label shows failures."""
+    return next(_failure_matchers(selector, history.labels_of(selector), history), "")
+
+
+def _failure_matchers(selector: str, labels: Collection[str], history: History) -> Iterator[str]:
+    """Yield a matcher for the failed requests for each status label that has HTTP codes or words for errors."""
+    for label in filter(_STATUS_LABEL.search, labels):
+        values = history.values_of(label, selector)
+        if any(map(_HTTP_STATUS.fullmatch, values)):
+            yield f'{label}=~"5.."'
+        elif failed := [value for value in values if re.fullmatch(_FAILED, value)]:
+            yield one_of(label, failed)
+
+
+def _probe_exclusions(selector: str, labels: Collection[str], matching: Matching) -> Iterator[str]:
+    """Yield a matcher that leaves out the probes, for each label that has values of probes."""
+    known_matchers = [
+        matcher
+        for convention in matching.mapping.conventions
+        for matcher in MATCHER.finditer(convention.without_probes)
+    ]
+    for label in labels:
+        probes = [
+            value
+            for value in matching.history.values_of(label, selector)
+            if re.fullmatch(matching.mapping.probes["routes"], value)
+            or any(matcher[1] == label and not accepts(matcher, value) for matcher in known_matchers)
+        ]
+        if probes:
+            yield negate(one_of(label, probes))

@@ -1,0 +1,72 @@
+"""Collects the capacity limits of a run, each resource once."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable
+
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.engine.running.subsumption import place_of
+from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, keep_first
+from archlint.queries.bottlenecks.of_checks import limits_of_checks
+from archlint.queries.bottlenecks.of_connections import limit_of_connections
+from archlint.queries.bottlenecks.of_estimates import estimated_limit_without_a_zone
+from archlint.queries.bottlenecks.of_moved_load import MovedLoad, limit_of_moved_load
+from archlint.queries.bottlenecks.of_partitions import hot_partitions_without_a_zone, limits_of_partitions
+from archlint.queries.bottlenecks.of_supplies import CODES, limits_of_supplies
+from archlint.queries.bottlenecks.probes import ABOVE, Key
+from archlint.queries.bottlenecks.sweep import Sweep
+from archlint.system.elements import stated
+
+
+def all_limits(
+    sweep: Sweep, builder: LimitBuilder, *, zone_loss: bool, moved: Iterable[MovedLoad] = ()
+) -> list[CapacityLimit]:
+    """Return a capacity limit for each resource that is full within the sweep, the first one first.
+
+    With `zone_loss`, resources that shrink with a lost zone are full earlier, as are those that get `moved` load.
+    """
+    by_resource: dict[Resource, CapacityLimit] = {}
+    known: list[Key] = []
+    components = [part for system in sweep.today.systems.values() for part in system.components.values()]
+    for component in components:
+        place, component_limits = (
+            place_of(component),
+            limits_of_supplies(component, sweep, builder, zone_loss=zone_loss),
+        )
+        # Slots are searched again, because their finding may replace that of the capacity.
+        known += ((CODES[name], where, "") for where, name, _ in component_limits if name in CODES and name != "slots")
+        if limit := limit_of_connections(component, sweep, builder):
+            component_limits[place, limit.resource, ""] = limit
+        if zone_loss and (limit := estimated_limit_without_a_zone(component, sweep, builder)):
+            component_limits[place, limit.resource, ""] = limit
+        if any(limit.code == "LAW125" for limit in component_limits.values()):
+            if stated(component.spec, "capacity.serial_fraction") is None:  # else LAW040 may show below that limit
+                known.append(("LAW130", place, ""))
+            if stated(component.spec, "capacity.service_time") is not None:  # the rate of a replica has its slots
+                known.append(("LAW020", place, ""))
+        by_resource.update(component_limits)
+    by_resource = limits_of_checks(sweep, builder, known) | by_resource
+    for component in components:
+        for resource, limit in limits_of_partitions(component, sweep, builder).items():
+            if not any(_is_same_limit(limit, other) for other in by_resource.values()):
+                keep_first(by_resource, resource, limit)
+    limits = list(by_resource.values())
+    if zone_loss:
+        busier = filter(None, (limit_of_moved_load(load, sweep, builder) for load in moved))
+        for limit in (*busier, *hot_partitions_without_a_zone(sweep, builder)):
+            limits = _with_earlier_limit(limits, limit)
+    return sorted(limits, key=lambda limit: (limit.at, limit.component, limit.resource, limit.field))
+
+
+def _with_earlier_limit(limits: list[CapacityLimit], new: CapacityLimit) -> list[CapacityLimit]:
+    """Return the limits with `new` in place of those of its resource, unless one of them is reached no later."""
+    same = [limit for limit in limits if (limit.component, limit.resource) == (new.component, new.resource)]
+    if all(exceeds(limit.at, new.at) for limit in same):
+        return [*(limit for limit in limits if limit not in same), new]
+    return limits
+
+
+def _is_same_limit(first: CapacityLimit, second: CapacityLimit) -> bool:
+    """Return whether both are one field that is full at one load, as when two checks report one key."""
+    return first.field == second.field and math.isclose(first.at, second.at, rel_tol=ABOVE - 1)

@@ -1,0 +1,167 @@
+"""The record of a capacity limit, and what all limits have: a component, flows and a month."""
+
+from __future__ import annotations
+
+import datetime
+import math
+from typing import TypeAlias
+
+from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.flow_sets import FlowSets
+from archlint.analysis.cascades.supplies import resource_title
+from archlint.analysis.limits.forecasts import Forecast
+from archlint.analysis.limits.growth import Growth, figures_date
+from archlint.engine.findings.places import route_of
+from archlint.engine.running.subsumption import Place
+from archlint.manifest.routes import parse_route
+from archlint.queries.bottlenecks.probes import Multiple
+from archlint.records import dataclass
+from archlint.system.elements import Call, Element
+
+MAX_MONTHS = 1200
+
+BENCHMARK_CHECK = "LIM010"
+"""The check that compares load with a capacity estimated from published benchmarks."""
+
+Resource: TypeAlias = tuple[Place, str, str]
+"""A place, the resource that is full there, and the key of the finding."""
+
+
+@dataclass(frozen=True, slots=True)
+class CapacityLimit:
+    """A limit that is reached `at` this multiple of the declared load. Below 1, it is already exceeded.
+
+    `used` is the share in use today, or None if the limit is 0. `limit` is the available amount, with its unit. `field`
+    is the setting that changes it. If the limit is exceeded, `enough` is a value that covers today's load. `month` is
+    when the declared growth reaches it (YYYY-MM), or None without a growth rate or date.
+
+    `flows` generate its load, and those in `stops` fail when it is exceeded. `by_replicas` means it is used up by the
+    replicas needed for the load, as `note` explains. `by_load` is false if it is exceeded at any load, and `at` is then
+    the share of today's demand that fits. `estimated` means some of its load is assumed. `quota` is the field for
+    declaring a higher quota.
+    """
+
+    at: float
+    component: str
+    resource: str
+    used: float | None
+    field: str
+    code: str
+    flows: tuple[str, ...]
+    month: str | None
+    limit: str = ""
+    enough: str = ""
+    stops: tuple[str, ...] = ()
+    by_replicas: bool = False
+    note: str = ""
+    by_load: bool = True
+    estimated: bool = False
+    quota: str = ""
+    _target: str = ""
+    """What the call goes to, if the resource belongs to a call."""
+    _forecast: Forecast | None = None
+    _peak_share: float | None = None
+    """The usage of consumers at peak, if a queue lets them handle less than the peak."""
+    _is_sized_by_check: bool = False
+
+    @property
+    def is_sized_by_check(self) -> bool:
+        """Return whether `enough` is the value that clears a finding, which may include a safety margin."""
+        return self._is_sized_by_check
+
+    @property
+    def forecast(self) -> Forecast | None:
+        return self._forecast
+
+    @property
+    def used_at_peak(self) -> float | None:
+        """Return the usage at peak. It is above `used` for consumers that can catch up after the peak."""
+        return self._peak_share or self.used
+
+    @property
+    def is_from_benchmarks(self) -> bool:
+        return self.code == BENCHMARK_CHECK
+
+    @property
+    def resource_name(self) -> str:
+        """Return the resource in words: "dynamodb/table_rate quota" is "table rate quota".
+
+        A bulkhead or pool has the target of its call.
+        """
+        if self.resource in ("bulkhead", "pool") and self._target:
+            return f"{self.resource} for {self._target}"
+        limit, space, rest = self.resource.partition(" ")
+        return limit.rpartition("/")[2].replace("_", " ") + space + rest
+
+    @property
+    def resource_title(self) -> str:
+        return resource_title(self.resource_name)
+
+
+class LimitBuilder:
+    def __init__(self, today: Analyses) -> None:
+        self._today = today
+        self.flows = FlowSets(today.systems, today.single_failures.losses.graph)
+
+    def build(self, element: Element, field: str, resource: str, start: Multiple, code: str) -> CapacityLimit:
+        """Return a capacity limit with its component, flows and month, but without its figures."""
+        system, component, date = element.system, element.component, self._today.today
+        since = (system.manifest.as_of or date) if component is None else figures_date(component, date)
+        # Of the systems whose flows load it, the one that grows fastest sets the month.
+        rates = (source.spec.growth for source in self.flows.systems(element))
+        forecast = _forecast(start.at, max(filter(None, rates), default=system.spec.growth), since, date)
+        name = getattr(element, "name", system.name) if component is None else component.label
+        return CapacityLimit(
+            at=start.at,
+            component=name,
+            resource=resource,
+            used=None,
+            field=route_of(element, field),
+            code=code,
+            flows=self.flows.loading(element),
+            month=forecast.month if forecast else None,
+            stops=self.flows.needing(element),
+            note=_overdue_note(name, forecast),
+            by_load=start.by_load,
+            _forecast=forecast,
+            _target=_target_in_words(element) if isinstance(element, Call) else "",
+        )
+
+
+def _target_in_words(call: Call) -> str:
+    """Return "db", "db#2" for the second call to db in one list, or "a or b" for alternatives."""
+    if not call.name:
+        return " or ".join(call.spec.any_of or ())
+    number = parse_route(route_of(call))[-1].twin
+    return call.name if number == 1 else f"{call.name}#{number}"
+
+
+def keep_first(limits: dict[Resource, CapacityLimit], key: Resource, limit: CapacityLimit) -> None:
+    """Store a limit unless its resource has an earlier one. A limit that no load moves is the earliest."""
+    if key not in limits or (limit.by_load, limit.at) < (limits[key].by_load, limits[key].at):
+        limits[key] = limit
+
+
+def format_multiple(value: float) -> str:
+    if 0.99 < value < 1.1:  # two digits would hide on which side of today it is
+        return f"{value:.3g}x"
+    return f"{value:.2g}x" if value < 10 else f"{value:.0f}x"
+
+
+def finite(share: float) -> float | None:
+    """Return the share, or None if it is infinite."""
+    return share if share < math.inf else None
+
+
+def _forecast(multiple: float, growth: float | None, since: datetime.date, today: datetime.date) -> Forecast | None:
+    """Return when monthly growth reaches a multiple, or None if the declared load is above it or never gets there."""
+    if not growth or multiple <= 1:
+        return None
+    months = Growth(float(growth), True, "system.growth").months_to(multiple)
+    return Forecast(since, months, today) if months <= MAX_MONTHS else None
+
+
+def _overdue_note(name: str, forecast: Forecast | None) -> str:
+    if forecast is None or not forecast.is_past:
+        return ""
+    return f"Based on its load{forecast.as_of}, '{name}' is projected to be saturated already"

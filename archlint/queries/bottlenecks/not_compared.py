@@ -1,0 +1,97 @@
+"""Ceilings that are not ranked, because a value is missing or the ceiling is only an estimate."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+
+from archlint.analysis.analyses import Analyses
+from archlint.analysis.growing.open_ceilings import OpenCeiling, OpenCeilings
+from archlint.analysis.load.known_load import assumed_load
+from archlint.engine.findings.places import route_of
+from archlint.engine.questions.thresholds import condition_of
+from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings
+from archlint.records import dataclass
+from archlint.system.elements import Component, Consume, stated
+
+_ORDINARY = {"key": 0.5, "share": 1.0, "time": 0.1, "size": 2048.0, "rate": 10.0}
+"""Usual values of the missing figures. They only order the rows."""
+
+
+@dataclass(frozen=True, slots=True)
+class OpenLimit:
+    """`component` is saturated if `condition` holds. Set `field` to find out.
+
+    `threshold` is the condition's value: a fraction, seconds, bytes or a rate. `loaded` is true if it has load.
+    """
+
+    component: str
+    field: str
+    threshold: float
+    condition: str
+    loaded: bool
+
+
+def open_limits(analyses: Analyses, to: float, *, zone_loss: bool = False) -> list[OpenLimit]:
+    """Return the ceilings that depend on a missing figure, the most likely to be reached first.
+
+    A key, or the writes among calls without `access`, are left out if they fit even with all of `to` times the load.
+    """
+    ceilings = OpenCeilings(analyses, zone_loss=zone_loss)
+    all_open = [ceiling for component in _all_components(analyses) for ceiling in ceilings.of(component)]
+    # The size of a key has a row of its own, and does not follow the load.
+    all_open = [ceiling for ceiling in all_open if (ceiling.missing, ceiling.unit) != ("key", "B")]
+    reached = [
+        ceiling for ceiling in all_open if ceiling.missing not in ("key", "writes") or ceiling.load * to > ceiling.limit
+    ]
+    return [
+        OpenLimit(
+            ceiling.component.label,
+            route_of(ceiling.at, ceiling.field),
+            ceiling.threshold,
+            _condition(ceiling, zone_loss=zone_loss),
+            bool(ceiling.load or analyses.load.at_least(ceiling.component)),
+        )
+        for ceiling in sorted(reached, key=_room)
+        if math.isfinite(ceiling.threshold) and not _is_fast_enough(ceiling)
+    ]
+
+
+def _condition(ceiling: OpenCeiling, *, zone_loss: bool) -> str:
+    condition = condition_of(ceiling)
+    counts_all_instances = ceiling.missing in ("key", "rate", "time")
+    return f"{condition}, even with all zones up" if zone_loss and counts_all_instances else condition
+
+
+def _is_fast_enough(ceiling: OpenCeiling) -> bool:
+    """Return whether a consumer keeps up by its stated `service_time`, even with one message at a time."""
+    if ceiling.missing != "rate" or not isinstance(ceiling.at, Consume):
+        return False
+    seconds = stated(ceiling.at.consumer.spec, "capacity.service_time")
+    return isinstance(seconds, float | int) and seconds * ceiling.threshold <= 1
+
+
+def _room(ceiling: OpenCeiling) -> float:
+    """Return how many times a usual value of the missing figure fits under a ceiling."""
+    if ceiling.missing in ("key alone", "largest"):
+        return math.inf
+    if ceiling.missing == "writes":
+        return ceiling.limit / ceiling.load
+    usual = _ORDINARY[ceiling.missing]
+    return usual / ceiling.threshold if ceiling.missing == "rate" else ceiling.threshold / usual
+
+
+def not_compared(analyses: Analyses, to: float) -> Iterator[str]:
+    """Yield the names of the ceilings that `check` leaves out."""
+    for system in analyses.systems.values():
+        yield from uncompared_ceilings(system, analyses, to)
+
+
+def assumed_loads(analyses: Analyses) -> Iterator[str]:
+    """Return in words the loads that `check` and `headroom` only assume."""
+    load = assumed_load(analyses.load, for_each_message=True)
+    return load.assumptions(load.at_least)
+
+
+def _all_components(analyses: Analyses) -> Iterator[Component]:
+    return (component for system in analyses.systems.values() for component in system.components.values())

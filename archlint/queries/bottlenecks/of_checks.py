@@ -1,0 +1,145 @@
+"""Finds the capacity limits that checks report today or at the highest multiple of the load."""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+from archlint.analysis.load.demand import RATE_LIMIT, HiddenLoad
+from archlint.analysis.load.instances import greatest, rate_of_one
+from archlint.analysis.values import Known
+from archlint.engine.findings.places import route_of
+from archlint.engine.running.subsumption import Place, elements_concerned, place_of
+from archlint.plugin import Finding, show
+from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, finite
+from archlint.queries.bottlenecks.probes import ABOVE, Key
+from archlint.queries.bottlenecks.sweep import Crossing, Sweep
+from archlint.records import replace
+from archlint.system.elements import Component
+
+RESOURCES: Mapping[str, str] = {
+    "DEC004": "budget",
+    "LAW020": "slots",
+    "LAW021": "pool",
+    "LAW025": "memory",
+    "LAW026": "ports",
+    "LAW029": "sessions",
+    "LAW032": "scalability",
+    "LAW040": "serial work",
+    "LAW041": "single writer",
+    "LAW042": "lock",
+    "LAW080": "hot partition",
+    "LAW083": "hot key",
+    "LAW130": "capacity",
+    "LIM001": "hard limit",
+    "LIM002": "quota",
+    "LIM007": "ceiling",
+    "LIM009": "rate limit",
+    "LIM010": "estimated capacity",
+    "LIM106": "partitions",
+    "LIM107": "disk",
+    "LIM170": "partition rate",
+    "PRM102": "bulkhead",
+    "PRM121": "rate limit",
+}
+"""The name of the full resource, by the code of the check that reports it."""
+
+
+def limits_of_checks(sweep: Sweep, builder: LimitBuilder, known: Iterable[Key]) -> dict[Resource, CapacityLimit]:
+    """Return the capacity limit of each resource that a check reports, except for the `known` findings."""
+    limits: dict[Resource, CapacityLimit] = {}
+    for crossing in _root_causes(sorted(sweep.crossings(known), key=lambda crossing: crossing.multiple.at), sweep):
+        finding, code = crossing.raised.finding, crossing.raised.check.code
+        key = finding.field if code == "LIM170" else finding.key  # of its limits in one field, the first counts
+        limit = crossing_limit(crossing, _resource_of(crossing), sweep, builder)
+        limits.setdefault((place_of(finding.at), RESOURCES[code], key), limit)
+    return limits
+
+
+def _root_causes(crossings: Sequence[Crossing], sweep: Sweep) -> Iterator[Crossing]:
+    """Yield the crossings, except those that another resource explains which is full no later, as `check` does."""
+    explaining: dict[tuple[str, Place], list[Crossing]] = {}
+    for crossing in crossings:
+        for key in itertools.product(crossing.raised.check.subsumes, _places(crossing)):
+            explaining.setdefault(key, []).append(crossing)
+    for crossing in crossings:
+        others = (
+            other for place in _places(crossing) for other in explaining.get((crossing.raised.check.code, place), ())
+        )
+        if not any(_explains(other, crossing, sweep) for other in others):
+            yield crossing
+
+
+def _places(crossing: Crossing) -> list[Place]:
+    """Return the places of the elements that a crossing's finding is about."""
+    return list(map(place_of, elements_concerned(crossing.raised)))
+
+
+def _explains(cause: Crossing, other: Crossing, sweep: Sweep) -> bool:
+    """Return whether the check of `cause` reports at the multiple of `other`, and explains that finding.
+
+    A finding that names the keys that it explains does not explain other keys.
+    """
+    multiple, key = other.multiple.at * ABOVE if other.multiple.by_load else 1.0, other.raised.finding.key
+    reported = sweep.probe(cause.raised.check.code, cause.raised.subject).at(multiple).values()
+    return any(not raised.finding.explains or not key or key in raised.finding.explains for raised in reported)
+
+
+def _resource_of(crossing: Crossing) -> str:
+    finding, code = crossing.raised.finding, crossing.raised.check.code
+    resource = f"{finding.key} {RESOURCES[code]}" if finding.key and code.startswith("LIM00") else RESOURCES[code]
+    if code == "LIM170" and finding.at.component is not crossing.raised.subject:  # its publisher has the field
+        resource += f" of {crossing.raised.subject.name}"
+    return resource
+
+
+def crossing_limit(crossing: Crossing, resource: str, sweep: Sweep, builder: LimitBuilder) -> CapacityLimit:
+    """Return the capacity limit of a crossing, with today's use, the limit, and the value that would be enough."""
+    finding, code = crossing.raised.finding, crossing.raised.check.code
+    limit = builder.build(finding.at, finding.field, resource, crossing.multiple, code)
+    clears = finding.clears if crossing.is_of_today and limit.at < 1 else ()
+    enough = next((fix.text for fix in clears if fix.field == finding.field and fix.at in (None, finding.at)), "")
+    amount = (_capacity_text(finding.at.component) if code == "LAW130" else "") or _limit_text(finding)
+    quotas = (route_of(fix.at or finding.at, fix.field) for fix in finding.clears if fix.field.startswith("limits"))
+    note = _hidden_load_note(limit, sweep.hidden_load(crossing.raised, limit.at * ABOVE)) or limit.note
+    return replace(
+        limit,
+        used=finite(crossing.used),
+        limit=amount,
+        enough=enough,
+        quota=next(quotas, ""),
+        note=note,
+        _is_sized_by_check=bool(enough),
+    )
+
+
+def _hidden_load_note(limit: CapacityLimit, hidden: HiddenLoad | None) -> str:
+    """Return which protection a limit does not count, or ""."""
+    if hidden is None:
+        return ""
+    name = hidden.component.label
+    if hidden.field == RATE_LIMIT:
+        return f"The load on '{limit.component}' includes requests that the `rate_limit` of '{name}' rejects"
+    return f"The load on '{limit.component}' includes all traffic sent to '{name}', even beyond its `{hidden.field}`"
+
+
+def _capacity_text(component: Component | None) -> str:
+    """Return the most replicas of a service and the rate of each, such as "4 x 100/s", or "" if not known."""
+    if component is None:
+        return ""
+    count, rate = greatest(component), rate_of_one(component)
+    if isinstance(count, Known) and isinstance(rate, Known):
+        return f"{count.value} x {show(rate.value, '/s')}"
+    return ""
+
+
+def _limit_text(finding: Finding) -> str:
+    """Return the text of the figure that a finding compares the demand with, or ""."""
+    # The exposure is demand over limit, and the evidence names the demand first.
+    figures = [(float(row.value), row) for row in finding.evidence if isinstance(row.value, float | int) and row.value]
+    for demand, row in figures:
+        for value, limit in figures:
+            if row is not limit and row.unit == limit.unit and math.isclose(demand / value, finding.exposure or 0.0):
+                return limit.text
+    return ""

@@ -1,0 +1,79 @@
+"""Finds the limits of the busiest row, key, prefix or shard, from the share of the load that this unit gets.
+
+A run at the highest load may miss these: there, an average partition is full too, or the limit is only advice.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+from functools import cache, partial
+
+from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.supplies import consumers_after_zone_loss
+from archlint.analysis.limits.key_ceilings import unit_uses
+from archlint.analysis.load.lanes import usage_with_hot_key
+from archlint.engine.running.subsumption import place_of
+from archlint.plugin import show
+from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, keep_first
+from archlint.queries.bottlenecks.of_checks import crossing_limit
+from archlint.queries.bottlenecks.probes import ABOVE, exposure, multiple_of
+from archlint.queries.bottlenecks.sweep import Crossing, Sweep
+from archlint.records import replace
+from archlint.system.elements import Cache, Component, Consume, Datastore, Topic
+
+_RESOURCES = {"LAW080": "hot partition", "LIM004": "partition rate"}
+
+
+def limits_of_partitions(component: Component, sweep: Sweep, builder: LimitBuilder) -> dict[Resource, CapacityLimit]:
+    """Return the capacity limit of each unit that a check reports from the load at which it is full."""
+    limits: dict[Resource, CapacityLimit] = {}
+    if isinstance(component, Topic | Datastore | Cache):
+        for crossing in _crossings(component, sweep):
+            finding = crossing.raised.finding
+            resource = _RESOURCES[crossing.raised.check.code]
+            limit = crossing_limit(crossing, resource, sweep, builder)
+            keep_first(limits, (place_of(finding.at), resource, finding.key), limit)
+    return limits
+
+
+def hot_partitions_without_a_zone(sweep: Sweep, builder: LimitBuilder) -> Iterator[CapacityLimit]:
+    """Yield the limit of each consumer that has a hot key, and takes over partitions from a lost zone."""
+
+    def use(consume: Consume, consumers: int, multiple: float) -> float:
+        return sweep.read(multiple, lambda analyses: usage_with_hot_key(consume, analyses.load, consumers))
+
+    for consume in (consume for system in sweep.today.systems.values() for consume in system.consumes):
+        left = consumers_after_zone_loss(consume, sweep.today.load)
+        if consume.topic is None or left is None:
+            continue
+        today = use(consume, left, 1.0)
+        if today and (start := multiple_of(partial(use, consume, left), sweep.end)):
+            limit = builder.build(consume.topic, "partition_key.hottest", _RESOURCES["LAW080"], start, "LAW080")
+            group = f"'{consume.consumer.label}', which keeps {show(left, 'consumers')}"
+            yield replace(limit, used=today, note=f"The hot partition of '{limit.component}' is limited by {group}")
+
+
+def _crossings(component: Component, sweep: Sweep) -> Iterator[Crossing]:
+    """Yield each finding that begins at the multiple at which a unit is full."""
+
+    def uses_in(analyses: Analyses) -> list[float]:
+        return unit_uses(component, analyses.measures, analyses.surges.highest(component).factor)
+
+    uses_at = cache(lambda multiple: sweep.read(multiple, uses_in))
+
+    def use(position: int, multiple: float) -> float:
+        uses: list[float] = uses_at(multiple)
+        return uses[position] if position < len(uses) else 0.0
+
+    for position, today in enumerate(uses_at(1.0)):
+        start = multiple_of(partial(use, position), sweep.end) if today else None
+        if start is None or not start.by_load:
+            continue
+        for code in _RESOURCES:
+            probe = sweep.probe(code, component)
+            for key, raised in probe.at(start.at * ABOVE).items():
+                # Below the limit, the check may report the same key for its share, with another exposure.
+                if math.isclose(exposure(raised), use(position, start.at * ABOVE), rel_tol=ABOVE - 1):
+                    of_today = probe.at(1.0).get(key) if start.at < 1 else None
+                    yield Crossing(start, today, of_today or raised, is_of_today=of_today is not None)

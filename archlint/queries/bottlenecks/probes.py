@@ -1,0 +1,122 @@
+"""Asks one check about one element at any multiple of the load, to find where it begins to report."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Mapping, Sequence
+from typing import TypeAlias
+
+from archlint.analysis.analyses import Analyses
+from archlint.analysis.formulas.onset import WIDTH, Use, is_over, onset
+from archlint.analysis.growing.growing_analyses import GrowingAnalyses
+from archlint.engine.findings.results import Fault
+from archlint.engine.running.outcomes import Outcomes, Raised
+from archlint.engine.running.partial_loads import reruns_on_hidden_load, reruns_on_known_load
+from archlint.engine.running.subsumption import Place, place_of
+from archlint.engine.running.visiting import SubjectGroups, Visit
+from archlint.plugin import ERROR, Check, Options
+from archlint.records import dataclass
+from archlint.system.elements import Element
+
+WARN_BEFORE_LIMIT = frozenset({"LAW025", "LAW032", "LAW040", "LAW130"})
+"""Checks whose warnings compare with a threshold below the limit."""
+
+ONLY_OF_LOAD = frozenset(
+    {"DEC004", "LAW020", "LAW021", "LAW029", "LAW041", "LAW130", "LIM009", "LIM010", "PRM102", "PRM121"}
+)
+"""Checks whose findings count as limits even where less load does not help."""
+
+LEAST = 0.001
+"""A resource that is over its limit at this multiple does not depend on load, unless it is further over today."""
+
+BELOW, ABOVE = 1 - 2 * WIDTH, 1 + 2 * WIDTH
+"""Factors for the loads just below and just above a limit, where the check must confirm it."""
+
+Key: TypeAlias = tuple[str, Place, str]
+"""The identity of a finding: its code, its place and its own key."""
+
+
+@dataclass(frozen=True, slots=True)
+class Multiple:
+    """`by_load` is false where no load is small enough: `at` is then the share of today's demand that fits."""
+
+    at: float
+    by_load: bool = True
+
+
+def multiple_of(use: Use, end: float, steps: Sequence[float] = ()) -> Multiple | None:
+    """Return the multiple of the load at which `use` exceeds its limit, or None if it does not up to `end`."""
+    today = use(1.0)
+    start = 0.0 if today == math.inf else onset(use, min(LEAST, 0.1 / max(today, 1.0)), end, steps)
+    return None if start is None else Multiple(start) if start else Multiple(1 / today, by_load=False)
+
+
+class Probe:
+    """One check on one subject. Selections, severities and waivers move no limit: none counts."""
+
+    def __init__(self, growing: GrowingAnalyses, check: Check, options: Options | None, subject: Element) -> None:
+        self._growing, self._check, self._options, self._subject = growing, check, options, subject
+        self._visited: SubjectGroups | None = None
+        self._known: dict[float, Mapping[Key, Raised]] = {}
+        self.fault: Fault | None = None
+
+    def at(self, multiple: float) -> Mapping[Key, Raised]:
+        """Return the findings of the check that report demand over a limit, at a multiple of the load."""
+        if multiple not in self._known:
+            outcomes = Outcomes()
+            with self._growing.at(multiple) as analyses:
+                self._visit(analyses, outcomes)
+            if outcomes.unknown and reruns_on_known_load(self._check, self._subject, self._growing.partly_known):
+                with self._growing.known_part_at(multiple) as analyses:
+                    self._visit(analyses, outcomes)
+            if reruns_on_hidden_load(self._check, self._subject, self._growing.behind_hidden):
+                with self._growing.demanded_at(multiple) as demanded:
+                    if demanded is not None:
+                        self._visit(demanded, outcomes)
+            self._known[multiple] = overloads(outcomes.raised)
+        return self._known[multiple]
+
+    def _visit(self, analyses: Analyses, outcomes: Outcomes) -> None:
+        self._visited = self._visited or SubjectGroups([self._subject], [self._check])
+        visit = Visit(self._check, analyses, self._options, outcomes)
+        visit.all(self._visited)
+        if visit.failure:
+            self.fault = Fault("check", self._check.code, visit.failure)
+
+    def use(self, key: Key, multiple: float) -> float:
+        """Return the demand over limit of a finding at a multiple of the load, or 0 if it is not reported."""
+        raised = self.at(multiple).get(key)
+        return 0.0 if raised is None else exposure(raised)
+
+    def confirms(self, key: Key, start: Multiple) -> bool:
+        """Return whether a finding appears just above the multiple and not just below.
+
+        If the multiple does not depend on load, return whether the finding appears at the least load.
+        """
+        if not start.by_load:
+            return key in self.at(LEAST)
+        return key in self.at(start.at * ABOVE) and key not in self.at(start.at * BELOW)
+
+
+def overloads(raised: Iterable[Raised]) -> dict[Key, Raised]:
+    """Return the findings whose demand is over a limit, not only near it, by key. The worst of each key is kept."""
+    by_exposure = sorted(filter(_is_overload, raised), key=exposure)
+    return {
+        (overload.check.code, place_of(overload.finding.at), overload.finding.key): overload for overload in by_exposure
+    }
+
+
+def exposure(raised: Raised) -> float:
+    """Return a finding's demand over limit: infinity if its limit is 0, and 0 if it has no such figure."""
+    finding = raised.finding
+    if finding.exposure is not None:
+        return finding.exposure
+    can_be_zero = raised.check.code in (*ONLY_OF_LOAD, "LIM002")
+    return math.inf if can_be_zero and any(row.value == 0 for row in finding.evidence) else 0.0
+
+
+def _is_overload(raised: Raised) -> bool:
+    """Return whether a finding reports demand over a limit, and not only over a warning threshold."""
+    finding, check = raised.finding, raised.check
+    severity = check.severity if finding.severity is None else finding.severity
+    return (severity == ERROR or check.code not in WARN_BEFORE_LIMIT) and is_over(exposure(raised))

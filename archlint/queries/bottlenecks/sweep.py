@@ -1,0 +1,240 @@
+"""Finds the multiples of the load at which checks begin to report demand over a limit.
+
+All checks run twice: today, and at the highest multiple. The load that a finding follows then tells where it starts,
+and its check, on that element alone, confirms this. Where it does not, the check is asked until the start is found.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from functools import cache
+from typing import Any, TypeVar
+
+from archlint.analysis.analyses import Analyses
+from archlint.analysis.formulas.onset import BRIEF, Use, is_over
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.growing.drivers import drivers_of, replica_steps
+from archlint.analysis.growing.growing_analyses import GrowingAnalyses
+from archlint.analysis.load.demand import DemandedLoad, HiddenLoad
+from archlint.analysis.load.known_load import with_defaults
+from archlint.engine.findings.results import Fault
+from archlint.engine.loading import analysis_registry
+from archlint.engine.request import Request, settings_finder
+from archlint.engine.running.deferral import load_check
+from archlint.engine.running.outcomes import Outcomes, Raised
+from archlint.engine.running.partial_loads import hidden_load_of, reruns_on_hidden_load, reruns_on_known_load
+from archlint.engine.running.runner import run_checks
+from archlint.engine.trials import analyses_with_multiplier
+from archlint.manifest.load_multiplier import LoadMultiplier
+from archlint.plugin import ERROR, Check
+from archlint.queries.bottlenecks.probes import (
+    ABOVE,
+    BELOW,
+    ONLY_OF_LOAD,
+    Key,
+    Multiple,
+    Probe,
+    exposure,
+    multiple_of,
+    overloads,
+)
+from archlint.records import dataclass, replace
+from archlint.system.elements import Element, System, given
+
+T = TypeVar("T")
+
+_LIMITS = ("LIM001", "LIM002", "LIM170")
+HIDDEN: Mapping[str, tuple[str, ...]] = {
+    "LAW130": ("LAW040",),
+    "LIM106": ("LAW080",),
+    **dict.fromkeys(_LIMITS, (*_LIMITS, "LAW080")),
+}
+"""For each check, the checks that stop reporting an element when it starts. They may report just below its limit."""
+
+CONFIRM_OTHERS = ("LAW022", "LAW027", "LAW125", "LAW133", "LIM004")
+"""The checks that confirm the limits which an analysis finds."""
+
+
+@dataclass(frozen=True, slots=True)
+class Crossing:
+    """`raised` is the finding: that of today if it `is_of_today`, else the first. `used`: the share today."""
+
+    multiple: Multiple
+    used: float
+    raised: Raised
+    is_of_today: bool
+
+
+class Sweep:
+    """Searches up to the multiple `to`. `analyses` are those of the request: its load counts as 1.
+
+    All elements that go in and come out are those of `today`, a copy whose load can grow. The search notes
+    fields that are `missing`, and `other_limits` that are exceeded whatever the load.
+    """
+
+    def __init__(self, analyses: Analyses, request: Request, codes: Collection[str], to: float) -> None:
+        dial = LoadMultiplier()
+        self.today, self.end = analyses_with_multiplier(dial, analyses), to * ABOVE
+        self.today.load = with_defaults(self.today.load)  # as `check` does
+        self.growing = GrowingAnalyses(self.today, dial, to * (1 + 2 * BRIEF))
+        self._codes = codes
+        request = replace(request, select=(*codes, *CONFIRM_OTHERS), extend_select=(), ignore=())
+        manifests = (system.document.name for system in analyses.systems.values())
+        settings_of = settings_finder(request, analysis_registry(request, manifests))
+        self._settings = {system: settings_of(system.document.name) for system in self.today.systems.values()}
+        self._checks = {check.code: check for settings in self._settings.values() for check in settings.checks}
+        self._probes: dict[tuple[str, Element], Probe] = {}
+        self.missing: dict[str, None] = {}
+        self.other_limits: list[Raised] = []
+        self._faults: list[Fault] = []
+
+    @property
+    def faults(self) -> tuple[Fault, ...]:
+        """Return one fault for each check that has failed at any load so far."""
+        of_probes = (probe.fault for probe in self._probes.values() if probe.fault)
+        return tuple({fault.name: fault for fault in (*of_probes, *self._faults)}.values())
+
+    def read(self, multiple: float, figure: Callable[[Analyses], T]) -> T:
+        """Return a figure of the analyses at a multiple of the load."""
+        with self.growing.at(multiple) as analyses:
+            return figure(analyses)
+
+    def options(self, system: System, code: str) -> Any:
+        """Return the options of a check, as configured for the system."""
+        kind: Any = self._loaded_check(code).options
+        return self._settings[system].options.get(code) or kind()
+
+    def probe(self, code: str, subject: Element) -> Probe:
+        """Return the cached probe that runs one check on one element at any load."""
+        if (code, subject) not in self._probes:
+            options = self._settings[subject.system].options.get(code)
+            self._probes[code, subject] = Probe(self.growing, self._loaded_check(code), options, subject)
+        return self._probes[code, subject]
+
+    def _loaded_check(self, code: str) -> Check:
+        check = self._checks[code] = load_check(self._checks[code])
+        return check
+
+    def crossings(self, known: Iterable[Key]) -> Iterator[Crossing]:
+        """Yield the multiple at which each finding up to the end of the sweep begins, except the `known` ones."""
+        today, last = self._run(1.0), self._run(self.end)
+        waiting = [(multiple, *start) for multiple, run in ((1.0, today), (self.end, last)) for start in run.items()]
+        held = (key for key, raised in last.items() if _is_held_at_the_limit(raised))
+        searched_from = dict.fromkeys((*known, *held), 0.0)  # a finding may end, and begin again at another limit
+        for seen_at, key, raised in waiting:  # the list grows on the way
+            if seen_at >= searched_from.get(key, math.inf):
+                continue
+            searched_from[key] = 0.0
+            if (pair := self._find_crossing(key, raised, seen_at)) is None:
+                continue
+            if not pair.multiple.by_load and not _depends_on_load(raised, last.get(key)):
+                self.other_limits += [raised] if key[0].startswith("LIM") else []
+                continue
+            yield pair
+            below = pair.multiple.at * BELOW
+            searched_from[key] = min(below, seen_at) if pair.multiple.by_load else 0.0
+            for code in HIDDEN.get(key[0], ()) if pair.multiple.by_load else ():
+                waiting += [(below, *hidden) for hidden in self.probe(code, raised.subject).at(below).items()]
+
+    def _run(self, multiple: float) -> Mapping[Key, Raised]:
+        """Run the checks at a multiple of the load, note missing fields, and return the overloads by key."""
+        raised: list[Raised] = []
+        undecided: list[tuple[str, Element]] = []
+        with self.growing.at(multiple) as analyses:
+            for system in self._settings:
+                outcomes = self._run_checks(system, analyses)
+                self.missing.update((field, None) for _, fields in outcomes.unknown for field in fields)
+                raised += outcomes.raised
+                for (code, _), subjects in outcomes.unknown.items():
+                    undecided += [(code, subject) for subject in subjects]
+        for code, subject in undecided:
+            if reruns_on_known_load(self._checks[code], subject, self.growing.partly_known):
+                raised += self.probe(code, subject).at(multiple).values()
+        return overloads((*raised, *self._behind_protections(multiple)))
+
+    def _run_checks(self, system: System, analyses: Analyses) -> Outcomes:
+        settings = self._settings[system]
+        checks = [check for check in settings.checks if check.code in self._codes]
+        outcomes = run_checks(checks, (system,), analyses, settings.options)
+        self._faults += outcomes.faults
+        return outcomes
+
+    def _behind_protections(self, multiple: float) -> list[Raised]:
+        """Return the findings on partitions whose load a rate limit refuses, or a contradicted stated load hides."""
+        raised: list[Raised] = []
+        if hidden := self.growing.behind_hidden:
+            with self.growing.demanded_at(multiple) as demanded:
+                for system in self._settings if demanded else ():
+                    raised += self._run_checks(system, given(demanded)).raised
+        return [finding for finding in raised if reruns_on_hidden_load(finding.check, finding.subject, hidden)]
+
+    def hidden_load(self, raised: Raised, multiple: float) -> HiddenLoad | None:
+        """Return the load that a protection hides from the subject of a finding at a multiple, or None."""
+        if not reruns_on_hidden_load(raised.check, raised.subject, self.growing.behind_hidden):
+            return None
+        with self.growing.demanded_at(multiple) as demanded:
+            load = None if demanded is None else demanded.load
+            return hidden_load_of(raised.subject, load) if isinstance(load, DemandedLoad) else None
+
+    def _find_crossing(self, key: Key, raised: Raised, seen: float) -> Crossing | None:
+        """Return where a finding begins that is reported at the multiple `seen`, or None if no start is found."""
+        probe, seen_use = self.probe(key[0], raised.subject), exposure(raised)
+
+        def crossing(start: Multiple, use: Use | None) -> Crossing:
+            """Return the crossing at a multiple, with the share that is used today."""
+            if seen == 1 or not start.by_load:
+                return Crossing(start, seen_use, raised, is_of_today=seen == 1)
+            used = self._used_today(raised.subject, start.at, reported) if use is None else use(1.0)
+            return Crossing(start, used, probe.at(start.at * ABOVE).get(key, raised), is_of_today=False)
+
+        def reported(multiple: float) -> float:
+            """Return the finding's demand over limit at a multiple, without asking the check from `seen` on."""
+            return seen_use if multiple >= seen else probe.use(key, multiple)
+
+        for use in self._guesses(raised, seen):
+            start = multiple_of(use, seen * ABOVE) if is_over(use(1.0)) == (seen <= 1) else None
+            if start is None or not probe.confirms(key, start):
+                continue
+            # All guesses meet at the end of the sweep. There, only a higher load tells them apart.
+            top = self.growing.top
+            if seen == 1 or start.at * (1 + BRIEF) < seen or math.isclose(use(top), probe.use(key, top), rel_tol=1e-4):
+                return crossing(start, use)
+        start = multiple_of(reported, seen * ABOVE, replica_steps(raised.subject.component, self.growing))
+        return None if start is None else crossing(start, None)
+
+    def _guesses(self, raised: Raised, seen: float) -> Iterator[Use]:
+        """Yield functions for the use at any multiple, each assuming that it grows in proportion to one load."""
+        seen_use = exposure(raised)
+        for load in self._loads(raised.subject) if seen_use < math.inf else ():
+            if load(seen):
+                yield lambda multiple, load=load: seen_use * load(multiple) / load(seen)  # type: ignore[misc]
+
+    def _loads(self, subject: Element) -> Iterator[Callable[[float], float]]:
+        """Yield each load that may drive an element, as a function of the multiple. The last is the multiple itself."""
+        for driver in drivers_of(subject):
+            yield cache(lambda multiple, driver=driver: self.read(multiple, driver))
+        yield lambda multiple: multiple
+
+    def _used_today(self, subject: Element, multiple: float, reported: Use) -> float:
+        """Return the share of a limit that is used today, extrapolated from the slope just beyond the limit.
+
+        A part of the use, such as a working set, may not follow the load.
+        """
+        first, second = multiple * ABOVE, multiple * ABOVE * ABOVE
+        load = next(load for load in self._loads(subject) if load(second) > load(first))
+        slope = (reported(second) - reported(first)) / (load(second) - load(first))
+        used = reported(first) - slope * (load(first) - load(1.0))
+        return used if used > 0 and is_over(used) == (multiple < 1) else 1 / multiple
+
+
+def _is_held_at_the_limit(last: Raised) -> bool:
+    """Return whether a rate limit keeps the use at 100%, and the check only warns of that."""
+    return not exceeds(exposure(last), 1.0) and (last.finding.severity or last.check.severity) != ERROR
+
+
+def _depends_on_load(today: Raised, last: Raised | None) -> bool:
+    """Return whether a limit that is exceeded at any load is a resource that load uses, not a size or a timeout."""
+    alike = last if last is not None and last.finding.formula == today.finding.formula else today
+    grows = exposure(alike) > exposure(today) * ABOVE
+    return grows or today.check.code in ONLY_OF_LOAD or exposure(today) == math.inf

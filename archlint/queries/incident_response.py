@@ -1,0 +1,140 @@
+"""What to do about a loss: whom to call, how to contain it, and what not to restart."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Iterator
+
+from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.cascade import Cascade, answers_after, overloaded_in
+from archlint.analysis.cascades.workers import Needed
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.primitives.cold_caches import cold_reads
+from archlint.analysis.requests.paths import Entry
+from archlint.manifest.formatting import rounded_down
+from archlint.plugin import show
+from archlint.queries.concurrency_advice import slot_advice
+from archlint.queries.recovery.step import NO_COST, Step
+from archlint.queries.trials import OverrideTrials
+from archlint.system.elements import Component, given
+from archlint.system.naming import name_targets
+
+MOST_REFUSED = 0.99
+"""To refuse all requests would be the outage."""
+
+
+def owners(analyses: Analyses, end: Cascade) -> dict[str, str]:
+    """Return the contact of each team to call.
+
+    These are the owners of what is lost, or else of its callers, then those of what fails next.
+    """
+    lost = [*end.loss.components, *end.answers.down_with_domains]
+    lost = [*lost, *end.loss.pending, *dict(end.loss.instances)] or end.failed
+    for components in (lost, [edge.source for part in lost for edge in part.incoming]):
+        if any(map(analyses.ownership.on_call, components)):
+            return _contacts(analyses, (*components, *end.failed))
+    return {}
+
+
+def _contacts(analyses: Analyses, components: Iterable[Component]) -> dict[str, str]:
+    contacts: dict[str, str] = {}
+    for component in components:
+        team = analyses.ownership.on_call(component)
+        if team is not None and not contacts.get(team):
+            contacts[team] = contact_of(component, team)
+    return contacts
+
+
+def contact_of(component: Component, owner: str | None) -> str:
+    """Return how to reach the owning team, and whether it is not on call at night, or ""."""
+    team = component.system.teams.get(owner or "")
+    if team is None:
+        return ""
+    parts = [team.spec.contact]
+    if team.spec.on_call is False:
+        parts.append("not on call at night")
+    return "; ".join(filter(None, parts))
+
+
+def step_text(component: Component, step: Step, trials: OverrideTrials | None) -> str:
+    """Return a recovery step with its component, its cost and any finding that forbids it."""
+    sentences = [f"'{component.label}': {step.do}"]
+    if step.cost != NO_COST:
+        sentences.append(f"Trade-off: {step.cost}")
+    # The objection to a rollback only applies while the service still works.
+    if step.kind == "failover" and trials is not None:
+        sentences += _objections(component, step, trials)
+    return ". ".join(sentences)
+
+
+def _objections(component: Component, step: Step, trials: OverrideTrials) -> list[str]:
+    from archlint.queries.graph import part_of
+    from archlint.queries.recovery.objections import FORBIDDEN, objection_to
+
+    name = component.label
+    codes, _ = FORBIDDEN[step.kind]
+    findings = [finding for finding in trials.findings_of(codes) if part_of(finding, {name}) == name]
+    objection = objection_to(step, findings)
+    return [] if objection is None else [objection]
+
+
+def containment_steps(
+    analyses: Analyses, end: Cascade, waiting: Cascade, trials: OverrideTrials | None, *, at_risk: bool
+) -> Iterator[str]:
+    """Yield the actions that end a cascade or prevent one."""
+    starved = {call: pool for call, pool in waiting.full_servers.items() if not waiting.answers.none_of(call.targets)}
+    for server in dict.fromkeys(ejection.server for ejection in starved.values()) if waiting.loss.slow else ():
+        yield f"use a smaller pool for the stalled calls, so they hold fewer connections to '{given(server).label}'"
+    if end.out_of_slots or at_risk:
+        for shortage in waiting.out_of_slots.values():
+            if (
+                len(shortage.calls) == 1
+                and shortage.calls[0] not in starved
+                and shortage.calls[0] in getattr(shortage.component, "calls", ())
+                and waiting.loss.slow
+                and (step := slot_advice(analyses, shortage, end.loss, trials)) is not None
+            ):
+                yield step
+    for pool in end.ejected.values():
+        limit, network = show(pool.balancer.timeout, "s"), pool.balancer.network.label
+        yield f"time out calls from '{pool.component.label}' within {limit}, or disable ejection on '{network}'"
+    yield from _pool_advice(end)
+    yield from _shedding_advice(analyses, end)
+
+
+def _pool_advice(end: Cascade) -> Iterator[str]:
+    """Yield the rate above which to refuse calls, for each pool that moved load has filled."""
+    # A larger pool would pass the load on to a store that may not tolerate it.
+    for call, pool in end.full_pools.items() if not end.loss.slow else ():
+        max_rate = rounded_down(pool.rate * pool.size / pool.demand)
+        yield f"reject calls from '{call.caller.label}' to {name_targets(call)} above {show(max_rate, '/s')}"
+
+
+def _shedding_advice(analyses: Analyses, end: Cascade) -> Iterator[str]:
+    """Yield how much load to refuse at each component that fails by overload, as a share or as a rate."""
+    failed = {overload.component: overload.use for overload in end.overloaded.values() if overload.refused >= 1}
+    if not failed:
+        return
+    shares = {part: math.ceil(100 * (1.0 - use.capacity / use.load)) / 100 for part, use in failed.items()}
+    others = {part: share for part, share in end.refused.items() if part not in end.out_of_slots}
+    refused = others | {part: min(share, MOST_REFUSED) for part, share in shares.items()}
+    applied = Cascade(end.loss, refused, answers_after(analyses.outages, end.loss, refused))
+    after = {overload.component: overload.use for overload in overloaded_in(analyses.outages, applied)}
+    for component, share in shares.items():
+        use = after.get(component, failed[component])
+        # Advise a share only if the rest then fits: callers may retry refused requests.
+        if share <= MOST_REFUSED and not exceeds(use.load * (1 - share), use.capacity):
+            yield f"shed {show(share, 'fraction')} of requests to '{component.label}'"
+        elif most := failed[component].capacity:
+            yield f"rate-limit requests to '{component.label}' at {show(rounded_down(most), '/s')}"
+
+
+def cold_caches(analyses: Analyses, end: Cascade, affected: Iterable[Entry]) -> Iterator[str]:
+    """Yield the working caches of affected flows whose restart would overload their store, with the reads."""
+    used = Needed(analyses.outages.losses.graph).by(affected)
+    for system in analyses.systems.values():
+        for cache in filter(used.__contains__, system.caches.values()):
+            reads = None if end.answers.is_down(cache) else cold_reads(cache, analyses.capacity)
+            if reads and reads.warm and reads.is_too_much:
+                rise = f"from {show(reads.warm, '/s')} to {show(reads.cold, '/s')}"
+                yield f"'{cache.label}' (reads on '{reads.store.label}' would rise {rise})"

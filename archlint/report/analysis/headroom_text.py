@@ -1,0 +1,298 @@
+"""`archlint headroom` as text."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+
+from archlint.analysis.formulas.utilisation import BUSY
+from archlint.analysis.limits.forecasts import Forecast
+from archlint.phrases import listed, listed_fields, listed_names, upper_first
+from archlint.plugin import show
+from archlint.queries.bottlenecks import CapacityLimit
+from archlint.queries.bottlenecks.capacity_limit import format_multiple
+from archlint.queries.headroom import Filling, Headroom
+from archlint.report import RenderOptions
+from archlint.report.analysis.layout import (
+    PLAIN,
+    TRUNCATED_ROWS,
+    assumption_notes,
+    bullets,
+    omitted_lines,
+    paragraph,
+    screen,
+    section,
+    shown,
+)
+from archlint.report.analysis.table import Cell, Column, Row, table
+
+MESSAGES_CAN_WAIT = (
+    "Queues absorb peaks, so a consumer's max load is based on the rate it must sustain "
+    "for its average load, allowed lag or queue length"
+)
+_COLUMNS = (
+    Column("Resource"),
+    Column("Max load", is_numeric=True),
+    Column("Usage at peak"),
+    Column("Projected"),
+    Column("Setting"),
+)
+
+
+def headroom_text(headroom: Headroom, options: RenderOptions = PLAIN, *, every: bool = False) -> str:
+    """Return the first bottleneck, a table of the limits, and notes. With `every`, a long table isn't truncated."""
+    result = " ".join(f"{sentence}." for sentence in verdict_sentences(headroom))
+    walls = headroom.walls if every else shown(headroom.walls)
+    disks = headroom.disks if every else shown(headroom.disks)
+    lines = table(_COLUMNS, _rows(walls, disks, headroom), options)
+    if not every:
+        lines += omitted_lines(headroom.walls, options) + omitted_lines(headroom.disks, options)
+    return screen(
+        paragraph(result, options, _result_role(headroom)),
+        lines,
+        section("Not checked (these may saturate earlier)", bullets(_unchecked_limits(headroom), options), options),
+        section("Notes", bullets(_notes(headroom, walls), options), options),
+    )
+
+
+def _result_role(headroom: Headroom) -> str:
+    if headroom.other_limits or headroom.stopped:
+        return "error"
+    return next(filter(None, map(_limit_role, headroom.walls)), "strong")
+
+
+def _limit_role(wall: CapacityLimit) -> str:
+    if wall.at <= 1:
+        return "error"
+    return "warning" if wall.at * BUSY < 1 else ""
+
+
+def verdict_sentences(headroom: Headroom) -> Iterator[str]:
+    """Yield what is already over its limit and the first bottleneck, or why that is unknown."""
+    if headroom.stopped:
+        yield f"Losing one zone takes down {listed_names(headroom.stopped, most=5)} at any load"
+    if headroom.exceeded_today:
+        yield f"Over a limit: {listed(headroom.exceeded_today, most=3)}"
+    if headroom.walls:
+        yield _first_limit_text(headroom)
+    elif not headroom.loaded:
+        yield "Headroom is unknown because no load is declared. Set `peak` on each flow"
+    elif not headroom.is_complete:
+        yield "Headroom is unknown"
+    elif not headroom.other_limits:
+        yield f"No declared resource is saturated at up to {headroom.to:g}x peak load"
+    if headroom.exceeded_at_full_scale:
+        yield upper_first(listed(headroom.exceeded_at_full_scale, most=3))
+    yield from _lagging_consumers(headroom)
+
+
+def _lagging_consumers(headroom: Headroom) -> Iterator[str]:
+    """Yield the first three consumers that fall behind before any limit is reached."""
+    first = min((wall.at for wall in headroom.walls), default=headroom.to)
+    for group in [group for group in headroom.behind if group.at < max(first, 1)][:3]:
+        when = "at peak" if group.at < 1 else f"from {format_multiple(group.at)} peak load"
+        rates = f"it receives {show(group.peak, '/s')} at peak and can handle {show(group.handled, '/s')}"
+        if group.is_uneven:
+            rates += " before its busiest consumer is saturated"
+        yield f"'{group.component}' builds a backlog {when} ({rates})"
+
+
+def _first_limit_text(headroom: Headroom) -> str:
+    """Return the resources that are saturated at peak, or otherwise those that saturate first."""
+    first = headroom.walls[0]
+    multiple = full_at_text(first)
+    walls = (wall for wall in headroom.walls if wall.at <= 1 or full_at_text(wall) == multiple)
+    names = (f"'{wall.component}' {wall.resource_title}{_while_up(wall, headroom)}" for wall in walls)
+    resources = listed(list(dict.fromkeys(names)), most=3)
+    zone = " if each component loses its largest zone" if headroom.after else ""
+    if first.at <= 1:
+        return f"Saturated at today's peak load{zone}: {resources}"
+    label = "First bottleneck" if headroom.is_complete else "First known bottleneck"
+    return f"{label}{zone}: {resources}, at {full_at_text(first, below='under ')} peak load"
+
+
+def _while_up(wall: CapacityLimit, headroom: Headroom) -> str:
+    """Return a qualifier for the limit of a component that a zone loss can take down, or ""."""
+    return " (while up)" if wall.component in headroom.stopped else ""
+
+
+def merge_by_date(walls: Sequence[CapacityLimit], disks: Sequence[Filling]) -> Iterator[CapacityLimit | Filling]:
+    """Yield the capacity limits in their order, and each disk before the first limit that is reached later."""
+    waiting = list(disks)
+    for wall in walls:
+        while waiting and wall.month is not None and waiting[0].month < wall.month:
+            yield waiting.pop(0)
+        yield wall
+    yield from waiting
+
+
+def _rows(walls: Sequence[CapacityLimit], disks: Sequence[Filling], headroom: Headroom) -> list[Row]:
+    limits = list(merge_by_date(walls, disks))
+    has_dates = any(limit.month for limit in limits)
+    shares = [*(wall.used_at_peak or 0 for wall in walls), *(disk.used for disk in disks)]
+    percent_width = len(_format_percent(max(shares, default=0)))
+    rows: list[Row] = []
+    for limit in limits:
+        if isinstance(limit, Filling):
+            used = _format_percent(limit.used).rjust(percent_width)
+            rows.append((f"{limit.component} disk", "-", used, forecast_text(limit.forecast), "disk.size"))
+        else:
+            resource = f"{limit.component} {limit.resource_title}{_while_up(limit, headroom)}"
+            max_load = Cell(full_at_text(limit), _limit_role(limit))
+            reached = when_passed(limit) if has_dates else ""
+            rows.append((resource, max_load, usage_text(limit, percent_width), reached, how_to_raise(limit)))
+    return rows
+
+
+def _unchecked_limits(headroom: Headroom) -> Iterator[str]:
+    """Yield the limits that have no row because a value is missing."""
+    without_load: dict[str, list[str]] = {}
+    for limit in headroom.open:
+        if limit.loaded:
+            yield f"'{limit.component}' is saturated if {limit.condition}"
+        else:
+            without_load.setdefault(limit.condition, []).append(limit.component)
+    for condition, components in without_load.items():
+        names = dict.fromkeys(components)
+        subject = "It" if len(names) == 1 else "Each"
+        yield f"The load on {listed_names(names, most=3)} is unknown. {subject} is saturated if {condition}"
+    yield from headroom.not_compared
+    if headroom.unknown:
+        pronoun = "them" if headroom.unknown[1:] else "it"
+        yield f"Set `capacity` on {listed_names(headroom.unknown, most=TRUNCATED_ROWS)} to include {pronoun}"
+
+
+def _notes(headroom: Headroom, walls: Sequence[CapacityLimit]) -> Iterator[str]:
+    yield from wall_notes(walls)
+    yield from projection_notes((*walls, *headroom.disks))
+    if any(wall.by_replicas and wall.by_load and wall.at > 1 for wall in walls):
+        yield "A max load with `<` is an upper bound, because every added replica opens more connections"
+    if headroom.after and walls:
+        yield "Rows show usage after automatic failovers. For overloads until then, run `archlint impact --zone NAME`"
+    if headroom.autoscaled:
+        yield f"The capacity of {listed_names(headroom.autoscaled, most=4)} is counted at `replicas.max`"
+    yield from _differences_from_check(headroom, walls)
+    yield from _bottlenecks_by_flow(headroom)
+    if headroom.behind:
+        yield MESSAGES_CAN_WAIT
+    if headroom.partly_known:
+        names = listed_names(headroom.partly_known, most=4)
+        yield f"{names} may saturate earlier, because only part of the peak load is known"
+    yield from (f"Assumes {load}" for load in headroom.assumed_loads)
+    yield from assumption_notes(headroom.assumptions)
+    if headroom.missing and not headroom.walls and not headroom.unknown:
+        yield f"To check more limits, set {listed_fields(headroom.missing[:3])}"
+
+
+def _differences_from_check(headroom: Headroom, walls: Sequence[CapacityLimit]) -> Iterator[str]:
+    """Yield notes on the limits for which `check` warns earlier or advises more."""
+    for name, used in headroom.near_limit.items():
+        yield (
+            f"'{name}' is at {_format_percent(used)} of its limit at peak, but its callers don't send enough "
+            f"to saturate it at up to {headroom.to:g}x peak load. Check it again before you scale them"
+        )
+    if headroom.after and any(wall.enough for wall in walls):
+        yield from _margins_of_suggestions([wall for wall in walls if wall.enough])
+    elif any(wall.enough and wall.resource in ("capacity", "consumers") for wall in walls):
+        yield "Suggested values cover today's peak. `archlint check` may advise more, to survive a zone loss"
+    if any(limit.loaded and limit.field.endswith(".hottest") for limit in headroom.open):
+        yield "`archlint check` may warn about a hot key at a lower share, before its partition is saturated"
+
+
+def _margins_of_suggestions(walls: Sequence[CapacityLimit]) -> Iterator[str]:
+    """Yield which suggested values come from a check, and which are the bare minimum."""
+    from_checks = dict.fromkeys(f"'{wall.component}' {wall.resource_title}" for wall in walls if wall.is_sized_by_check)
+    if from_checks:
+        resources = listed(list(from_checks), most=4)
+        yield f"For {resources}, the suggested value includes any margin that `archlint check` requires"
+    if not all(wall.is_sized_by_check for wall in walls):
+        subject = "Other suggested values" if from_checks else "Suggested values"
+        yield f"{subject} are the minimum, at up to 100% usage. `archlint check` may advise more, as a margin"
+
+
+def _bottlenecks_by_flow(headroom: Headroom) -> Iterator[str]:
+    """Yield each flow's first bottleneck, unless it is the same for all flows."""
+    first_limits: dict[str, CapacityLimit] = {}
+    for wall in headroom.walls:
+        for flow in wall.flows:
+            first_limits.setdefault(flow, wall)
+    if len({wall.component for wall in first_limits.values()}) > 1:
+        limits = [f"'{wall.component}' for '{flow}' ({full_at_text(wall)})" for flow, wall in first_limits.items()]
+        yield f"First {'' if headroom.is_complete else 'known '}bottleneck per flow: {listed(limits, most=5)}"
+
+
+def wall_notes(walls: Sequence[CapacityLimit]) -> list[str]:
+    """Return the notes that explain these rows."""
+    notes = list(dict.fromkeys(wall.note for wall in walls if wall.note))
+    if names := dict.fromkeys(wall.component for wall in walls if _is_nonlinear(wall)):
+        notes.append(
+            f"Usage of {listed_names(names, most=4)} isn't proportional to peak load, "
+            "because of autoscaling, fixed usage or a limit upstream"
+        )
+    return notes
+
+
+def _is_nonlinear(wall: CapacityLimit) -> bool:
+    """Return whether a row's max load isn't the inverse of its usage, and no other note says why."""
+    if wall.used is None or wall.by_replicas or not wall.by_load:
+        return False
+    return not math.isclose(wall.used * wall.at, 1, rel_tol=0.05)
+
+
+def full_at_text(wall: CapacityLimit, *, below: str = "<") -> str:
+    """Return the multiple of today's peak at which a limit is reached, such as "2.5x", or "exceeded" at any load."""
+    if not wall.by_load:
+        return "exceeded"
+    # Replicas are added before the old ones are full, so a resource that they fill is full earlier.
+    return (below if wall.by_replicas and wall.at > 1 else "") + format_multiple(wall.at)
+
+
+def usage_text(wall: CapacityLimit, percent_width: int = 0) -> str:
+    """Return how much of a limit is used today, such as "40% of 100"."""
+    limit = wall.limit.partition(" (")[0]
+    if wall.used is None:
+        return "the limit is 0"
+    peak = _format_percent(wall.used_at_peak or 0.0)
+    text = peak.rjust(percent_width) + (f" of {limit}" if limit else "")
+    sustained = _format_percent(wall.used)
+    return text if sustained == peak else f"{text} ({sustained} sustained)"
+
+
+def _format_percent(used: float) -> str:
+    return f"{100 * used:.0f}%"
+
+
+def forecast_text(forecast: Forecast) -> str:
+    """Return the table cell for a forecast: "now", "Mar 2027" or "in more than 2 years"."""
+    if not forecast.months:
+        return "now"
+    return forecast.when(f"{forecast.date:%b %Y}" if forecast.date else "")
+
+
+def projection_notes(limits: Sequence[CapacityLimit | Filling]) -> Iterator[str]:
+    """Yield the date of the values that the table shows and projects from, unless they are today's."""
+    forecasts = filter(None, (limit.forecast for limit in limits))
+    if dates := sorted({str(forecast.since) for forecast in forecasts if forecast.as_of}):
+        yield f"Usage is as of {listed(dates)}, and dates are projected from then at the declared growth"
+
+
+def when_passed(wall: CapacityLimit) -> str:
+    """Return "now", the month in which the load reaches the limit, or "" if that is unknown."""
+    if wall.at <= 1:
+        return "now"
+    return "" if wall.forecast is None else forecast_text(wall.forecast)
+
+
+def how_to_raise(wall: CapacityLimit) -> str:
+    """Return the short name of the field that raises a limit, with a value that is enough if one is known.
+
+    The field's component is named if it is not the component of the limit.
+    """
+    component, _, field = (wall.quota or wall.field).partition(".")[2].partition(".")
+    if not field:
+        return wall.field
+    field = field if field.startswith("ceilings") else field.rpartition("].")[2]
+    field = field.removeprefix(f"topics.{wall.component.rpartition('/')[2]}.")
+    if component not in wall.component.split("/"):
+        field = f"{component} {field}"
+    return f"{field}: {wall.enough}" if wall.enough and not wall.quota else field

@@ -1,0 +1,175 @@
+"""Describes the effects of a failure, for `archlint impact`, its diagram and the HTML report."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from archlint.phrases import listed, listed_names
+from archlint.plugin import show
+from archlint.queries.impact import Affected, Impact
+from archlint.queries.impact_flows import FAILING, State
+from archlint.queries.impact_timeline import Stage
+from archlint.report.analysis.table import Cell
+from archlint.report.analysis.words import quoted, rough_share
+
+STATUSES: dict[State, Cell] = {
+    "down": Cell("Down", "error"),
+    "partly down": Cell("Partly down", "error"),
+    "at risk": Cell("At risk", "warning"),
+    "interrupted": Cell("Interrupted", "warning"),
+    "degraded": Cell("Degraded", "warning"),
+    "slower": Cell("Slower", "warning"),
+    "late": Cell("Delayed", "info"),
+    "not known": Cell("Unknown", "info"),
+    "untouched": Cell("OK", "help"),
+}
+_EFFECTS: dict[State, str] = {
+    "down": "takes down {}",
+    "partly down": "causes a partial outage of {}",
+    "at risk": "puts {} at risk",
+    "interrupted": "interrupts {}",
+    "degraded": "degrades {}",
+    "slower": "slows down {}",
+    "late": "delays the background work of {}",
+    "not known": "has an unknown effect on {}",
+}
+_PERIODS = (("s", 1), ("min", 60), ("h", 3600), ("day", 86400))
+
+
+def heading(impact: Impact) -> tuple[str, ...]:
+    """Return the parts of a diagram's heading: the failure, and the flows in each state."""
+    if all(flow.state == "untouched" for flow in impact.flows):
+        return (verdict(impact),)
+    states: dict[str, list[str]] = {}
+    for flow in impact.flows:
+        states.setdefault(STATUSES[flow.state].text, []).append(flow.flow)
+    return _failure(impact), "; ".join(f"{state}: {listed(flows, most=5)}" for state, flows in states.items())
+
+
+def _failure(impact: Impact) -> str:
+    """Return the subject of the verdict, such as "Losing 'db'"."""
+    return f"{'A slowdown of' if impact.slow else 'Losing'} {listed([quoted(label) for label in impact.lost])}"
+
+
+def verdict(impact: Impact) -> str:
+    """Return the worst effect of the failure, which other flows fail, and which recover automatically."""
+    if not impact.flows:
+        return f"{_failure(impact)} has an unknown effect, because no `flows` are declared."
+    state = impact.flows[0].state
+    if state == "untouched":
+        return f"{_failure(impact)} {_effect_outside_flows(impact)}."
+    names = [flow.flow for flow in impact.flows if flow.state == state]
+    worst = _EFFECTS[state].format(listed_names(names, most=3))
+    text = f"{_failure(impact)} {worst}{_later_change_text(impact, state, names)}"
+    failing = {flow.flow for flow in impact.failing_at_any_time}
+    others = [flow.flow for flow in impact.flows if flow.flow in failing and flow.state not in (state, "interrupted")]
+    if others:
+        text += f". Requests to {listed_names(others, most=3)} fail too"
+    return f"{text}{_recovery_text(impact)}."
+
+
+def _effect_outside_flows(impact: Impact) -> str:
+    if impact.clients:
+        return f"makes requests from {listed_names((client.client for client in impact.clients), most=5)} fail"
+    if impact.jobs:
+        return f"makes runs of {listed_names(impact.jobs, most=5)} fail"
+    if topics := dict.fromkeys(messages.topic for messages in impact.lost_messages):
+        return f"doesn't affect requests, but messages in {listed_names(topics, most=3)} are lost"
+    return "doesn't break any flow"
+
+
+def _later_change_text(impact: Impact, state: str, names: list[str]) -> str:
+    """Return an addition to the verdict if people end the failure or it gets worse later, or else ""."""
+    for stage in impact.timeline[1:]:
+        fails = {flow.flow: flow.state in FAILING for flow in stage.flows}
+        if stage.by == "person" and state in FAILING and all(fails.get(name) is False for name in names):
+            return " until someone intervenes"
+        if stage.by == "expiry" and state != "down" and all(fails.get(name) for name in names):
+            return f". It gets worse after {show(stage.after or 0.0, 's')}"
+    return ""
+
+
+def _recovery_text(impact: Impact) -> str:
+    """Return an addition to the verdict on when the interrupted flows recover, or "" if there are none."""
+    names = [flow.flow for flow in impact.flows if flow.state == "interrupted"]
+    if not names:
+        return ""
+    times = [_recovery_time(impact, name) for name in names]
+    when = "automatically"
+    if all(times):
+        when = f"{'after' if len(set(times)) == 1 else 'within'} {show(max(filter(None, times)), 's')}"
+    verb = "recover" if names[1:] else "recovers"
+    later = (flow for stage in impact.timeline[1:] for flow in stage.flows)
+    if any(flow.state == "not known" and flow.flow in names for flow in later):
+        verb = "may recover"
+    if impact.flows[0].state == "interrupted":
+        return f", which {verb} {when}"
+    return f". {listed_names(names, most=3)} {'fail' if names[1:] else 'fails'} but {verb} {when}"
+
+
+def _recovery_time(impact: Impact, name: str) -> float | None:
+    """Return the seconds until the flow stops failing for good, or None if that is unknown."""
+    changes = [(stage, flow) for stage in impact.timeline for flow in stage.flows if flow.flow == name]
+    recovered_after = None
+    for stage, flow in reversed(changes):
+        if flow.state in FAILING:
+            break
+        recovered_after = stage.after
+    return recovered_after
+
+
+def stage_time(stage: Stage) -> str:
+    if stage.by == "now":
+        return "Immediately"
+    if stage.after is None:
+        return "Later"
+    return f"After {show(stage.after, 's')}" + (" or more" if stage.by == "person" and stage.after else "")
+
+
+def stage_title(stage: Stage) -> str:
+    """Return the time of a stage and its events."""
+    return f"{stage_time(stage)}, {listed(stage.events, most=3)}" if stage.events else stage_time(stage)
+
+
+def stage_sentences(impact: Impact) -> Iterator[str]:
+    """Yield a sentence for each stage of the timeline: its time and the states of its flows."""
+    for stage in impact.timeline:
+        states = [f"'{flow.flow}' ({STATUSES[flow.state].text})" for flow in stage.flows]
+        yield f"{stage_title(stage)}: {listed(states, most=5) if states else 'no requests fail yet'}"
+
+
+def effect(flow: Affected, budgets_last: Mapping[str, float]) -> str:
+    """Return the effect on a flow in words: its failed requests, its degraded responses, or the reason."""
+    if flow.state not in FAILING:
+        share = reduced_share(flow)
+        reduced = f"{share} of responses are degraded" if share else ""
+        if flow.state == "degraded":
+            return reduced or flow.reason
+        return "; ".join(filter(None, (reduced, flow.reason)))
+    text = "all requests fail" if flow.state == "down" else f"{failing_share(flow)} of requests fail"
+    if rate := failing_rate(flow):
+        text += f" ({rate})"
+    if (seconds := budgets_last.get(flow.flow)) is not None:
+        when = "" if seconds == flow.budget_lasts else " at the worst failure rate during the outage"
+        text += f". The error budget lasts {show(seconds, 's')}{when}"
+    return f"{text}. More may fail: {flow.risk}" if flow.risk else text
+
+
+def reduced_share(flow: Affected) -> str:
+    """Return the share of responses that are degraded, or "" if it is negligible."""
+    return rough_share(flow.reduced) if flow.reduced >= 0.005 else ""
+
+
+def failing_share(flow: Affected) -> str:
+    """Return the share of requests that fail with its bound, such as "up to 30%"."""
+    return f"at least {rough_share(flow.failing)}" if flow.risk else f"up to {rough_share(flow.at_most)}"
+
+
+def failing_rate(flow: Affected) -> str:
+    """Return the rate of failed requests at peak, such as "80/s", or "" if that is unknown."""
+    if not flow.rate:
+        return ""
+    rate = flow.rate * (flow.failing if flow.risk else flow.at_most)
+    unit, seconds = next((pair for pair in _PERIODS if rate * pair[1] >= 1), _PERIODS[-1])
+    digits = 3 if rate * seconds >= 100 else 2
+    return f"{show(float(f'{rate * seconds:.{digits}g}'))}/{unit}"

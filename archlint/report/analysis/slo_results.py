@@ -1,0 +1,311 @@
+"""Describes a flow's SLO results, for `archlint slo`, the HTML report and pull request comments."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from archlint.plugin import show
+from archlint.queries.latency import Latency
+from archlint.queries.slo import Promised
+from archlint.records import dataclass
+from archlint.report.analysis.availability import RoundedAvailability, chance_text, nines, round_interval
+from archlint.report.analysis.table import Cell
+from archlint.report.analysis.words import rough_time
+from archlint.time_units import THIRTY_DAYS
+
+MISSED = Cell("Missed", "error")
+UNCERTAIN = Cell("Uncertain", "warning")
+LIKELY = Cell("Likely", "help")
+MET = Cell("Met", "help")
+NO_SLO = Cell("No SLO", "faint")
+VERDICTS = {False: MISSED, None: UNCERTAIN, True: MET}
+SUMMARIES = {
+    MISSED: ("misses its SLO", "miss their SLOs"),
+    UNCERTAIN: ("may miss its SLO", "may miss their SLOs"),
+    LIKELY: ("is likely to meet its SLO", "are likely to meet their SLOs"),
+    MET: ("meets its SLO", "meet their SLOs"),
+    NO_SLO: ("has no SLO", "have no SLO"),
+}
+"""For each verdict, the worst first: the predicate for one flow, and for several."""
+
+NO_FLOWS = "No flows are declared. Add one, such as `flows: {buy: {entry: NAME, slo: 99.9%}}`."
+
+_MAX_NAMED = 3
+_NEGLIGIBLE_RANGE = 1e-6
+_WIDEST_CHANCE = 0.2
+_WIDEST_RATIO = 2.0
+"""The widest ranges that are shown: the difference between two chances, and the ratio of two outage rates."""
+
+
+@dataclass(frozen=True, slots=True)
+class Result:
+    """One row of a flow's results. Only rows for a target have a verdict."""
+
+    label: str
+    detail: str
+    verdict: Cell | None = None
+
+
+def worst_verdict(flow: Promised) -> Cell:
+    if flow.saturated:
+        return MISSED
+    verdicts = [result.verdict for result in (availability_result(flow), *target_results(flow))]
+    return next((verdict for verdict in SUMMARIES if verdict in verdicts), NO_SLO)
+
+
+def other_misses(flow: Promised) -> Iterator[str]:
+    """Yield a phrase for overload, and for the latency and full-response targets that are or may be missed."""
+    if flow.saturated:
+        yield "overloaded at peak"
+    others = [
+        (latency.quantile, latency.met)
+        for latency in flow.latencies
+        if latency.least or latency.mean or latency.most is not None
+    ]
+    if flow.full_answers is not None:
+        others.append(("full responses", flow.full_met))
+    if flow.completion is not None:
+        others.append(("completion", flow.completion.met))
+    for verdict, words in ((False, "misses"), (None, "may miss")):
+        if names := [name for name, met in others if met is verdict]:
+            yield f"{words} {' and '.join(names)}"
+
+
+def has_unknown_parts(flow: Promised) -> bool:
+    """Return whether missing values affect the availability. Its upper end counts those components as perfect."""
+    return bool(flow.missing) and flow.expected[1] - flow.expected[0] > _NEGLIGIBLE_RANGE
+
+
+def _has_uncounted_risks(flow: Promised) -> bool:
+    if any(not overload.is_in_background for overload in flow.peak_overloads):
+        return True
+    return any((flow.saturated, flow.throttled, flow.promising_less, flow.hanging, flow.timing_out, flow.overloading))
+
+
+def is_uncertain_only_by_risks(flow: Promised) -> bool:
+    """Return whether the estimate meets the SLO, and only a risk that it excludes keeps the verdict open."""
+    estimate_is_enough = flow.availability is not None and flow.expected[0] >= flow.availability
+    return flow.met is None and flow.rests_on is None and estimate_is_enough and _has_uncounted_risks(flow)
+
+
+def rounded_estimate(flow: Promised) -> RoundedAvailability:
+    return round_interval(flow.expected, flow.availability)
+
+
+def expected_text(flow: Promised) -> str:
+    return rounded_estimate(flow).text
+
+
+def _has_estimate(flow: Promised) -> bool:
+    return flow.expected[1] - flow.expected[0] < 1 - _NEGLIGIBLE_RANGE
+
+
+def rounded_at_slas(flow: Promised) -> RoundedAvailability | None:
+    """Return the availability if providers only meet their published SLAs, or None unless it is below the estimate."""
+    return _lower_range(flow.at_slas, flow.expected, flow.availability)
+
+
+def at_slas_text(flow: Promised) -> str:
+    at_slas = rounded_at_slas(flow)
+    return "" if at_slas is None else at_slas.text
+
+
+def _lower_range(
+    ends: tuple[float, float] | None, expected: tuple[float, float], target: float | None
+) -> RoundedAvailability | None:
+    if ends is None or (ends[0] >= expected[0] and ends[1] >= expected[1]):
+        return None
+    rounded = round_interval(ends, target)
+    return None if rounded == round_interval(expected, target) else rounded
+
+
+def _with_slas(estimate: str, at_slas: RoundedAvailability | None) -> str:
+    return estimate if at_slas is None else f"{estimate}, {at_slas.text} if providers only meet their SLAs"
+
+
+def _verdict(met: bool | None, *, uses_default_rates: bool) -> Cell:
+    return LIKELY if met and uses_default_rates else VERDICTS[met]
+
+
+def availability_result(flow: Promised) -> Result:
+    verdict = _verdict(flow.met, uses_default_rates=flow.uses_default_rates)
+    basis = "expected"
+    if is_uncertain_only_by_risks(flow):
+        basis = "excluding the risks below"
+    elif verdict == LIKELY or flow.rests_on == "default failure rates":
+        basis = "from default failure rates"
+    elif flow.met is None and has_unknown_parts(flow):
+        basis = "from incomplete data"
+    estimate = f"{expected_text(flow)} {basis}" if _has_estimate(flow) else "no estimate"
+    detail = _with_slas(estimate, rounded_at_slas(flow))
+    if flow.availability is None:
+        return Result("Availability", detail, NO_SLO)
+    return Result("Availability", f"{detail} (SLO {nines(flow.availability)})", verdict)
+
+
+def budget_result(flow: Promised) -> Result:
+    """Return the expected and the allowed downtime in one SLO window."""
+    window = flow.window or THIRTY_DAYS
+    most, least = ((1 - end) * window for end in flow.expected)
+    allowed = _allowed_downtime(flow)
+    # Rounding must not make a narrow miss or pass look like a tie.
+    precise = allowed is not None and _minutes(allowed) in (_minutes(least), _minutes(most))
+    if flow.expected[0]:
+        expected = _format_range(_minutes(end, precise=precise) for end in (least, most))
+    else:
+        expected = f"at least {_minutes(least, precise=precise)}"
+    downtime = f"{expected} of downtime expected" if _has_estimate(flow) else "unknown downtime"
+    detail = f"{downtime} per {'month' if _is_month(window) else rough_time(window)}"
+    if allowed is not None:
+        detail += f", {_minutes(allowed, precise=True)} allowed"
+    return Result("Error budget", detail)
+
+
+def _allowed_downtime(flow: Promised) -> float | None:
+    if flow.availability is None or flow.window is None:
+        return None
+    return (1 - flow.availability) * flow.window
+
+
+def _minutes(seconds: float, *, precise: bool = False) -> str:
+    minutes = seconds / 60
+    decimals = 0
+    if minutes < 1:
+        decimals = 2
+    elif minutes < 10:
+        decimals = 1
+    if precise:
+        decimals += 1
+    return f"{round(minutes, decimals):,}".removesuffix(".0") + "m"
+
+
+def _is_month(window: float) -> bool:
+    return abs(window / THIRTY_DAYS - 1) < 0.05
+
+
+def target_results(flow: Promised) -> Iterator[Result]:
+    """Yield the results for the flow's targets other than availability."""
+    for latency in flow.latencies:
+        yield Result(f"{latency.quantile} latency", _latency_text(latency, flow), VERDICTS[latency.met])
+    if flow.full_answers is not None and flow.full is not None:
+        estimate = f"{round_interval(flow.full, flow.full_answers).text} expected"
+        detail = _with_slas(estimate, _lower_range(flow.full_at_slas, flow.full, flow.full_answers))
+        verdict = _verdict(flow.full_met, uses_default_rates=flow.full_uses_default_rates)
+        yield Result("Full responses", f"{detail} (SLO {nines(flow.full_answers)})", verdict)
+    if completion := flow.completion:
+        detail = f"{completion.reason} (SLO {show(completion.promised, 's')})"
+        yield Result("Completion", detail, VERDICTS[completion.met])
+
+
+def lacks_latencies(latency: Latency) -> bool:
+    return latency.most is None and not latency.least
+
+
+def _latency_text(latency: Latency, flow: Promised) -> str:
+    target = f"(SLO {show(latency.promised, 's')})"
+    if flow.saturated:
+        return f"no estimate while '{flow.saturated[0].component}' is saturated {target}"
+    if typical := latency.default_over_target:
+        return f"cross-region round trips typically take {show(typical, 's')} {target}"
+    if lacks_latencies(latency):
+        known = "no estimate" if latency.mean is None else f"the mean is at least {show(latency.mean, 's')}"
+        return f"{known} {target}"
+    if latency.most is None:
+        expected = f"at least {show(latency.least, 's')}"
+    else:
+        expected = _format_range(show(end, "s") for end in (latency.least, latency.most))
+    waits = []
+    for call in latency.spenders[:_MAX_NAMED]:
+        repeats = f"{call.calls} x " if call.calls > 1 else ""
+        waits.append(f"{call.name} {repeats}{show(call.seconds, 's')}")
+    return f"{expected} expected {target}" + (
+        f"; slowest calls ({latency.quantile} of each): {', '.join(waits)}" if waits else ""
+    )
+
+
+def outage_results(flow: Promised) -> Iterator[Result]:
+    """Yield how often the flow stays within its error budget, and its outages. The detail is empty if unknown."""
+    yield Result("Within budget", _windows_text(flow))
+    yield Result("Outages", " to ".join(outage_cases(flow)))
+
+
+def windows_met_text(flow: Promised) -> str:
+    """Return the share of windows in which the flow meets its target, or "" if it is unknown or too wide a range."""
+    if flow.kept is None or _is_chance_too_wide(flow):
+        return ""
+    low, high = map(chance_text, flow.kept)
+    if not flow.expected[0] or low == "0%" != high:
+        return f"at most {high}"
+    return f"at least {low}" if low != high == chance_text(1.0) else _format_range((low, high))
+
+
+def _is_chance_too_wide(flow: Promised) -> bool:
+    return flow.kept is not None and flow.kept[1] - flow.kept[0] > _WIDEST_CHANCE
+
+
+def _is_outage_rate_too_wide(flow: Promised) -> bool:
+    return flow.spends is not None and flow.breaks[1] > _WIDEST_RATIO * flow.breaks[0]
+
+
+def missing_recovery_times(flow: Promised) -> list[str]:
+    """Return the fields that would narrow the ranges that are too wide to show, the most effective first."""
+    if not _is_chance_too_wide(flow) and not _is_outage_rate_too_wide(flow):
+        return []
+    return list(dict.fromkeys(spender.repair_field for spender in flow.spenders if spender.repair_field))
+
+
+def _windows_text(flow: Promised) -> str:
+    share = windows_met_text(flow)
+    if flow.window is None or not share:
+        return ""
+    windows = "months" if _is_month(flow.window) else f"{rough_time(flow.window)} windows"
+    if _has_uncounted_risks(flow):
+        return f"{share} of {windows}, excluding the risks below"
+    return f"{share} of {windows}" + (", excluding provider incidents" if rounded_at_slas(flow) else "")
+
+
+def outage_cases(flow: Promised) -> list[str]:
+    """Return the outage rate and average length. Without recovery times: few long outages, and many short ones."""
+    allowed = _allowed_downtime(flow)
+    if allowed is None or flow.spends is None or not flow.breaks[1] or has_unknown_parts(flow):
+        return []
+    if _is_outage_rate_too_wide(flow):
+        return []
+    cases = (
+        f"{_format_outage_rate(rate)} (average {_minutes(share * allowed)})"
+        for rate, share in zip(flow.breaks, reversed(flow.spends), strict=True)
+    )
+    return list(dict.fromkeys(cases))
+
+
+def downtime_sources(flow: Promised) -> Result:
+    shares = ", ".join(f"{name} {share:.0%}" for name, share in _largest_shares(flow))
+    scope = " (of the known downtime)" if shares and has_unknown_parts(flow) else ""
+    return Result("Downtime from", shares + scope)
+
+
+def _largest_shares(flow: Promised) -> list[tuple[str, float]]:
+    """Return the largest sources of downtime with their shares, each source once."""
+    shares: dict[str, float] = {}
+    # A datastore may cause downtime both as a whole and through its leader.
+    for spender in flow.spenders:
+        shares[spender.title] = shares.get(spender.title, 0.0) + spender.share
+    largest = sorted(shares.items(), key=lambda pair: -pair[1])[:_MAX_NAMED]
+    return [(name, share) for name, share in largest if share >= 0.005]
+
+
+def _format_outage_rate(per_year: float) -> str:
+    if per_year < 0.01:
+        return "under 1 in 100 years"
+    if per_year <= 0.5:
+        return f"1 in {_format_count(1 / per_year)} years"
+    return f"{_format_count(per_year)}/year"
+
+
+def _format_count(value: float) -> str:
+    return f"{value:,.0f}" if value >= 9.95 else f"{value:.2g}"
+
+
+def _format_range(ends: Iterable[str]) -> str:
+    """Return "a to b", or only "a" if the ends are equal."""
+    return " to ".join(dict.fromkeys(ends))

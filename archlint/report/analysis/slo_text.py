@@ -1,0 +1,96 @@
+"""`archlint slo` as text."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from archlint.phrases import listed, listed_names
+from archlint.queries.slo import Objectives, Promised
+from archlint.report import RenderOptions
+from archlint.report.analysis.layout import PLAIN, TRUNCATED_ROWS, assumption_notes, bullets, paragraph, screen, section
+from archlint.report.analysis.slo_notes import flow_notes, general_advice
+from archlint.report.analysis.slo_results import (
+    LIKELY,
+    MET,
+    MISSED,
+    NO_FLOWS,
+    NO_SLO,
+    SUMMARIES,
+    Result,
+    availability_result,
+    budget_result,
+    downtime_sources,
+    outage_results,
+    target_results,
+    worst_verdict,
+)
+from archlint.report.analysis.table import Cell, Column, Row, table
+
+_OVERLOADED = ("is overloaded at peak", "are overloaded at peak")
+
+
+def slo_text(objectives: Objectives, options: RenderOptions = PLAIN) -> str:
+    """Return the verdicts, the same table for each flow, and the notes that flows share."""
+    if not objectives.flows:
+        return screen(paragraph(NO_FLOWS, options))
+    flows, omitted = objectives.flows[:TRUNCATED_ROWS], objectives.flows[TRUNCATED_ROWS:]
+    notes = [list(flow_notes(flow)) for flow in flows]
+    shared = [note for note in notes[0] if all(note in others for others in notes)]
+    blocks = []
+    for flow, lines, own_notes in zip(flows, _flow_tables(flows, options), notes, strict=True):
+        blocks.append(section(flow.flow, lines, options))
+        blocks.append(bullets((note for note in own_notes if note not in shared), options))
+    if omitted:
+        names = listed_names((flow.flow for flow in omitted), most=4)
+        blocks.append(paragraph(f"Not shown: {names}. Use `--of {omitted[0].flow}` to see one flow.", options, "faint"))
+    advice = (text for flow in flows for text in general_advice(flow))
+    last_notes = bullets((*shared, *advice, *assumption_notes(objectives.assumptions)), options)
+    return screen(_summary_lines(objectives.flows, options), *blocks, section("Notes", last_notes, options))
+
+
+def _summary_lines(flows: Sequence[Promised], options: RenderOptions) -> Iterator[str]:
+    """Yield a line for each verdict with the flows that have it, the worst first."""
+    verdicts = [(flow, worst_verdict(flow)) for flow in flows if not flow.saturated]
+    groups = [([f"'{flow.flow}'" for flow in flows if flow.saturated], _OVERLOADED, MISSED.role)]
+    for verdict, phrases in SUMMARIES.items():
+        names = [_name_with_targets(flow, verdict) for flow, worst in verdicts if worst == verdict]
+        groups.append((names, phrases, verdict.role))
+    for names, (singular, plural), role in groups:
+        if names:
+            yield from paragraph(f"{listed(names, most=6)} {plural if names[1:] else singular}.", options, role)
+
+
+def _name_with_targets(flow: Promised, verdict: Cell) -> str:
+    """Return the quoted name, with the targets that are missed or uncertain if the flow has several."""
+    results = (availability_result(flow), *target_results(flow))
+    if verdict in (LIKELY, MET, NO_SLO) or len(results) == 1:
+        return f"'{flow.flow}'"
+    return f"'{flow.flow}' ({', '.join(result.label.lower() for result in results if result.verdict == verdict)})"
+
+
+def _flow_tables(flows: Sequence[Promised], options: RenderOptions) -> Iterator[list[str]]:
+    """Yield a table for each flow. All have the same rows: those that at least one flow has a value for."""
+    targets = list(dict.fromkeys(result.label for flow in flows for result in target_results(flow)))
+    results = [_results(flow, targets) for flow in flows]
+    labels = {result.label for of_flow in results for result in of_flow if result.detail}
+    verdict_width = max(len(result.verdict.text) for of_flow in results for result in of_flow if result.verdict)
+    columns = (Column(), Column(min_width=verdict_width), Column())
+    for of_flow in results:
+        yield table(columns, [_row(result) for result in of_flow if result.label in labels], options, "  ")
+
+
+def _results(flow: Promised, targets: Sequence[str]) -> list[Result]:
+    own = {result.label: result for result in target_results(flow)}
+    return [
+        availability_result(flow),
+        budget_result(flow),
+        *(own.get(label, Result(label, "", NO_SLO)) for label in targets),
+        downtime_sources(flow),
+        *outage_results(flow),
+    ]
+
+
+def _row(result: Result) -> Row:
+    if result.verdict is None:
+        return result.label, "", result.detail or Cell("no estimate", "faint")
+    return result.label, result.verdict, result.detail

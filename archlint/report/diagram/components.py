@@ -1,0 +1,110 @@
+"""Draws one component: its shape, name, utilisation or state after a failure, and findings."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from archlint.phrases import counted
+from archlint.plugin import show
+from archlint.queries.graph import Graph, GraphNode
+from archlint.records import dataclass
+from archlint.report.diagram.levels import Size
+from archlint.report.diagram.places import kind_and_place
+from archlint.report.diagram.shapes import FLAT, HEIGHT, lid_height, outline, sign, text_width
+from archlint.report.diagram.tracks import Point
+from archlint.report.style import escape_html as escape
+
+MIN_WIDTH, MAX_WIDTH = 112.0, 260.0
+
+_CLASSES = {"down": "down", "failing": "failing"}
+"""How a component is drawn after a failure; one that fails for some requests is dashed."""
+
+
+@dataclass(frozen=True, slots=True)
+class Look:
+    """The style that all components of a picture share. `asked`: it shows a failure. `flat`: it shows only names."""
+
+    asked: bool
+    flat: bool
+
+    @staticmethod
+    def of(graph: Graph) -> Look:
+        """Return the style for a graph: flat if it has neither a failure nor any load."""
+        shows_failure = any(part.state for part in graph.parts)
+        return Look(
+            shows_failure, not shows_failure and not any(part.used is not None or part.rate for part in graph.parts)
+        )
+
+
+def size_of(part: GraphNode, look: Look) -> Size:
+    """Return a component's width and height in pixels, to fit its name and status line up to a maximum.
+
+    A longer name is shortened, and the tooltip has all of it.
+    """
+    marks = 0.0 if look.asked else _marks_width(part) + (8 if part.kind == "broker" else 0)
+    if look.flat:
+        return min(MAX_WIDTH, max(MIN_WIDTH - 24, text_width(part.name) + 26 + marks)), FLAT + lid_height(part.kind)
+    status_width = text_width(_status_text(part, look), 11) + 4 + marks
+    return min(MAX_WIDTH, max(MIN_WIDTH, text_width(part.name) + 20, status_width + 20)), HEIGHT + lid_height(part.kind)
+
+
+def room_for_name(part: GraphNode, look: Look, size: Size) -> float:
+    """Return the width in pixels that is available for a component's name."""
+    return size[0] - 20 - (_marks_width(part) if look.flat else 0)
+
+
+def draw_component(part: GraphNode, label: str, look: Look, size: Size, corner: Point) -> str:
+    """Return the SVG of one component, with its top left at `corner`."""
+    width, height = size
+    lid_offset = lid_height(part.kind)
+    style = _CLASSES.get(part.state or "", "late" if part.state else "quiet" if look.asked else "")
+    status = _status_text(part, look)
+    findings = f"{counted(part.errors, 'error')}, {counted(part.warnings, 'warning')}"
+    counts = f"; {findings}" if part.errors or part.warnings else ""
+    facts = f"{part.name}, {kind_and_place(part)}"
+    if status:
+        facts += f"; {_status_text(part, look, ' used at peak')}"
+    elements = [
+        f'<g class="{style}" data-name="{escape(part.name)}" transform="translate({corner[0]:.1f} {corner[1]:.1f})">',
+        f'<title>{escape(facts + counts)}</title><path class="shape" d="{outline(part.kind, width, height)}"/>',
+        f'<text class="name" x="10" y="{19 + lid_offset:g}">{escape(label)}</text>',
+    ]
+    if not look.flat:
+        elements.append(f'<text class="said" x="10" y="{34.5 + lid_offset:g}">{escape(status)}</text>')
+    if not look.asked:
+        elements += _draw_finding_counts(part, width, (10.0 if look.flat else 25.5) + lid_offset)
+        if part.used is not None:
+            length = max(1.0, (width - 20) * min(part.used, 1.0))
+            elements.append(
+                f'<path class="use{" over" if part.used > 1 else ""}" d="M10 {40 + lid_offset:g}h{length:.1f}"/>'
+            )
+    return "".join(elements) + "</g>"
+
+
+def _status_text(part: GraphNode, look: Look, usage_label: str = "") -> str:
+    """Return the text under a component's name: its state after a failure, or its utilisation, or its rate."""
+    if look.asked or look.flat:
+        return part.state or ""
+    qualifier = " (assumed)" if part.assumed else ""
+    if part.used is not None:
+        return f"{part.used:.0%}{usage_label}{qualifier}"
+    return show(part.rate, "/s") + qualifier if part.rate else "load n/a"
+
+
+def _mark_width(count: int) -> float:
+    """Return the width in pixels of a severity sign with its count."""
+    return 8.0 * len(str(count)) + 16
+
+
+def _marks_width(part: GraphNode) -> float:
+    """Return the width in pixels of a component's error and warning counts."""
+    return sum(_mark_width(count) for count in (part.errors, part.warnings) if count)
+
+
+def _draw_finding_counts(part: GraphNode, width: float, y: float) -> Iterator[str]:
+    right = width - (18 if part.kind == "broker" else 10)
+    for count, severity in ((part.warnings, "warning"), (part.errors, "error")):
+        if count:
+            yield sign(severity, right - 8 * len(str(count)) - 11, y)
+            yield f'<text class="{severity}" x="{right:.1f}" y="{y + 8.5:g}" text-anchor="end">{count}</text>'
+            right -= _mark_width(count)

@@ -1,0 +1,169 @@
+"""Draws one group of a large picture: its members, their highest utilisation, and their findings or failures."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Mapping, Sequence
+from typing import TypeAlias
+
+from archlint.phrases import counted
+from archlint.queries.graph import GraphNode, Line
+from archlint.records import dataclass
+from archlint.report.diagram.levels import Size
+from archlint.report.diagram.lines import VERBS, styles_of
+from archlint.report.diagram.names import shorten_names
+from archlint.report.diagram.places import kind_and_place
+from archlint.report.diagram.shapes import glyph, sign, text_width
+from archlint.report.diagram.tracks import Point
+from archlint.report.style import escape_html as escape
+
+HEAD, ROW, PAD = 46.0, 18.0, 12.0
+ROWS = 9
+"""The number of members in a column before another column begins."""
+WIDEST, TITLE, EVEN = 250.0, 260.0, 384.0
+"""In pixels: the maximum widths of a column of members and of a group's name, and the width of a group in a grid."""
+MARKS, WORD = 34.0, 64.0
+"""In pixels: the room for a member's shape and sign, and for the word before a list."""
+SMALL_FONT = 11.5
+
+Groups: TypeAlias = Mapping[str, Sequence[GraphNode]]
+
+
+@dataclass(frozen=True, slots=True)
+class Card:
+    """The box of one group. `lists` are rows of text, each with its line style, that name the groups it calls."""
+
+    name: str
+    title: str
+    parts: Sequence[GraphNode]
+    columns: int
+    width: float
+    lists: tuple[tuple[str, str], ...] = ()
+
+    @property
+    def rows(self) -> int:
+        """Return the number of rows of members."""
+        return math.ceil(len(self.parts) / self.columns)
+
+    @property
+    def column(self) -> float:
+        """Return the width of one column of members, in pixels."""
+        return (self.width - 2 * PAD) / self.columns
+
+    @property
+    def size(self) -> Size:
+        return self.width, HEAD + (self.rows + len(self.lists)) * ROW + (PAD if self.lists else 0) + PAD / 2
+
+
+def cards(groups: Groups, max_columns: int) -> list[Card]:
+    """Return a card for each group, as wide as its names need, with at most `max_columns` columns."""
+    titles, group_cards = shorten_names(dict.fromkeys(groups, TITLE), 16), []
+    for name, parts in groups.items():
+        columns = min(max_columns, math.ceil(len(parts) / ROWS))
+        head = text_width(titles[name], 16) + text_width(_summary_text(parts), SMALL_FONT) + PAD
+        group_cards.append(
+            Card(name, titles[name], parts, columns, max(head, columns * _column_width(parts)) + 2 * PAD)
+        )
+    return group_cards
+
+
+def listing_cards(groups: Groups, lines: Sequence[Line]) -> list[Card]:
+    """Return cards of equal width, each of which lists its lines to other groups as text."""
+    inner_width = EVEN - 2 * PAD
+    titles = shorten_names(
+        {name: inner_width - text_width(_summary_text(parts), SMALL_FONT) - PAD for name, parts in groups.items()}, 16
+    )
+    order = {name: number for number, name in enumerate(groups)}
+    leaving: dict[str, list[Line]] = {name: [] for name in groups}
+    for line in sorted(lines, key=lambda line: order[line.target]):
+        leaving[line.source].append(line)
+    group_cards = []
+    for name, parts in groups.items():
+        columns = min(len(parts), max(2, int(inner_width // _column_width(parts))))
+        group_cards.append(Card(name, titles[name], parts, columns, EVEN, tuple(_target_rows(leaving[name], titles))))
+    return group_cards
+
+
+def _target_rows(lines: Sequence[Line], titles: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield the style and text of rows that list the target groups of the lines, wrapped to the card's width."""
+    for style in styles_of(lines):
+        row, *others = (titles[line.target] for line in lines if line.style == style)
+        for title in others:
+            if text_width(f"{row} · {title}", 11) > EVEN - 2 * PAD - WORD:
+                yield style, row
+                row = title
+            else:
+                # A dot separates names, because the name of a group of zones has commas.
+                row += f" · {title}"
+        yield style, row
+
+
+def _column_width(parts: Sequence[GraphNode]) -> float:
+    return min(WIDEST, max(text_width(part.name, SMALL_FONT) for part in parts) + MARKS + 4)
+
+
+def _highest_utilisation(parts: Sequence[GraphNode]) -> float | None:
+    return max((part.used for part in parts if part.used is not None), default=None)
+
+
+def _summary_text(parts: Sequence[GraphNode]) -> str:
+    """Return the number of members and their highest utilisation, such as `5 items, 80%`."""
+    fullest = _highest_utilisation(parts)
+    return counted(len(parts), "item") + ("" if fullest is None else f", {100 * fullest:.0f}%")
+
+
+def member_labels(group_cards: Sequence[Card]) -> dict[str, str]:
+    """Return the label of each member of all cards, shortened to fit its column."""
+    return shorten_names({part.name: card.column - MARKS for card in group_cards for part in card.parts}, SMALL_FONT)
+
+
+def draw_group(card: Card, labels: Mapping[str, str], corner: Point, *, shows_failure: bool) -> str:
+    """Return the SVG of one group, with its top left at `corner`."""
+    width, height = card.size
+    name, fullest = escape(card.name), _highest_utilisation(card.parts)
+    elements = [
+        f'<g transform="translate({corner[0]:.1f} {corner[1]:.1f})"><title>{name}</title>',
+        f'<rect class="band" width="{width:.1f}" height="{height:.1f}"/>',
+        f'<text class="head" data-group="{name}" x="{PAD:g}" y="24">{escape(card.title)}</text>',
+        f'<text x="{width - PAD:.1f}" y="24" text-anchor="end">{_summary_text(card.parts)}</text>',
+    ]
+    if fullest is not None and not shows_failure:
+        length = (width - 2 * PAD) * min(fullest, 1.0)
+        elements.append(f'<path class="use{" over" if fullest > 1 else ""}" d="M{PAD:g} 34.5h{length:.1f}"/>')
+    for place, part in enumerate(card.parts):
+        position = PAD + place // card.rows * card.column, HEAD + place % card.rows * ROW
+        elements.append(_draw_member(part, labels[part.name], position, shows_failure=shows_failure))
+    return "".join([*elements, *_draw_target_rows(card), "</g>"])
+
+
+def _draw_target_rows(card: Card) -> Iterator[str]:
+    """Yield the SVG of the rows at the bottom of a card, which list the groups that it calls."""
+    top = HEAD + card.rows * ROW
+    if card.lists:
+        yield f'<path class="rule" d="M0 {top + 1:g}h{card.width:g}"/>'
+    for number, (style, text) in enumerate(card.lists):
+        continues = number > 0 and card.lists[number - 1][0] == style
+        word = "" if continues else f'<text y="9">{"calls" if style == "call" else style}</text>'
+        yield (
+            f'<g data-style="{style}" transform="translate({PAD:g} {top + PAD + number * ROW:g})">'
+            f"<title>{escape(card.name)} {VERBS[style]} these groups</title>{word}"
+            f'<text class="member" x="{WORD:g}" y="9">{escape(text)}</text></g>'
+        )
+
+
+def _draw_member(part: GraphNode, label: str, corner: Point, *, shows_failure: bool) -> str:
+    x, y = corner
+    severity = "error" if part.errors else "warning" if part.warnings else ""
+    if shows_failure:
+        severity = "error" if part.state in ("down", "failing") else "warning" if part.state else ""
+    findings = f"{counted(part.errors, 'error')}, {counted(part.warnings, 'warning')}"
+    status = part.state or (findings if severity else "no findings")
+    style = "quiet" if shows_failure and not part.state else ""
+    title = escape(f"{part.name}, {kind_and_place(part)}; {status}")
+    return (
+        f'<g class="{style}" data-name="{escape(part.name)}"><title>{title}</title>'
+        + glyph(part.kind, x, y)
+        + f'<text class="member" x="{x + 16:.1f}" y="{y + 9:.1f}">{escape(label)}</text>'
+        + (sign(severity, x + 20 + text_width(label, SMALL_FONT), y + 0.5) if severity else "")
+        + "</g>"
+    )

@@ -1,0 +1,190 @@
+"""A layered layout: break cycles, give each node a column, reduce crossings, align, and give each line its own track.
+
+A line that passes a column gets a slot there, as a node does, so that none runs under a label. Lines of one kind to one
+node share their slots: they join on the way, and a node that all others call has a few lines and not one from each.
+Lines that go back, in a cycle, never share anything with lines that go forward.
+
+K. Sugiyama, S. Tagawa, M. Toda, "Methods for visual understanding of hierarchical system structures", IEEE Transactions
+on Systems, Man, and Cybernetics 11(2), 1981.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Collection, Hashable, Mapping, Sequence
+from typing import TypeAlias, TypeVar
+
+from archlint.records import dataclass
+from archlint.report.diagram.columns import Node, columns
+from archlint.report.diagram.levels import Bands, Gaps, Size, levels
+from archlint.report.diagram.order import order_columns
+from archlint.report.diagram.ports import Link, Ports, Trunk, Trunks, ports_of, trunks_of
+from archlint.report.diagram.routes import Slot, routes
+from archlint.report.diagram.tracks import Point, order_trunks, step_aside, tracks_of
+
+N = TypeVar("N", bound=Hashable)
+Tracks: TypeAlias = Mapping[int, Mapping[Link, int]]
+"""The track of each link, by the column on its left."""
+
+
+JOINT = 7.0
+"""Pixels behind the edge of a slot at which lines join."""
+ARROW = 10.0
+"""More pixels behind a column at which lines come back, so that their arrowheads stand clear of other lines."""
+ROOM, JOINING = 8.0, 4
+"""Height of a slot for each line that joins there, and for how many lines at most."""
+
+
+@dataclass(frozen=True, slots=True)
+class Piece:
+    """A line that is drawn once, for one edge or as a segment that several edges share.
+
+    `arrives`: it ends at their target. `joins`: other pieces may overlap its end, but not its start.
+    """
+
+    edges: tuple[int, ...]
+    points: list[Point]
+    arrives: bool
+    joins: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Layout:
+    """The top left corners of nodes, the pieces of lines, the bands of lanes, and the size.
+
+    `left` is where the columns after the first nodes begin.
+    """
+
+    corners: dict[Node, Point]
+    pieces: list[Piece]
+    bands: Bands
+    left: float
+    width: float
+    height: float
+
+
+def layout(
+    sizes: Mapping[N, Size],
+    edges: Sequence[tuple[N, N]],
+    kinds: Sequence[Hashable],
+    lanes: Mapping[N, str] | None = None,
+    gaps: Gaps | None = None,
+    *,
+    first: Collection[N] = (),
+    labels: Mapping[str, float] | None = None,
+) -> Layout:
+    """Place the nodes in columns and route the edges between them.
+
+    `lanes` keep nodes in horizontal bands, in the order of their first nodes. Edges of one caller and one of the
+    `kinds` share a trunk. The `first` nodes that nothing calls get their own column on the left. `labels` has the width
+    of the text above each lane, which begins at `left` and which no line crosses.
+    """
+    gaps = gaps or Gaps()
+    lane: dict[Node, str] = {node: "" if lanes is None else lanes[node] for node in sizes}
+    order = list(dict.fromkeys(lane.values()))
+    column = columns(list(sizes), edges, first)
+    edges_by_link = routes(edges, kinds, column)
+    links = list(edges_by_link)
+    size: dict[Node, Size] = dict(sizes.items())
+    for slot, joining in Counter(link.right for link in links).items():
+        if isinstance(slot, Slot):
+            column[slot], lane[slot], size[slot] = slot.column, lane[slot.to], (0, ROOM * min(joining, JOINING))
+    pairs = list(dict.fromkeys((link.left, link.right) for link in links))
+    ranks = order_columns(column, lane, pairs, order)
+    y, bands = levels(ranks, size, lane, pairs, order, gaps)
+    trunks, ports = trunks_of(links, size), ports_of(links, y, size)
+    tracks = _assign_tracks(trunks, column, ports, y, size)
+    begin = int(len(ranks) > 1 and set(ranks[0]) <= set(first))
+    label_widths = {bands[name][0] - gaps.lane / 2: width for name, width in (labels or {}).items()}
+    x, turns, width = _horizontal_positions(
+        ranks, tracks, size, gaps, begin, _widest_crossed_labels(tracks, ports, label_widths)
+    )
+    left = x[ranks[begin][0]]
+    points = _link_points(ports, turns, x, size)
+    return Layout(
+        {node: (x[node], y[node]) for node in sizes},
+        [_piece_of_link(link, edges_by_link[link], points[link], trunks[link]) for link in links],
+        bands,
+        left,
+        max(width, left + max(label_widths.values(), default=0.0)),
+        max((bottom for _, bottom in bands.values()), default=0),
+    )
+
+
+def _assign_tracks(
+    trunks: Trunks, column: Mapping[Node, int], ports: Ports, y: Mapping[Node, float], size: Mapping[Node, Size]
+) -> Tracks:
+    """Return the vertical track of each link, by column. Also move ports where lines would overlap."""
+    links_by_column = defaultdict(list)
+    for link in trunks:
+        links_by_column[column[link.left]].append(link)
+    tracks = {}
+    for number, links in links_by_column.items():
+        row = order_trunks(links, trunks, ports)
+        step_aside(links, row, ports, y, size)
+        places = tracks_of(row, ports)
+        tracks[number] = {link: places.get(trunks[link], 0) for link in links}
+    return tracks
+
+
+def _widest_crossed_labels(tracks: Tracks, ports: Ports, labels: Mapping[float, float]) -> dict[int, float]:
+    """Return for each column the width of the widest label that a line after that column passes.
+
+    `labels` has the widths of labels by their y positions.
+    """
+    widths = {}
+    for number, links in tracks.items():
+        spans = [sorted(ports[link]) for link in links]
+        passed = (width for level, width in labels.items() if any(low < level < high for low, high in spans))
+        widths[number] = max(passed, default=0.0)
+    return widths
+
+
+def _horizontal_positions(
+    ranks: Sequence[Sequence[Node]],
+    tracks: Tracks,
+    size: Mapping[Node, Size],
+    gaps: Gaps,
+    begin: int,
+    crossed: Mapping[int, float],
+) -> tuple[dict[Node, float], dict[Link, float], float]:
+    """Return the left edge of each node, the x at which each link turns, and the total width.
+
+    Labels start at the column `begin`.
+    """
+    x, turns, left = dict[Node, float](), dict[Link, float](), 0.0
+    for number, rank in enumerate(ranks):
+        x.update(dict.fromkeys(rank, left))
+        left += max(size[node][0] for node in rank)
+        if number >= begin:
+            left = max(left, x[ranks[begin][0]] + crossed.get(number, 0.0))
+        if number < len(ranks) - 1:
+            places = tracks.get(number, {})
+            left += ARROW if any(link.back and not isinstance(link.left, Slot) for link in places) else 0.0
+            turns.update({link: left + gaps.gutter / 2 + place * gaps.track for link, place in places.items()})
+            left += gaps.gutter + max(places.values(), default=0) * gaps.track
+    return x, turns, left
+
+
+def _link_points(
+    ports: Ports, turns: Mapping[Link, float], x: Mapping[Node, float], size: Mapping[Node, Size]
+) -> dict[Link, list[Point]]:
+    """Return the points of each link from left to right, up to its node or the exit of its slot."""
+    leaves = {link.left: start for link, (start, _) in ports.items()}
+    points = {}
+    for link, (start, end) in ports.items():
+        left = x[link.left] + (2 * JOINT if isinstance(link.left, Slot) else size[link.left][0])
+        right = x[link.right]
+        points[link] = [(left, start), (turns[link], start), (turns[link], end)]
+        if isinstance(link.right, Slot):
+            level = leaves[link.right]
+            points[link] += (right + JOINT, end), (right + JOINT, level), (right + 2 * JOINT, level)
+        else:
+            points[link].append((right, end))
+    return points
+
+
+def _piece_of_link(link: Link, edges: Sequence[int], points: list[Point], trunk: Trunk) -> Piece:
+    """Return a link as a piece to draw, with its points in the direction of the call."""
+    arrives = not isinstance(link.left if link.back else link.right, Slot)
+    return Piece(tuple(edges), points[::-1] if link.back else points, arrives, joins=trunk.gathers != link.back)

@@ -1,0 +1,78 @@
+"""Draws the lines of a picture, with their styles, arrowheads and tooltips."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+
+from archlint.queries.graph import Line
+from archlint.report.diagram.layered import Piece
+from archlint.report.diagram.tracks import path, path_length
+from archlint.report.style import escape_html as escape
+
+VERBS = {
+    "call": "calls",
+    "optional": "can respond without",
+    "async": "does not wait for",
+    "message": "sends messages to",
+    "fallback": "falls back to",
+    "needs": "needs",
+}
+"""The verb for each style, in the order of the legend."""
+
+HOLLOW = ("optional", "async")
+"""Styles whose target a request does not need."""
+
+_HEADS = {"tip": "M0 .5 8 4 0 7.5z", "hollow": "M.6 1 7.2 4 .6 7z"}
+
+
+def _arrowhead_name(style: str) -> str:
+    return "hollow" if style in HOLLOW else "tip"
+
+
+def markers(number: str) -> str:
+    """Return the SVG definitions of the arrowheads, with `number` in their ids.
+
+    Each picture of a page needs its own number, because a browser draws no marker of a hidden picture.
+    """
+    definitions = (
+        f'<marker id="{head}{number}" viewBox="0 0 8 8" refX="7.5" refY="4" markerWidth="8" markerHeight="8" '
+        f'markerUnits="userSpaceOnUse" orient="auto"><path class="{head}" d="{shape}"/></marker>'
+        for head, shape in _HEADS.items()
+    )
+    return f"<defs>{''.join(definitions)}</defs>"
+
+
+def sample(style: str) -> str:
+    """Return the SVG of a short line of this style for the legend: 36 by 10 pixels, at (0, 0)."""
+    head = _arrowhead_name(style)
+    arrow = f'<path class="{head} sample" transform="translate(28 1)" d="{_HEADS[head]}"/>'
+    return f'<path class="edge {style}" d="M0 5h29"/>{arrow}'
+
+
+def styles_of(lines: Iterable[Line]) -> Iterator[str]:
+    """Return the styles that the lines use, in the order of the legend."""
+    used = {line.style for line in lines}
+    return (style for style in VERBS if style in used)
+
+
+def draw_lines(lines: Sequence[Line], pieces: Iterable[Piece], hit: Collection[str], number: str) -> list[str]:
+    """Return an SVG path for each piece. Pieces between components in `hit` come last, so that they are on top."""
+    lower, upper = list[str](), list[str]()
+    callers = [escape(line.source) for line in lines]
+    failed = {edge for edge, line in enumerate(lines) if line.source in hit and line.target in hit}
+    for piece in pieces:
+        style, target = lines[piece.edges[0]].style, escape(lines[piece.edges[0]].target)
+        sources = dict.fromkeys(map(callers.__getitem__, piece.edges))
+        failing = bool(failed) and not failed.isdisjoint(piece.edges)
+        state = "" if not hit else " hit" if failing else " idle"
+        subject = (
+            f"{next(iter(sources))} {VERBS[style]}" if len(sources) == 1 else f"{len(sources)} components ({style}) to"
+        )
+        head = f' marker-end="url(#{_arrowhead_name(style)}{number})"' if piece.arrives else ""
+        # Dashes of lines that lie on each other must fall together, or they fill each other's gaps.
+        phase = f' stroke-dashoffset="-{path_length(piece.points):.1f}"' if piece.joins else ""
+        (upper if failing else lower).append(
+            f'<path class="edge {style}{state}" data-from="{" ".join(sources)}" data-to="{target}" '
+            f'd="{path(piece.points)}"{phase}{head}><title>{subject} {target}</title></path>'
+        )
+    return lower + upper

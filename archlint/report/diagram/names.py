@@ -1,0 +1,76 @@
+"""Shortens names that are too long for their place, so that no two look the same."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Mapping
+from os.path import commonprefix
+
+from archlint.report.diagram.shapes import text_width
+
+GAP = "…"
+
+
+def shorten_names(rooms: Mapping[str, float], size: float) -> dict[str, str]:
+    """Return a distinct label for each name that fits its width in `rooms`, in pixels at this font size.
+
+    First drop leading words that other names share. Then keep both ends, or the part that differs, or add a number.
+    """
+    starts = Counter(name[:offset] for name in rooms for offset in _word_starts(name))
+    labels = {
+        name: cut_middle(_drop_shared_prefix(name, starts, room, size), room, size) for name, room in rooms.items()
+    }
+    twins = defaultdict(list)
+    for name, text in labels.items():
+        twins[text].append(name)
+    for names in (names for names in twins.values() if len(names) > 1):
+        first_difference = len(commonprefix(names))  # noqa: RUF071
+        labels.update({name: _shorten_around(name, first_difference, rooms[name], size) for name in names})
+    counts, number = Counter(labels.values()), 0
+    for name, text in labels.items():
+        if counts[text] > 1 and text != name:
+            number += 1
+            labels[name] = f"{cut_middle(name, rooms[name] - text_width(f' ({number})', size), size)} ({number})"
+    return labels
+
+
+def _word_starts(name: str) -> list[int]:
+    """Return the offset of each word of a name, except the first."""
+    return [offset + 1 for offset, char in enumerate(name[:-1]) if char in "-_./"]
+
+
+def _drop_shared_prefix(name: str, starts: Mapping[str, int], room: float, size: float) -> str:
+    """Return the name with as few of its shared leading words dropped as are needed to fit."""
+    text = name
+    for offset in _word_starts(name):
+        if text_width(text, size) > room + 1 and starts[name[:offset]] > 1:
+            text = GAP + name[offset:]
+    return text
+
+
+def cut_middle(text: str, room: float, size: float) -> str:
+    """Return the text with an ellipsis for its middle, if it is wider than `room` pixels.
+
+    Related names begin the same, and differ at the end.
+    """
+    if text_width(text, size) <= room + 1:
+        return text
+    room -= text_width(GAP, size)
+    end = _prefix_that_fits(text[::-1], room / 2, size)[::-1]
+    return _prefix_that_fits(text, room - text_width(end, size), size) + GAP + end
+
+
+def _shorten_around(name: str, place: int, room: float, size: float) -> str:
+    """Shorten a name to its start and the word that contains the offset `place`."""
+    word = max(place - 3, *(name.rfind(mark, 0, place) + 1 for mark in "-_./ "))
+    start = _prefix_that_fits(name[:word], room / 3, size)
+    start += GAP if len(start) < word else ""
+    return start + cut_middle(name[word:], room - text_width(start, size), size)
+
+
+def _prefix_that_fits(text: str, room: float, size: float) -> str:
+    for count, char in enumerate(text):
+        room -= text_width(char, size)
+        if room < 0:
+            return text[:count]
+    return text

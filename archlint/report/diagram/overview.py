@@ -1,0 +1,94 @@
+"""Draws a large system by its groups: with lines between them if a reader can follow those, else in a grid."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from archlint.queries.graph import OUTSIDE, USERS, Graph, GraphNode, Line
+from archlint.records import replace
+from archlint.report.diagram.columns import Node, columns
+from archlint.report.diagram.drawing import Drawing
+from archlint.report.diagram.groups import EVEN, Card, Groups, cards, draw_group, listing_cards, member_labels
+from archlint.report.diagram.layered import layout
+from archlint.report.diagram.levels import Gaps
+from archlint.report.diagram.lines import draw_lines
+from archlint.report.diagram.tracks import Point
+
+SCREEN, PAGE = 1800.0, 1300.0
+"""The maximum width in pixels of a picture of groups: on its own, and inside a page."""
+LINES_A_GROUP, MOST_LINES = 2.5, 60
+"""With more lines than these, a reader cannot follow them."""
+GAPS = Gaps(row=24, gutter=34, track=8)
+SPACE = 16.0
+
+INNER = "Dependencies within a group are hidden. To see a component's neighbours, run archlint graph --around NAME."
+JOINED = "Arrows connect whole groups, not individual components."
+WEAKER = "If a group has a required call to another group, its other arrows to that group are hidden."
+LISTED = "The arrows between groups don't fit on screen, so each group lists their targets below its components."
+
+
+def draw_by_groups(graph: Graph, room: float) -> Drawing:
+    """Draw the groups with their members, at most `room` pixels wide."""
+    groups: dict[str, list[GraphNode]] = {}
+    for part in graph.parts:
+        groups.setdefault(part.group, []).append(part)
+    lines, shows_failure = _lines_between_groups(graph), any(part.state for part in graph.parts)
+    return _draw_with_lines(groups, lines, room, shows_failure=shows_failure) or _draw_in_grid(
+        groups, lines, room, shows_failure=shows_failure
+    )
+
+
+def _lines_between_groups(graph: Graph) -> list[Line]:
+    """Return one line of each style for each pair of connected groups."""
+    group_of = {part.name: part.group for part in graph.parts}
+    lines = {
+        (group_of[line.source], group_of[line.target], line.style): line
+        for line in graph.lines
+        if group_of[line.source] != group_of[line.target]
+    }
+    return [replace(line, source=source, target=target) for (source, target, _), line in lines.items()]
+
+
+def _draw_with_lines(groups: Groups, all_lines: Sequence[Line], room: float, *, shows_failure: bool) -> Drawing | None:
+    """Draw the groups with lines between them. Return None if there are too many lines or the layout does not fit."""
+    calls = {(line.source, line.target) for line in all_lines if line.style == "call"}
+    lines = [line for line in all_lines if line.style == "call" or (line.source, line.target) not in calls]
+    if len(lines) > min(MOST_LINES, LINES_A_GROUP * len(groups)):
+        return None
+    edges, styles = [(line.source, line.target) for line in lines], [line.style for line in lines]
+    for max_columns in (3, 2, 1):
+        group_cards = cards(groups, max_columns)
+        placed = layout(
+            {card.name: card.size for card in group_cards}, edges, styles, gaps=GAPS, first=groups.keys() & {USERS}
+        )
+        # A narrow tower of groups fits a screen no better than a wide row.
+        if placed.width <= room and placed.height <= room:
+            body = [
+                *draw_lines(lines, placed.pieces, (), ""),
+                *_draw_cards(group_cards, placed.corners, shows_failure=shows_failure),
+            ]
+            notes = (JOINED, INNER) if len(lines) == len(all_lines) else (JOINED, WEAKER, INNER)
+            return Drawing(body, lines, placed.width, 0.0, placed.height, notes)
+    return None
+
+
+def _draw_in_grid(groups: Groups, lines: Sequence[Line], room: float, *, shows_failure: bool) -> Drawing:
+    """Draw the groups in a grid, callers first. Each group goes into the column that is shortest so far."""
+    column = columns(list(groups), [(line.source, line.target) for line in lines])
+    order = sorted(groups, key=lambda name: (name != USERS, name == OUTSIDE, column[name]))
+    group_cards = listing_cards({name: groups[name] for name in order}, lines)
+    tops = [0.0] * min(len(group_cards), int((room + SPACE) // (EVEN + SPACE)))
+    corners: dict[Node, Point] = {}
+    for card in group_cards:
+        place = tops.index(min(tops))
+        corners[card.name] = place * (EVEN + SPACE), tops[place]
+        tops[place] += card.size[1] + SPACE
+    width, notes = len(tops) * (EVEN + SPACE) - SPACE, (LISTED, INNER) if lines else (INNER,)
+    return Drawing(
+        _draw_cards(group_cards, corners, shows_failure=shows_failure), (), width, 0.0, max(tops) - SPACE, notes
+    )
+
+
+def _draw_cards(group_cards: Sequence[Card], corners: Mapping[Node, Point], *, shows_failure: bool) -> list[str]:
+    labels = member_labels(group_cards)
+    return [draw_group(card, labels, corners[card.name], shows_failure=shows_failure) for card in group_cards]

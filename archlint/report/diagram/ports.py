@@ -1,0 +1,103 @@
+"""Decides where lines leave and enter a node, and which lines share a trunk."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Hashable, Mapping, Sequence
+from typing import TypeAlias
+
+from archlint.records import NamedTuple
+from archlint.report.diagram.columns import Node
+from archlint.report.diagram.levels import Size
+
+STEP, TIGHT = 11.0, 4.5
+"""The maximum and minimum distance in pixels between two lines at one side of a node."""
+SIDE = 0.7
+"""The share of the height of a node that its lines use."""
+
+
+class Link(NamedTuple):
+    """A line from one column to the next. `back`: it is read from right to left."""
+
+    left: Node
+    right: Node
+    kind: Hashable
+    back: bool
+
+
+class Trunk(NamedTuple):
+    """Links that may lie on each other, because they have one end, one kind and one direction in common.
+
+    `gathers`: their common `node` is on the right.
+    """
+
+    node: Node
+    kind: Hashable
+    back: bool
+    gathers: bool
+
+
+Trunks: TypeAlias = Mapping[Link, Trunk]
+Ports: TypeAlias = dict[Link, list[float]]
+
+
+def _branching_trunk(link: Link) -> Trunk:
+    """Return the trunk that a link shares with similar links from its left node."""
+    return Trunk(link.left, link.kind, link.back, gathers=False)
+
+
+def _gathering_trunk(link: Link) -> Trunk:
+    """Return the trunk that a link shares with similar links to its right node."""
+    return Trunk(link.right, link.kind, link.back, gathers=True)
+
+
+def _crowded_nodes(links: Sequence[Link], size: Mapping[Node, Size]) -> set[Node]:
+    """Return the nodes with more links on their left side than a reader can tell apart."""
+    return {
+        node for node, count in Counter(link.right for link in links).items() if count * TIGHT > SIDE * size[node][1]
+    }
+
+
+def trunks_of(links: Sequence[Link], size: Mapping[Node, Size]) -> Trunks:
+    """Return the trunk of each link.
+
+    A trunk branches or gathers, never both: that would join callers with what they do not call.
+    """
+    branches, crowded = Counter(map(_branching_trunk, links)), _crowded_nodes(links, size)
+    return {
+        link: _gathering_trunk(link)
+        if link.right in crowded and branches[_branching_trunk(link)] == 1
+        else _branching_trunk(link)
+        for link in links
+    }
+
+
+def ports_of(links: Sequence[Link], y: Mapping[Node, float], size: Mapping[Node, Size]) -> Ports:
+    """Return the y of the left and right end of each link. At a node, links are in the order of their other ends."""
+    ports: Ports = {link: [0.0, 0.0] for link in links}
+    middle = {node: top + size[node][1] / 2 for node, top in y.items()}
+    crowded = _crowded_nodes(links, size)
+    for end in (0, 1):
+        bundles_by_node: dict[Node, dict[Hashable, list[Link]]] = defaultdict(lambda: defaultdict(list))
+        for link in links:
+            bundle = _branching_trunk(link) if end == 0 else _gathering_trunk(link) if link.right in crowded else link
+            bundles_by_node[link[end]][bundle].append(link)
+        for node, bundles in bundles_by_node.items():
+            _spread_ports(list(bundles.values()), end, ports, middle, size[node][1])
+    return ports
+
+
+def _spread_ports(
+    bundles: list[list[Link]], end: int, ports: Ports, middle: Mapping[Node, float], height: float
+) -> None:
+    """Set the ports of the bundles at one side of a node, evenly around its middle. `end` is 0 for left ends."""
+    if len(bundles) > 1:
+        bundles.sort(key=lambda bundle: sum(middle[link[1 - end]] for link in bundle) / len(bundle))
+    step = min(STEP, height * SIDE / len(bundles))
+    slack = height * 0.3 if len(bundles) == 1 else 0.5
+    for number, bundle in enumerate(bundles):
+        level = middle[bundle[0][end]] + (number - (len(bundles) - 1) / 2) * step
+        if end:  # no step for the sake of a few pixels
+            level = next((ports[link][0] for link in bundle if abs(ports[link][0] - level) < slack), level)
+        for link in bundle:
+            ports[link][end] = level

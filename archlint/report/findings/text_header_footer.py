@@ -1,0 +1,169 @@
+"""The first and last lines of the `text` format: what was read, what was not checked, and the verdict."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from archlint.engine import exit_codes
+from archlint.phrases import as_sentence, counted
+from archlint.plugin import INFO
+from archlint.report.findings.changed_files import not_judged_lines, unused_lines
+from archlint.report.findings.not_checked import not_checked_in_short
+from archlint.report.footer import (
+    counts_line,
+    environment_suffix,
+    fault_line,
+    not_checked_lines,
+    offer_to_fix,
+    other_system_lines,
+    severity_counts,
+    uncompared_lines,
+)
+from archlint.report.style import paint, visible, wrapped
+from archlint.report.verdict import verdict_of
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import Report, Summary
+    from archlint.report import RenderOptions
+
+_REVEALED = 3
+_REASONS_SHOWN = 5
+
+
+def first_lines(report: Report, options: RenderOptions) -> list[str]:
+    """Return the lines that say which environment and files were read and which not, if a repository was searched."""
+    if report.inventory is None or report.summary.no_verdict or _is_brief(report, options.fail_on):
+        return []
+    from archlint.report.inventory import what_was_read
+
+    texts = what_was_read(report.inventory, _size_text(report.summary)), *_not_read(report)
+    return [*(line for text in texts for line in _paragraph(text, options)), ""]
+
+
+def last_lines(report: Report, options: RenderOptions) -> Iterator[str]:
+    """Yield the end of the report: assumptions, faults, what was not checked, and the verdict."""
+    for text in _change_and_assumptions(report):
+        yield from _paragraph(text, options)
+    for fault in report.faults:
+        yield from (paint(line, "error", options.color) for line in _paragraph(fault_line(fault), options))
+    if _is_brief(report, options.fail_on):
+        yield from not_checked_lines(report, options) if options.show_unknown else ()
+        yield paint(visible(verdict_line(report, options.fail_on)), "strong", options.color)
+        return
+    yield from _not_checked(report, options)
+    for text in _not_read(report) if report.summary.no_verdict else ():
+        yield from _paragraph(text, options)
+    yield from _verdict_lines(report, options)
+
+
+def verdict_line(report: Report, fail_on: str) -> str:
+    """Return whether the run has passed, and what it found."""
+    return " ".join(_verdict_sentences(report, fail_on))
+
+
+def _verdict_sentences(report: Report, fail_on: str) -> list[str]:
+    """Return the verdict with its counts, then the sentences that qualify it."""
+    summary = report.summary
+    if summary.no_verdict:
+        return [as_sentence(counts_line(summary))]
+    sentences = verdict_of(report, fail_on).sentences(_findings_in_short(report, fail_on))
+    if report.since is not None and not _is_brief(report, fail_on):
+        from archlint.report.findings.gate_summary import not_shown_sentences
+
+        sentences += not_shown_sentences(report, report.since)
+    return sentences
+
+
+def _paragraph(text: str, options: RenderOptions) -> list[str]:
+    """Return the text as wrapped lines, all but the first indented."""
+    return wrapped(text, options.columns, "", "  ")
+
+
+def _change_and_assumptions(report: Report) -> Iterator[str]:
+    """Yield the lines on what a change accepts and reveals, on unjudged files, and on assumptions."""
+    if report.since is not None:
+        from archlint.report.findings.gate_summary import change_lines
+
+        yield from change_lines(report, report.since, _REVEALED)
+    yield from other_system_lines(report)
+    yield from unused_lines(report)
+    yield from not_judged_lines(report, _REASONS_SHOWN)
+    yield from (f"assumed: {assumption}" for assumption in report.assumptions)
+
+
+def _not_checked(report: Report, options: RenderOptions) -> list[str]:
+    """Return what the verdict says nothing about: in one sentence, or with `show_unknown` in full."""
+    if not options.show_unknown:
+        return not_checked_in_short(report, options.columns)
+    limits = (line for text in uncompared_lines(report) for line in _paragraph(text, options))
+    return [*not_checked_lines(report, options), *limits]
+
+
+def _not_read(report: Report) -> Iterator[str]:
+    """Yield the productions and files that the verdict says nothing about."""
+    if report.inventory is None:
+        return
+    from archlint.report.inventory import productions_not_judged, what_was_not_read
+
+    if report.since is None:
+        yield from productions_not_judged(report.inventory)
+    yield from what_was_not_read(report.inventory, with_environments=bool(report.summary.no_verdict))
+
+
+def _verdict_lines(report: Report, options: RenderOptions) -> Iterator[str]:
+    """Yield the verdict. If its remarks don't fit on the same line they come first, so the verdict ends the report."""
+    result, *remarks = *_verdict_sentences(report, options.fail_on), *offer_to_fix(options)
+    lines = _paragraph(" ".join((result, *remarks)), options)
+    if remarks and len(lines) > 1:
+        lines = [*_paragraph(" ".join(remarks), options), *_paragraph(result, options)]
+    has_failed = exit_codes.exit_code(report, options.fail_on) != exit_codes.CLEAN
+    return (paint(line, "error" if has_failed else "strong", options.color) for line in lines)
+
+
+def _is_brief(report: Report, fail_on: str) -> bool:
+    """Return whether the run is for a change that passes. Such a run ends with one line, not a full audit."""
+    is_change = report.since is not None and not report.summary.no_verdict
+    return is_change and exit_codes.exit_code(report, fail_on) == exit_codes.CLEAN
+
+
+def _files_compared(report: Report) -> str:
+    """Return text such as `; 2 files compared, 1 file for another environment`."""
+    statuses = Counter(verdict.status for verdict in report.since.files) if report.since else Counter()
+    parts = []
+    if statuses["compared"]:
+        parts.append(f"{counted(statuses['compared'], 'file')} compared{environment_suffix(report)}")
+    if statuses["other-environment"]:
+        parts.append(f"{counted(statuses['other-environment'], 'file')} for another environment")
+    return f"; {', '.join(parts)}" if parts else ""
+
+
+def _size_text(summary: Summary) -> str:
+    """Return text such as "3 files, 12 components"."""
+    return f"{counted(summary.files, 'file')}, {counted(summary.components, 'component')}"
+
+
+def _findings_in_short(report: Report, fail_on: str) -> str:
+    """Return the counts of the findings for the verdict."""
+    summary = report.summary
+    severities = severity_counts(summary)
+    if report.since is not None:
+        from archlint.report.findings.gate_summary import headline
+
+        text = headline(report, report.since, f" ({severities})" if severities else "")
+        return text + _files_compared(report) if _is_brief(report, fail_on) else text
+    extent = "the files that could be read" if summary.read_share < 1 else _size_text(summary)
+    suppressed = f"; {summary.suppressed:,} suppressed" if summary.suppressed else ""
+    return (severities or f"no findings in {extent}") + suppressed + _without_objective(report)
+
+
+def _without_objective(report: Report) -> str:
+    """Return a remark for a live manifest whose findings are all information, and that is asked for its objective."""
+    is_live = report.inventory is not None and not report.drafted
+    if not is_live or {finding.severity for finding in report.findings} != {INFO}:
+        return ""
+    from archlint.engine.questions.ranking import rounds_of
+
+    is_asked = any("slo" in question.path.split(".") for question in next(rounds_of(report.questions), ()))
+    return "; no SLO is set (`slo`)" if is_asked else ""

@@ -1,0 +1,170 @@
+"""How reports end: assumptions, faults, counts, what could not be judged, and whether the run has passed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from archlint.phrases import as_sentence, counted, listed, listed_names
+from archlint.plugin import ERROR, INFO, WARNING
+from archlint.report.comment_heading import NO_FINDINGS_IN
+from archlint.report.findings.changed_files import not_judged_lines, unused_lines
+from archlint.report.findings.not_checked import HEADING, missing_field_lines, not_checked_line
+from archlint.report.style import paint, visible, wrapped, wrapped_line
+from archlint.report.verdict import verdict_of
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import Fault, Report, Summary
+    from archlint.plugin import Severity
+    from archlint.report import RenderOptions
+
+_SYSTEMS_NAMED = 12
+
+
+def footer(report: Report, options: RenderOptions, *, wraps: bool = False) -> str:
+    """Return the last lines of the text formats that list all findings. Only with `wraps` are long lines wrapped."""
+
+    def lines_of(*texts: str) -> Iterator[str]:
+        for text in texts:
+            yield from wrapped_line(text, options.columns) if wraps else [visible(text)]
+
+    faults = [paint(line, "error", options.color) for line in lines_of(*map(fault_line, report.faults))]
+    if options.quiet:
+        return "".join(f"{line}\n" for line in faults)
+    verdict = " ".join([*verdict_of(report, options.fail_on).sentences(), *offer_to_fix(options)])
+    lines = [
+        *lines_of(*(f"assumed: {assumption}" for assumption in report.assumptions)),
+        *faults,
+        *lines_of(*other_system_lines(report), *_change_lines(report)),
+    ]
+    if report.summary.no_verdict:
+        lines += lines_of(counts_line(report.summary))
+    elif report.since is None or not report.since.is_same or report.unsuppressed:
+        lines.append(counts_line(report.summary, options.color))
+    lines += not_checked_lines(report, options)
+    lines += lines_of(*inventory_lines(report), scope_line(report), verdict)
+    return "\n".join(lines) + "\n"
+
+
+def offer_to_fix(options: RenderOptions) -> list[str]:
+    """Return the sentence that offers `--fix`, or nothing if it would correct no error."""
+    count = options.fixable_errors
+    return [f"`archlint check --fix` can fix {counted(count, 'error')}."] if count else []
+
+
+def _change_lines(report: Report) -> list[str]:
+    """Return the summary of the change, if the run compares two revisions."""
+    if report.since is None:
+        return []
+    from archlint.report.findings.gate_summary import change_lines, headline
+
+    return [
+        *change_lines(report, report.since),
+        *unused_lines(report),
+        *not_judged_lines(report),
+        headline(report, report.since),
+    ]
+
+
+def inventory_lines(report: Report) -> list[str]:
+    """Return which environment and files were read and which were not, if a repository was searched."""
+    if report.inventory is None:
+        return []
+    from archlint.report.inventory import full_lines, productions_not_judged
+
+    return [*full_lines(report.inventory), *(() if report.since else productions_not_judged(report.inventory))]
+
+
+def other_system_lines(report: Report) -> Iterator[str]:
+    """Yield one line for the other systems that were read, one for each that was not, and one on what they accept."""
+    noted = [f"'{system.name}' ({system.note})" for system in report.other_systems if system.note]
+    plain = [f"'{system.name}'" for system in report.other_systems if not system.note]
+    if noted or plain:
+        yield f"Other systems read: {listed([*noted, *plain], most=len(noted) + _SYSTEMS_NAMED)}."
+    yield from unread_system_lines(report)
+    own = report.scope.own_sites
+    by_others = (risk for risk in report.accepted if risk.system != risk.accepted_in)
+    if risks := [risk for risk in by_others if risk.is_found and risk.system in own]:
+        teams = listed_names(sorted({risk.owner or risk.accepted_in for risk in risks}), most=4)
+        systems = listed_names(sorted({risk.system for risk in risks}), most=4)
+        yield f"{teams} accepted {counted(len(risks), 'risk')} in {systems} (see `archlint check --show-accepted`)."
+
+
+def unread_system_lines(report: Report) -> Iterator[str]:
+    for unread in report.unread_systems[:_SYSTEMS_NAMED]:
+        yield f"Not read: {unread.name} ({unread.reason}). {as_sentence(unread.advice)}"
+    if rest := report.unread_systems[_SYSTEMS_NAMED:]:
+        yield f"Also not read: {', '.join(unread.name for unread in rest)}."
+
+
+def all_notes(report: Report) -> list[str]:
+    """Return the report's notes and the notes of its closing lines, for formats without closing lines."""
+    notes = [*report.notes, *other_system_lines(report), *unused_lines(report)]
+    return [*notes, *uncompared_lines(report), *inventory_lines(report)]
+
+
+def fault_line(fault: Fault) -> str:
+    origin = f" from {fault.distribution}" if fault.distribution else ""
+    kind = "plugin" if fault.kind == "plug-in" else fault.kind
+    return visible(f"fault: {kind} {fault.name}{origin} failed: {fault.message}")
+
+
+def severity_count(severity: Severity, count: int) -> str:
+    """Return a count with its severity, such as "2 errors" or "3 info"."""
+    return f"{count:,} info" if severity.label == "info" else counted(count, severity.label)
+
+
+def severity_counts(summary: Summary, color: bool = False) -> str:
+    """Return text such as `1 error, 2 warnings`, or "" without findings."""
+    by_severity = (ERROR, summary.error), (WARNING, summary.warning), (INFO, summary.info)
+    return ", ".join(
+        paint(severity_count(severity, count), severity.label, color) for severity, count in by_severity if count
+    )
+
+
+def counts_line(summary: Summary, color: bool = False, *, reason_label: str = "no verdict: ") -> str:
+    """Return the numbers of findings, files and components, or why there is no verdict."""
+    findings = severity_counts(summary, color)
+    if summary.no_verdict:
+        return f"{findings}{'; ' if findings else ''}{reason_label}{summary.no_verdict}"
+    files = counted(summary.files, "file")
+    if summary.read_share < 1 and not findings:
+        files = f"what could be read: {files}"
+    start = f"{findings} in " if findings else NO_FINDINGS_IN
+    return f"{start}{files}, {counted(summary.components, 'component')}"
+
+
+def environment_suffix(report: Report) -> str:
+    """Return " for 'staging'" if the run read a named environment other than production, and "" otherwise."""
+    inventory = report.inventory
+    if inventory is None or inventory.is_production or not inventory.environments:
+        return ""
+    return f" for {listed_names(inventory.environments)}"
+
+
+def scope_line(report: Report) -> str:
+    """Return the date of the run, and the numbers of checks and of suppressed findings."""
+    summary = report.summary
+    suppressed = f"; {counted(summary.suppressed, 'finding')} suppressed" if summary.suppressed else ""
+    return f"Ran {counted(summary.checks, 'check')} as of {report.today.isoformat()}{suppressed}."
+
+
+def not_checked_lines(report: Report, options: RenderOptions) -> list[str]:
+    """Return what could not be judged: in short, or with `show_unknown` the missing fields of each component."""
+    entries = missing_field_lines(report) if options.show_unknown else []
+    if entries:
+        return [f"{HEADING}:", *(line for entry in entries for line in wrapped(entry, options.columns, "  ", "    "))]
+    summary = not_checked_line(report)
+    return wrapped(summary, options.columns, "", "  ") if summary else []
+
+
+def uncompared_lines(report: Report) -> list[str]:
+    """Return the lines that name the limits which are not known, and those that were not compared with the load."""
+    # The limits of an unchanged system do not concern a change.
+    if report.since is not None:
+        return []
+    names_by_heading = {
+        "Not checked (no known limits)": report.without_limits,
+        "Not checked against the load": report.uncompared_ceilings,
+    }
+    return [f"{heading}: {listed(names, most=6)}." for heading, names in names_by_heading.items() if names]

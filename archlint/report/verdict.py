@@ -1,0 +1,67 @@
+"""Whether a run passed, and why."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from archlint.engine import exit_codes
+from archlint.phrases import as_sentence, listed
+from archlint.records import dataclass
+from archlint.report.comment_heading import PASSED
+from archlint.report.style import visible
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import Report
+
+_FAIL_LEVELS = {"error": "", "warning": "Warnings also fail this run.", "info": "Any finding fails this run."}
+_UNREAD_PATHS_NAMED = 2
+
+
+@dataclass(frozen=True, slots=True)
+class Verdict:
+    """The verdict of a run. `cause` is why it failed, if not because of its findings. `remark` qualifies it."""
+
+    status: str
+    cause: str = ""
+    remark: str = ""
+
+    def sentences(self, counts: str = "") -> list[str]:
+        """Return the verdict, such as "Failed: 2 errors.", and the sentences that qualify it."""
+        verdict = as_sentence(": ".join(filter(None, (self.status, self.cause or counts))))
+        qualifier = as_sentence(counts) if self.cause else self.remark
+        return [verdict, qualifier] if qualifier else [verdict]
+
+
+def verdict_of(report: Report, fail_on: str) -> Verdict:
+    summary = report.summary
+    if report.faults:
+        return Verdict("failed", cause="some checks couldn't run")
+    if summary.no_verdict:
+        return Verdict("no verdict")
+    if report.gaps:
+        return Verdict("failed", cause="a system couldn't be checked")
+    if report.source_errors:
+        return Verdict("failed", cause="a file is invalid and couldn't be read")
+    if exit_codes.fails_as_not_judged(report, fail_on):
+        return Verdict("failed", cause="a changed file wasn't checked (`--fail-on-not-judged`)")
+    if exit_codes.exit_code(report, fail_on) != exit_codes.CLEAN:
+        return Verdict("failed", remark=_FAIL_LEVELS[fail_on])
+    if report.not_judged:
+        return Verdict("incomplete")
+    remark = _remark_without_failure(report, fail_on)
+    # An unread part only concerns a change that edits it, and is then in `not_judged`.
+    unread = {path for site in report.scope.own_sites.values() for path in site.unread_parts}
+    if report.since is None and unread:
+        paths = visible(listed(sorted(unread), most=_UNREAD_PATHS_NAMED))
+        return Verdict("incomplete", remark=f"Not fully read: {paths}. {remark}".rstrip())
+    return Verdict(PASSED, remark=remark)
+
+
+def _remark_without_failure(report: Report, fail_on: str) -> str:
+    """Return the sentence that qualifies a run with exit code 0, or "" if it needs none."""
+    summary = report.summary
+    if report.since is None and not summary.has_workload:
+        return "No service or job was found to check."
+    if fail_on == "never" and (summary.error or summary.warning):
+        return "Findings don't fail this run (`--fail-on never`)."
+    return "Use `--fail-on warning` to fail on warnings." if summary.warning else ""
