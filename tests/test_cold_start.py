@@ -35,7 +35,7 @@ NEEDLESS = (
     "archlint.analysis.costs.flows", "archlint.knowledge.planning.building", "archlint.knowledge.planning.sizes",
     "logging", "archlint.engine.live.drafting", "archlint.importers.importing", "archlint.production.model",
     "archlint.engine.teams.reading", "archlint.engine.teams.coverage", "archlint.manifest.layers",
-    "decimal", "archlint.manifest.scaling", "archlint.manifest.text.slips", "archlint.manifest.text.writing",
+    "decimal", "archlint.manifest.scaling", "archlint.manifest.text.typos", "archlint.manifest.text.writing",
 )  # fmt: skip
 FOR_SOME_FINDINGS = ("difflib", "archlint.manifest.text.writing")
 """To suggest a name for a reference that leads nowhere, and to repeat a stated value in a Fix or a question."""

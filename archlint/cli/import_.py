@@ -180,7 +180,7 @@ def _merge_into_manifest(imported: Imported | None, monitoring: Monitoring | Non
 
 def _as_json(imported: Imported) -> str:
     """Return the draft as JSON, with the origin of each field, the open questions and the remarks."""
-    from archlint.manifest.routes import format_route
+    from archlint.manifest.field_paths import format_route
     from archlint.report.inventory import as_data
 
     manifest = imported.finished.data

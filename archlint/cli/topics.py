@@ -44,7 +44,7 @@ def _named_page(topic: str, catalogue: Catalogue, registry: Registry) -> Explana
     page = page or _incident_page(topic, registry) or _block_page(topic, catalogue, registry)
     # A field under its own name comes first; `partition` for `partitions` only after all other names.
     page = page or _field_page(topic, registry, exact=True) or _problem_page(topic, registry) or _accepting_page(topic)
-    return page or _recipe_page(topic) or _field_page(topic, registry) or _trade_word_page(topic, registry)
+    return page or _recipe_page(topic) or _field_page(topic, registry) or _synonym_page(topic, registry)
 
 
 def _term_page(topic: str, other: Explanation | None, registry: Registry) -> Explanation | None:
@@ -61,10 +61,10 @@ def _term_page(topic: str, other: Explanation | None, registry: Registry) -> Exp
 
 def _respelled_page(topic: str, catalogue: Catalogue, registry: Registry) -> Explanation | None:
     """Return the page whose name differs from the topic only in separators, quotes or a plural, or None."""
+    from archlint.knowledge.synonyms import synonyms
     from archlint.knowledge.terms import is_spelling_of
-    from archlint.knowledge.trade_words import trade_words
 
-    for name in (*_topic_names(catalogue, registry), *trade_words()):
+    for name in (*_topic_names(catalogue, registry), *synonyms()):
         if is_spelling_of(topic, name):
             return _check_page(name, registry) or _guide_page(name) or _named_page(name, catalogue, registry)
     return None
@@ -77,12 +77,12 @@ def _with_namesakes(page: Explanation, topic: str) -> Explanation:
     """
     from archlint.knowledge.guides.reading import recipe
     from archlint.report.pages.field_search import field_at
-    from archlint.report.pages.synonym_page import field_of_trade_word
+    from archlint.report.pages.synonym_page import field_of_synonym
 
     field, same_recipe = None if page.kind == "field" else field_at(topic), recipe(topic)
     namesakes = {"as a field": field and field.route, "in a manifest": same_recipe and same_recipe.topic}
-    is_trade_word = page.kind != "field" and field is None
-    if is_trade_word and (meant_field := field_of_trade_word(topic)):
+    is_synonym = page.kind != "field" and field is None
+    if is_synonym and (meant_field := field_of_synonym(topic)):
         namesakes["as a field"] = meant_field.route
     commands = {label: f"`archlint explain {shell_words(name)}`" for label, name in namesakes.items() if name}
     return replace(page, properties=page.properties | commands)
@@ -212,11 +212,11 @@ def _field_page(topic: str, registry: Registry, exact: bool = False) -> Explanat
     return explanation_of_field(fields[0], registry.checks, fields[1:])
 
 
-def _trade_word_page(topic: str, registry: Registry) -> Explanation | None:
+def _synonym_page(topic: str, registry: Registry) -> Explanation | None:
     """Return the page for a common term that the manifest language says with another field, or None."""
-    from archlint.report.pages.synonym_page import explanation_of_trade_word
+    from archlint.report.pages.synonym_page import explanation_of_synonym
 
-    return explanation_of_trade_word(topic, registry.checks)
+    return explanation_of_synonym(topic, registry.checks)
 
 
 def _unknown_topic_message(topic: str, catalogue: Catalogue, registry: Registry) -> str:

@@ -11,7 +11,7 @@ from archlint.knowledge.blocks.names import CAPABILITIES
 from archlint.knowledge.planning.places import known_regions, region_of
 from archlint.knowledge.planning.regions import provider_at
 from archlint.manifest.readings import quantity
-from archlint.manifest.text import slips
+from archlint.manifest.text import typos
 from archlint.manifest.text.problems import Path, Problem
 from archlint.manifest.units import Dimension, Worst, example, parse_quantity, pattern
 from archlint.phrases import did_you_mean
@@ -141,7 +141,7 @@ def _value_problem(value: object, field: Field, key: str) -> str | None:
         number = quantity(value, (field.kind,), field.worst, 0.0)
     except ValueError as error:
         return str(error)
-    if field.kind != "fraction" and (ambiguity := slips.on_point(str(value))):
+    if field.kind != "fraction" and (ambiguity := typos.on_point(str(value))):
         return ambiguity
     return f"`{key}` must be greater than 0" if key in _POSITIVE and number <= 0 else None
 

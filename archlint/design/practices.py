@@ -13,7 +13,7 @@ from archlint.design.drafting.fields import Fields
 from archlint.design.plan import Plan
 from archlint.design.scoring import Scorer, lowest_availability
 from archlint.design.workload import objective_of
-from archlint.manifest.routes import RouteError, format_route, parse_route, resolve_all
+from archlint.manifest.field_paths import FieldPathError, format_route, parse_route, resolve_all
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import TreeCopy, value_at
 from archlint.phrases import listed, listed_names
@@ -235,7 +235,7 @@ def to_build(plan: Plan, sections: Fields, judge: Scorer) -> list[ToBuild]:
 
 
 def _paths_of(practice: Practice, manifest: Fields) -> Iterator[Path]:
-    with suppress(RouteError):  # no part of this design has the field
+    with suppress(FieldPathError):  # no part of this design has the field
         paths = resolve_all(parse_route(practice.route), manifest)
         yield from (path for path in paths if practice.applies(value_at(manifest, path[:-1])))
 

@@ -11,7 +11,7 @@ from archlint.design.keys import FIELDS, figure_in, problems_in, values_of
 from archlint.design.latencies import MAX_QUERIES
 from archlint.knowledge.planning.places import region_of
 from archlint.knowledge.planning.regions import provider_at
-from archlint.manifest.text import slips
+from archlint.manifest.text import typos
 from archlint.manifest.text.problems import Problem
 from archlint.manifest.text.reader import Document, read
 from archlint.records import dataclass, field, replace
@@ -134,7 +134,7 @@ def requirements_of(source: bytes, name: str) -> tuple[Requirements | None, Docu
         document.problems = [replace(document.problems[0], message=message)]
     if document.data is None or document.problems:
         document.problems = [
-            slips.with_typos_named([problem], document.text, document.data)[0] if problem.place else problem
+            typos.with_typos_named([problem], document.text, document.data)[0] if problem.place else problem
             for problem in document.problems
         ]
         return None, document
@@ -148,7 +148,7 @@ def requirements_of(source: bytes, name: str) -> tuple[Requirements | None, Docu
     if problems:
         placed = (replace(problem, place=document.spans.place_of(problem.path, problem.on)) for problem in problems)
         document.problems = sorted(
-            slips.with_typos_named(placed, document.text, document.data),
+            typos.with_typos_named(placed, document.text, document.data),
             key=lambda problem: problem.place or document.spans.place_of((), "key"),
         )
         return None, document

@@ -40,7 +40,7 @@ from archlint.engine.findings.priority import is_single_point
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.request import Request
 from archlint.engine.session import run
-from archlint.manifest.routes import format_route
+from archlint.manifest.field_paths import format_route
 from archlint.plugin import ERROR, WARNING, Trait
 from archlint.queries.cost_change import Bill, bill_of
 from archlint.queries.slo import objectives

@@ -11,9 +11,9 @@ from typing import Any, Literal
 
 from archlint.importers.drafting.data import Finished
 from archlint.manifest.defaults import default_path
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.loading import Loaded
 from archlint.manifest.names import normal
-from archlint.manifest.routes import format_route
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Path, Place
 from archlint.manifest.text.spans import NAMING

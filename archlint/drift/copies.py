@@ -8,10 +8,10 @@ from typing import Any
 
 from archlint.drift.comparison import Drift, Kind
 from archlint.importers.drafting.data import Finished
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.matching import components_of
 from archlint.manifest.names import normal
 from archlint.manifest.origins import ORIGINS, imported_from, origins_of
-from archlint.manifest.routes import format_route
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from archlint.editing.copies import without_copies
 from archlint.editing.edits import Edit, span_of, with_edits
 from archlint.editing.pasting import record_answers
-from archlint.editing.typos import proofread, without_typos
+from archlint.editing.typo_fixes import proofread, without_typos
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.live.drafts import Drafts

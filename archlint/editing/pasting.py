@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from archlint.editing.answer_text import newline_of, with_answer_written
-from archlint.editing.typos import without_typos
+from archlint.editing.typo_fixes import without_typos
 from archlint.engine.findings.results import Question
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.request import Request

@@ -22,12 +22,12 @@ from archlint.engine.session import run
 from archlint.engine.texts import read_sources
 from archlint.files.discovery import Source, read_source
 from archlint.files.errors import UsageError
+from archlint.manifest.field_paths import ELEMENT_NAME
 from archlint.manifest.layers import DEPLOYED, ELSEWHERE
 from archlint.manifest.loading import load
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.names import normal
 from archlint.manifest.references import Kind, references
-from archlint.manifest.routes import ELEMENT_NAME
 from archlint.manifest.text.decoding import decode_text
 from archlint.manifest.text.problems import Path as TreePath
 from archlint.manifest.text.reader import Document, read

@@ -14,11 +14,11 @@ from archlint.engine.running.profiles import is_beyond_sources
 from archlint.engine.session import Request, run
 from archlint.engine.suppression.admission import admit_all
 from archlint.engine.trials import link_files
+from archlint.manifest.field_paths import FieldPathError, parse_route
 from archlint.manifest.layers import Layers
 from archlint.manifest.loading import load_document
 from archlint.manifest.matching import Node
 from archlint.manifest.models import SECTIONS
-from archlint.manifest.routes import RouteError, parse_route
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import read
 from archlint.plugin import INFO, Check, Severity
@@ -97,7 +97,7 @@ def _route_with_wildcards(route: str) -> str:
         return f"{match[1]}.*.{match[2]}"
     try:
         parts = parse_route(route.replace("[*]", '["*"]'))
-    except RouteError:
+    except FieldPathError:
         return route
     words: list[str] = []
     for part in parts:

@@ -10,8 +10,8 @@ from typing import Any
 from archlint.editing.insertion import Insertions
 from archlint.files.errors import UsageError
 from archlint.importers.drafting.data import Finished
+from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.manifest.loading import load
-from archlint.manifest.routes import RouteError, parse_route, resolve
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import ABSENT, value_at
@@ -57,7 +57,7 @@ def _control_of(document: Document, result: Result) -> Path | None:
         return ("verification", *filter(None, test.groups()))
     try:
         path = resolve(parse_route(route), document.data)
-    except RouteError:
+    except FieldPathError:
         return None
     return path if path and isinstance(value_at(document.data, path), dict) else None
 

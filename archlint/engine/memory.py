@@ -5,9 +5,9 @@ from __future__ import annotations
 from contextlib import suppress
 
 from archlint.engine.request import Request
+from archlint.files.disk_cache import open_store
+from archlint.files.import_cache import Memory
 from archlint.files.keys import program_key
-from archlint.files.memory import Memory
-from archlint.files.store import open_store
 
 
 def memory_for(request: Request) -> Memory | None:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 import archlint
 from archlint.files import STARTED
-from archlint.files.store import digest
+from archlint.files.disk_cache import digest
 from archlint.version import VERSION
 
 if TYPE_CHECKING:

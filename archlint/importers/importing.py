@@ -10,8 +10,8 @@ from archlint.files.activity import Activity
 from archlint.files.discovery import STANDARD_INPUT
 from archlint.files.errors import UsageError
 from archlint.files.gitignore import Rules
+from archlint.files.import_cache import Memory
 from archlint.files.inventory import Contents, UnreadInput
-from archlint.files.memory import Memory
 from archlint.files.reads import Recording
 from archlint.files.shell import shell_words
 from archlint.files.tree import DISK, Tree

@@ -21,8 +21,8 @@ from pydantic_core import PydanticCustomError, core_schema
 from pydantic_core.core_schema import CoreSchema
 
 from archlint.manifest import readings, units
+from archlint.manifest.field_paths import ELEMENT_NAME
 from archlint.manifest.readings import Share as Share  # the models' own name of the type
-from archlint.manifest.routes import ELEMENT_NAME
 from archlint.manifest.units import Dimension, Worst
 
 ErrorType = Literal["archlint_unit", "archlint_value"]

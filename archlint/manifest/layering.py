@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, Protocol
 
+from archlint.manifest.field_paths import format_route, item_name
 from archlint.manifest.layers import DEPLOYED, FROM, MISREAD, Copy, Layers
 from archlint.manifest.matching import Matching, Node
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.names import normal
 from archlint.manifest.origins import ORIGINS
-from archlint.manifest.routes import format_route, item_name
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.short_forms import COMPONENTS
 from archlint.manifest.text.spans import NAMING

@@ -101,7 +101,7 @@ def _problems_of_unreadable(document: Document) -> tuple[Problem, ...]:
 
 def _with_more_quotes(document: Document) -> list[Document]:
     """Return the document, and then each version in which one more value has the quotes that it needs."""
-    from archlint.manifest.text.slips import with_quotes
+    from archlint.manifest.text.typos import with_quotes
 
     versions = [document]
     while versions[-1].data is None and len(versions) <= _MAX_ADDED_QUOTES:
@@ -166,7 +166,7 @@ def as_corrected(document: Document) -> tuple[Loaded, CorrectedTree] | None:
 
 def _finish_problems(problems: list[Problem], document: Document) -> tuple[Problem, ...]:
     """Return the problems with their places in the text, without secrets, and sorted."""
-    from archlint.manifest.text.slips import with_typos_named
+    from archlint.manifest.text.typos import with_typos_named
 
     placed = [_with_place(problem, document) for problem in problems]
     named = with_typos_named(placed, document.text, document.data)

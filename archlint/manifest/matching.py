@@ -7,11 +7,11 @@ from difflib import get_close_matches
 from typing import Any
 
 from archlint.manifest.fast_path.compiled import MODELS
+from archlint.manifest.field_paths import FieldPathError, parse_route, resolve_all
 from archlint.manifest.layers import DEPLOYED, ELSEWHERE, MISREAD, Orphan
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.names import drafted_flow, normal
 from archlint.manifest.origins import ORIGINS
-from archlint.manifest.routes import RouteError, parse_route, resolve_all
 from archlint.manifest.text.problems import Path, Problem
 from archlint.manifest.text.short_forms import COMPONENTS
 from archlint.manifest.text.tree import value_at
@@ -198,7 +198,7 @@ class Matching:
             for index, route in enumerate(fields.get(MISREAD, ())):
                 try:
                     removed.update(map(drafted.at, resolve_all(parse_route(route), drafted.plain(), top=f"'{name}'")))
-                except RouteError as error:
+                except FieldPathError as error:
                     self.idle.append(((section, name, MISREAD, index), error.message))
         if removed:
             self.tree.drop(removed)

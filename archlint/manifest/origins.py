@@ -8,7 +8,7 @@ from contextlib import suppress
 from typing import Any
 
 from archlint.manifest.defaults import merge_defaults
-from archlint.manifest.routes import RouteError, RouteStep, format_route, parse_route, resolve_all
+from archlint.manifest.field_paths import FieldPathError, FieldPathStep, format_route, parse_route, resolve_all
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.short_forms import COMPONENTS
@@ -184,7 +184,7 @@ def figures_at(route: str, fields: dict[str, Any]) -> list[Path]:
     try:
         parts = parse_route(route)
         paths = [path for path in _resolve_in_any_twin(parts, fields) if path[:1] != (ORIGINS,)]
-    except RouteError:
+    except FieldPathError:
         return []
     if len(paths) == 1 and not parts[-1].any and not isinstance(value_at(fields, paths[0]), dict | list):
         return paths
@@ -192,14 +192,14 @@ def figures_at(route: str, fields: dict[str, Any]) -> list[Path]:
     return figures or ([] if parts[-1].any else paths)
 
 
-def _resolve_in_any_twin(parts: tuple[RouteStep, ...], fields: dict[str, Any]) -> list[Path]:
+def _resolve_in_any_twin(parts: tuple[FieldPathStep, ...], fields: dict[str, Any]) -> list[Path]:
     """Return the paths that a route leads to. If there are none, also try later list items of the same name.
 
     So `calls[db].share` leads to a later call to db if the first states no share.
     """
-    with suppress(RouteError):
+    with suppress(FieldPathError):
         return resolve_all(parts, fields)
-    paths = resolve_all([RouteStep(bracketed=True) if part.bracketed else part for part in parts], fields)
+    paths = resolve_all([FieldPathStep(bracketed=True) if part.bracketed else part for part in parts], fields)
     return [
         path
         for path in paths

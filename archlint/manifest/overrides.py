@@ -7,11 +7,11 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
 from archlint.manifest.defaults import supplied_by
-from archlint.manifest.routes import (
+from archlint.manifest.field_paths import (
     ELEMENT_NAME,
     TOP_LEVEL,
-    RouteError,
-    RouteStep,
+    FieldPathError,
+    FieldPathStep,
     format_route,
     parse_route,
     resolve,
@@ -53,7 +53,7 @@ class Assignment:
     """One `--set`: the value is plain data, or REMOVE."""
 
     text: str
-    route: tuple[RouteStep, ...]
+    route: tuple[FieldPathStep, ...]
     value: Any
     system: str | None = None
 
@@ -118,7 +118,7 @@ def parse_assignment(text: str) -> Assignment:
     route = text[start : equals.end() - 1].strip()
     try:
         parts = parse_route(route)
-    except RouteError as error:
+    except FieldPathError as error:
         raise OverrideError(f"--set {text}", error.message) from None
     if not parts:
         raise OverrideError(f"--set {text}", "missing field path before `=`")
@@ -160,7 +160,7 @@ def apply_overrides(data: dict[str, Any], overrides: Overrides) -> Applied:
             continue
         try:
             _assign(tree, applied, assignment)
-        except RouteError as error:
+        except FieldPathError as error:
             applied.unmatched.append(OverrideError(assignment.option, error.message))
     return applied
 
@@ -223,73 +223,73 @@ def _paths_to_set(data: dict[str, Any], assignment: Assignment) -> list[Path]:
     return [_extend_path(path, rest, data) for path in resolve_all(prefix, data)]
 
 
-def path_to_set(route: Sequence[RouteStep], data: dict[str, Any]) -> Path:
-    """Return the path that a route without `*` sets. Raises RouteError."""
+def path_to_set(route: Sequence[FieldPathStep], data: dict[str, Any]) -> Path:
+    """Return the path that a route without `*` sets. Raises FieldPathError."""
     return _whole_flow(route) or _extend_path((), route, data)
 
 
-def _whole_flow(route: Sequence[RouteStep]) -> Path:
+def _whole_flow(route: Sequence[FieldPathStep]) -> Path:
     """Return the path of a route such as `flows.main`, or () for any other. An answer may add a flow."""
     if len(route) == 2 and route[0].name == "flows" and route[1].name and not route[1].any:
         return "flows", route[1].name
     return ()
 
 
-def _extend_path(path: Path, rest: Sequence[RouteStep], data: Any) -> Path:
-    """Return `path` extended by the rest of a route. Fields may be missing; other missing parts raise RouteError."""
+def _extend_path(path: Path, rest: Sequence[FieldPathStep], data: Any) -> Path:
+    """Return `path` extended by the rest of a route. Missing parts other than fields raise FieldPathError."""
     for index, part in enumerate(rest):
         current = extendable(path, value_at(data, path))
         try:
             path += resolve((part,), current)
-        except RouteError:
+        except FieldPathError:
             if not (isinstance(current, dict) or current == "none"):
-                raise RouteError(_missing_part_message(path, part, data)) from None
+                raise FieldPathError(_missing_part_message(path, part, data)) from None
             return _path_of_new_field(path, rest[index:], data)
     return path
 
 
-def _path_of_new_field(path: Path, missing: Sequence[RouteStep], data: Any) -> Path:
+def _path_of_new_field(path: Path, missing: Sequence[FieldPathStep], data: Any) -> Path:
     """Return `path` extended by keys that are not stated yet.
 
-    Raises RouteError for a new component, and for a field that the language does not have.
+    Raises FieldPathError for a new component, and for a field that the language does not have.
     """
     from archlint.manifest.fast_path.plans import has_fields, plan_at
 
     for part in missing:
         key = part.name
         if key is None or (path and not has_fields(plan_at(path))):
-            raise RouteError(_missing_part_message(path, part, data))
+            raise FieldPathError(_missing_part_message(path, part, data))
         if not plan_at((*path, key)):
             from archlint.manifest.corrections.messages import unknown_step  # imports pydantic, which is slow
 
-            raise RouteError(unknown_step(path, key))
+            raise FieldPathError(unknown_step(path, key))
         path = (*path, key)
     return path
 
 
-def _missing_part_message(path: Path, part: RouteStep, data: Any) -> str:
+def _missing_part_message(path: Path, part: FieldPathStep, data: Any) -> str:
     """Return the message that the value at `path` has no such part, with the whole route in it."""
     current = value_at(data, path)
     where = f"`{format_route(path, data)}`" if path else TOP_LEVEL
     try:
         resolve((part,), {} if current is ABSENT else current, top=where)
-    except RouteError as error:
+    except FieldPathError as error:
         return error.message
     return f"{where} has no `{part}`"
 
 
 def _paths_to_remove(data: dict[str, Any], assignment: Assignment) -> list[Path]:
-    """Return the paths that `PATH=` removes. Raises RouteError if nothing is stated there."""
+    """Return the paths that `PATH=` removes. Raises FieldPathError if nothing is stated there."""
     try:
         return resolve_all(assignment.route, data)
-    except RouteError:
+    except FieldPathError:
         if not assignment.is_pattern:
             path = _extend_path((), assignment.route, data)
             if default := supplied_by(data, path):
-                raise RouteError(
+                raise FieldPathError(
                     f"the value is inherited from `{format_route(default, data)}`; set it to `none`"
                 ) from None
-            raise RouteError("the field is not set, so there is nothing to remove") from None
+            raise FieldPathError("the field is not set, so there is nothing to remove") from None
         raise
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from decimal import Decimal, localcontext
 
-from archlint.manifest.routes import RouteError, parse_route, resolve_all
+from archlint.manifest.field_paths import FieldPathError, parse_route, resolve_all
 from archlint.manifest.text.tree import TreeCopy, value_at
 
 _NUMBER = re.compile(r"[0-9]+(?:\.[0-9]+)?")
@@ -38,7 +38,7 @@ def scale_loads(tree: TreeCopy, factor: Decimal) -> None:
     for route in LOADS:
         try:
             paths = resolve_all(parse_route(route), tree.data)
-        except RouteError:
+        except FieldPathError:
             continue
         for path in paths:
             stated = value_at(tree.data, path)

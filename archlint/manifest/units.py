@@ -270,7 +270,7 @@ def _look_up_unit(number: str, unit: str, text: str, dimension: Dimension) -> Un
 
 def _unreadable_error(text: str, grammar: Grammar) -> UnitError:
     if re.match(r"[0-9][0-9.]*,[0-9]", text):
-        from archlint.manifest.text.slips import on_comma
+        from archlint.manifest.text.typos import on_comma
 
         return UnitError(on_comma(text), "unit")
     return UnitError(f"`{text}` is not {grammar.noun}", "unit", example=grammar.example)

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any
 from archlint.manifest.defaults import merge_defaults
 from archlint.manifest.fast_path import specs
 from archlint.manifest.fast_path.specs import Deviation
+from archlint.manifest.field_paths import ELEMENT_NAME
 from archlint.manifest.manifest import Manifest, is_detached, manifest_of, reads_files
 from archlint.manifest.models import SECTIONS, Section
-from archlint.manifest.routes import ELEMENT_NAME
 from archlint.manifest.text.problems import Problem
 from archlint.manifest.text.short_forms import COMPONENTS
 

@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from archlint.drift.comparison import Drift, Kind
 from archlint.manifest.defaults import default_path, merge_defaults
-from archlint.manifest.routes import format_route
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import value_at
 from archlint.manifest.units import Ranged

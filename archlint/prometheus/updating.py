@@ -13,10 +13,10 @@ from archlint.editing.values import Edited
 from archlint.engine.request import Request
 from archlint.engine.texts import join_with_files
 from archlint.manifest.defaults import merge_defaults
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.formatting import format_duration
 from archlint.manifest.loading import Loaded
 from archlint.manifest.origins import ORIGINS
-from archlint.manifest.routes import format_route
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.prometheus.drift import differences

@@ -11,7 +11,7 @@ import yaml
 from archlint.cli.main import main
 from archlint.editing.edits import Edit
 from archlint.editing.reading_back import loses_nothing
-from archlint.editing.typos import count_fixable_errors, without_typos
+from archlint.editing.typo_fixes import count_fixable_errors, without_typos
 from archlint.engine.request import Request
 from archlint.files.discovery import Source
 from archlint.manifest.loading import load

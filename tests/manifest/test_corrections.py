@@ -8,7 +8,7 @@ import pytest
 
 from archlint.editing.corrections import edit_for
 from archlint.editing.edits import edited
-from archlint.knowledge.trade_words import trade_word_rows
+from archlint.knowledge.synonyms import synonym_rows
 from archlint.manifest.corrections.examples import example, needed_keys, parse_value
 from archlint.manifest.corrections.meanings import Entry, meaning_of_key, meanings_of_row
 from archlint.manifest.corrections.messages import advice
@@ -114,7 +114,7 @@ def values_for(row):
 @pytest.mark.parametrize("start", range(6))
 def test_the_line_of_every_row_is_valid(start):
     holders = [(slot, path) for slot, path in slots() if slot.fields and path[:2] not in OF_DEFAULTS]
-    for row in list(trade_word_rows())[start::6]:
+    for row in list(synonym_rows())[start::6]:
         cases = []
         for slot, path in (holder for holder in holders if holder[0].kind in row.kinds):
             entries = (Entry(slot, row.words[0], value, "redis") for value in values_for(row))
@@ -185,7 +185,7 @@ def mappings():
 
 def test_each_line_in_a_note_of_the_table_is_valid_in_a_manifest_with_named_zones():
     paths = list(mappings())
-    for line in {line for row in trade_word_rows() for line in lines_of(row.note)}:
+    for line in {line for row in synonym_rows() for line in lines_of(row.note)}:
         key = line.partition(":")[0]
         places = [path for path in paths if key in MANIFEST.below(path).fields] or [("networks",)]
         assert any(is_valid_at(path, line) for path in places), line
@@ -209,7 +209,7 @@ def test_each_line_in_a_list_of_fields_is_valid_there():
 )
 def test_advice_for_another_element_is_valid_there(typed_on, meant_for):
     holder = MANIFEST.below(ELEMENTS[typed_on])
-    rows = [row for row in trade_word_rows() if meant_for in row.kinds]
+    rows = [row for row in synonym_rows() if meant_for in row.kinds]
     words = {*MANIFEST.below(ELEMENTS[meant_for]).fields, *(row.words[0] for row in rows), "deduplication_window"}
     lines = set()
     for word in words - holder.fields.keys():
@@ -225,7 +225,7 @@ def test_advice_for_another_element_is_valid_there(typed_on, meant_for):
 def words_in_wrong_places():
     """Yield each mapping of `ZONED` with each field and each word of the trade that it does not have."""
     fields = {key for slot, _ in slots() for key in slot.fields}
-    words = sorted(fields | {word for row in trade_word_rows() for word in row.words})
+    words = sorted(fields | {word for row in synonym_rows() for word in row.words})
     for path in mappings():
         own_fields = MANIFEST.below(path).fields
         yield path, [word for word in words if word not in own_fields]
@@ -264,7 +264,7 @@ def test_a_word_that_leads_to_another_element_or_to_a_second_target_is_refused(k
 
 
 def test_a_row_that_fix_writes_adds_a_unit_only_to_some_numbers():
-    adding_a_unit = [row for row in trade_word_rows() if re.fullmatch(r"\$(?!not)[A-Za-z/%]+", row.value)]
+    adding_a_unit = [row for row in synonym_rows() if re.fullmatch(r"\$(?!not)[A-Za-z/%]+", row.value)]
     assert adding_a_unit
     assert [row.words for row in adding_a_unit if row.is_certain and row.when is None] == []
 

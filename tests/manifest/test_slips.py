@@ -4,7 +4,7 @@ import pytest
 
 from archlint.design.requirements import requirements_of
 from archlint.manifest.loading import load
-from archlint.manifest.text.slips import without_comma
+from archlint.manifest.text.typos import without_comma
 
 HEAD = "archlint: 1\nsystem: {name: shop}\n"
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.values import Unknown
-from archlint.manifest.routes import format_route
+from archlint.manifest.field_paths import format_route
 from archlint.system.elements import Element
 
 

@@ -72,14 +72,14 @@ def _is_own_limit(component: Component, key: str) -> bool:
 
 def _field_named(component: Component, key: str, value: str) -> str | None:
     """Return the field of the component's section that has the name of the key, or that other tools call so."""
-    from archlint.knowledge.trade_words import trade_words
+    from archlint.knowledge.synonyms import synonyms
 
     if key.isidentifier() and key.islower() and not key.startswith("_") and hasattr(component.spec, key):
         return key
     kinds = {str(component.path[-2]), "component"}
     if isinstance(component, Datastore | Cache | Broker):
         kinds.add("store")
-    for row in trade_words().get(plain(key), ()):
+    for row in synonyms().get(plain(key), ()):
         fits = row.when is None or re.fullmatch(row.when, value)
         if fits and row.route and not row.start and not kinds.isdisjoint(row.kinds):
             return ".".join(row.route)

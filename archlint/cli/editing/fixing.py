@@ -12,7 +12,7 @@ from archlint.cli.editing.pasted_answers import describe_recording
 from archlint.cli.output import refuse_read_only, to_files, to_stderr, to_stdout
 from archlint.editing.fixes import fixed
 from archlint.editing.pasting import record_answers, with_answers, without_printed_comments
-from archlint.editing.typos import count_fixable_errors
+from archlint.editing.typo_fixes import count_fixable_errors
 from archlint.engine import exit_codes
 from archlint.engine.findings.results import Report
 from archlint.engine.gate.suppression.spent_ignores import without_spent_ignores

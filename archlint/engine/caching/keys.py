@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.request import Request
+from archlint.files.disk_cache import digest
 from archlint.files.keys import program_key
-from archlint.files.store import digest
 from archlint.files.tree import DISK
 
 if TYPE_CHECKING:

@@ -29,7 +29,7 @@ from archlint.analysis.availability.downtime import Budget, Failure
 from archlint.analysis.formulas.closures.bits import chosen
 from archlint.analysis.formulas.graph import Graph, cyclic_components, strongly_connected_components
 from archlint.engine.caching.outlines import ALL_SYSTEMS, CREDENTIALS, SYSTEM, WHOLE_SYSTEM, Link, Outline
-from archlint.files.store import digest
+from archlint.files.disk_cache import digest
 from archlint.records import dataclass
 
 FileSet = int

@@ -17,7 +17,7 @@ from archlint.engine.findings.between_systems import accounts_of, declared_regio
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.reporting.redaction import may_quote_credentials
 from archlint.engine.running.plain_calls import is_plain_call
-from archlint.files.store import digest
+from archlint.files.disk_cache import digest
 from archlint.manifest.loading import Loaded, load_document
 from archlint.records import dataclass
 from archlint.system.elements import (

@@ -28,11 +28,11 @@ from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.engine.suppression.admission import Admits, Standing
 from archlint.engine.system_checks import all_checks
 from archlint.engine.texts import load_sources
+from archlint.files.import_cache import Memory
 from archlint.files.inventory import Contents
 from archlint.files.keys import exclusion_key
 from archlint.files.live_manifests import is_live
 from archlint.files.log import debug
-from archlint.files.memory import Memory
 from archlint.files.reads import Read, Recording
 from archlint.manifest.loading import load
 from archlint.manifest.text.credentials import without_credentials

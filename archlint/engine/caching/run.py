@@ -18,8 +18,8 @@ from archlint.engine.linting import answer_trials, check_linked, check_sources, 
 from archlint.engine.questions.ranking import Questions
 from archlint.engine.texts import read_document
 from archlint.engine.trials import link_files
+from archlint.files.disk_cache import Store, digest, open_store
 from archlint.files.log import debug
-from archlint.files.store import Store, digest, open_store
 from archlint.manifest.loading import Loaded, load_document
 from archlint.records import replace
 

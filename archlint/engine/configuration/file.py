@@ -155,7 +155,7 @@ def _syntax_error(name: str, text: str, message: str, is_quoted: bool) -> UsageE
 
 def _build_error(name: str, text: str, placed_messages: Iterable[tuple[Place, str]]) -> UsageError:
     """Return a UsageError with the messages, each with its place and an excerpt of `text`."""
-    from archlint.manifest.text.slips import invisible_near
+    from archlint.manifest.text.typos import invisible_near
 
     messages: list[str] = []
     lines: list[str] = []

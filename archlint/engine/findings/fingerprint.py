@@ -6,7 +6,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Mapping
 
-from archlint.manifest.routes import RouteError, parse_route
+from archlint.manifest.field_paths import FieldPathError, parse_route
 from archlint.system.build import COMPONENT_SECTIONS
 
 try:  # as `random` does: `hashlib` loads OpenSSL for one small digest
@@ -59,7 +59,7 @@ def route_steps(route: str) -> Route:
     """Split a route into its names, without indexes. The section of a component becomes COMPONENT."""
     try:
         first, *rest = (f"{part.name or ''}{f'#{part.twin}' * (part.twin > 1)}" for part in parse_route(route))
-    except (RouteError, ValueError):
+    except (FieldPathError, ValueError):
         return (route,)
     return (COMPONENT if first in COMPONENT_SECTIONS else first, *rest)
 

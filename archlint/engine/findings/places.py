@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.engine.findings.results import RelatedPlace
 from archlint.manifest.defaults import default_path
-from archlint.manifest.routes import RouteError, format_route, parse_route, resolve
+from archlint.manifest.field_paths import FieldPathError, format_route, parse_route, resolve
 from archlint.manifest.text.problems import Place
 from archlint.manifest.text.tree import value_at
 from archlint.records import dataclass
@@ -67,7 +67,7 @@ def concrete_path(element: Element, field: str) -> Path:
     element_data = value_at(element.system.document.data, element.path)
     try:
         return (*element.path, *resolve(parse_route(field), element_data, absent=True))
-    except RouteError:  # an item that defaults or an assumption gave: its list is the place
+    except FieldPathError:  # an item that defaults or an assumption gave: its list is the place
         return (*element.path, field.partition("[")[0])
 
 

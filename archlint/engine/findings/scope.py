@@ -8,7 +8,7 @@ from itertools import groupby
 from operator import attrgetter
 
 from archlint.engine.findings.sites import Site
-from archlint.manifest.routes import format_route
+from archlint.manifest.field_paths import format_route
 from archlint.plugin import Element, System
 from archlint.records import dataclass, field
 

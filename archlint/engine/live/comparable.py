@@ -11,7 +11,7 @@ from archlint.engine.request import Request
 from archlint.files.boundary import root_of
 from archlint.files.discovery import STANDARD_INPUT
 from archlint.files.errors import UsageError
-from archlint.files.memory import Memory
+from archlint.files.import_cache import Memory
 from archlint.files.paths import relative_path
 from archlint.files.revision import Revision
 from archlint.files.tree import Tree

@@ -23,8 +23,8 @@ from archlint.importers.importing import importer_of
 from archlint.importers.reading.excerpts import excerpt_of, key_path, literal_at
 from archlint.importers.reading.expanded import DIALECT
 from archlint.manifest.fast_path.compiled import MODELS
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.layers import Deployment
-from archlint.manifest.routes import format_route
 from archlint.manifest.text.problems import Path
 from archlint.plugin import Trait
 from archlint.production.inputs import Inputs

@@ -21,7 +21,7 @@ from archlint.engine.system_checks import SystemChecker, all_checks, empty_syste
 from archlint.importers.expanders.hcl import comments as of_hcl
 from archlint.importers.reading.comments import comments_of
 from archlint.knowledge.catalogue import Catalogue
-from archlint.manifest.routes import RouteError, parse_route, resolve
+from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.manifest.text.comments import Comment
 from archlint.manifest.text.problems import Path
 from archlint.production.identity import NOWHERE
@@ -106,7 +106,7 @@ def _component_line(file: SourceFile, draft: Joined, finding: ReportedFinding) -
         return None
     try:
         path = resolve(parse_route(finding.path)[:2], draft.finished.data, absent=True)
-    except RouteError:
+    except FieldPathError:
         return None
     origin = draft.finished.origins.get(path) if len(path) > 1 else None
     return origin.place.line if origin is not None and origin.file.name == file.name else None

@@ -31,8 +31,8 @@ from archlint.engine.reporting.alternatives import has_built_in_fixes
 from archlint.engine.reporting.causes import recount_findings, source_line_cause
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.importers.reading.excerpts import excerpt_of, excerpt_with_value
+from archlint.manifest.field_paths import FieldPathError, format_route, parse_route, resolve
 from archlint.manifest.layers import Deployment
-from archlint.manifest.routes import RouteError, format_route, parse_route, resolve
 from archlint.manifest.text.problems import Path, Place
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.plugin import Trait
@@ -377,11 +377,11 @@ class Relocation:
         """Return the path in the joined document for as much of the route as can be resolved."""
         try:
             parts = parse_route(route)
-        except RouteError:  # its credentials are hidden
+        except FieldPathError:  # its credentials are hidden
             return ()
         # The route may be longer than the document, because `--set` may have added an item.
         for length in range(len(parts), 0, -1):
-            with suppress(RouteError):
+            with suppress(FieldPathError):
                 return resolve(parts[:length], self._data, absent=True)
         return ()
 

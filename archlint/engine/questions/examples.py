@@ -6,7 +6,7 @@ from archlint.analysis.formulas.thresholds import round_down, round_up
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.questions.example_values import example_at, unit_of
 from archlint.knowledge.questions import EXAMPLE, FieldQuestion
-from archlint.manifest.routes import format_route
+from archlint.manifest.field_paths import format_route
 from archlint.plugin import quantity, show
 from archlint.records import dataclass, replace
 from archlint.system.elements import Path, System

@@ -28,8 +28,8 @@ from archlint.engine.questions.wording import question_at, route_pattern, stated
 from archlint.engine.running.subjects import subjects_of
 from archlint.knowledge.questions import FieldQuestion, OrdinaryAnswer, field_questions, ordinary_answers
 from archlint.manifest.absent import present
+from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.manifest.models import SECTIONS
-from archlint.manifest.routes import RouteError, parse_route, resolve
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.plugin import Check, Trait
 from archlint.records import dataclass, field, replace
@@ -551,5 +551,5 @@ def _path_of_field(element: Element, name: str) -> Path:
         return concrete_path(element, name)
     try:
         return resolve(parse_route(name), element.system.document.data, absent=True)
-    except RouteError:
+    except FieldPathError:
         return tuple(name.split("."))

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.questions.wording import question_at, route_pattern, target_at
 from archlint.knowledge.questions import FieldQuestion, field_questions
-from archlint.manifest.routes import format_route
+from archlint.manifest.field_paths import format_route
 from archlint.plugin import Finding, given
 from archlint.records import replace
 from archlint.system.elements import Path, System

@@ -25,7 +25,7 @@ from archlint.engine.reporting.building import code_system_and_route
 from archlint.engine.running.worse import Size, is_worse
 from archlint.engine.trials import Linked, run_named_checks
 from archlint.knowledge.questions import RISKS, OrdinaryAnswer, field_questions, ordinary_answers
-from archlint.manifest.routes import format_route
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import TreeCopy
 from archlint.plugin import INFO, WARNING, Check, Severity

@@ -12,8 +12,8 @@ from archlint.engine.findings.results import Question
 from archlint.engine.questions.example_values import example_at
 from archlint.engine.questions.examples import answer_line
 from archlint.knowledge.questions import DEFAULT_WORK, FieldQuestion
+from archlint.manifest.field_paths import format_route, item_name
 from archlint.manifest.models import SECTIONS
-from archlint.manifest.routes import format_route, item_name
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import ABSENT, value_at

@@ -10,7 +10,7 @@ from archlint.engine.findings.results import AdvisedValue, ReportedAlternative
 from archlint.engine.reporting.precautions import precautions_of
 from archlint.fix import FieldEdit, as_fix
 from archlint.manifest.defaults import supplied_by
-from archlint.manifest.routes import format_route, parse_route, resolve
+from archlint.manifest.field_paths import format_route, parse_route, resolve
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, leaves, value_at
 from archlint.plugin import NONE, Check, Element, Finding

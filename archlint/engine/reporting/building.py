@@ -39,8 +39,8 @@ from archlint.engine.reporting.redaction import (
 from archlint.engine.running.missing_fields import missing_fields, missing_fields_of
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.fix import as_fix
+from archlint.manifest.field_paths import Ordinals, format_route
 from archlint.manifest.loading import Loaded
-from archlint.manifest.routes import Ordinals, format_route
 from archlint.manifest.text.problems import Place, Problem
 from archlint.plugin import Call, Check, Component, Consume, Element, Finding, Publish, Related, System
 from archlint.records import dataclass, replace

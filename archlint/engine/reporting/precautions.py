@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from archlint.analysis.precautions.table import UNSET, find_precaution, may_have_row, rows_by_field
 from archlint.engine.findings.places import concrete_path
 from archlint.fix import UNSPECIFIED, Alternative, FieldEdit, Precaution, distinct_precautions
-from archlint.manifest.routes import format_route
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import leaves
 from archlint.records import NamedTuple

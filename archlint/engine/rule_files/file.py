@@ -18,7 +18,7 @@ from archlint.files.discovery import READ_AT_MOST, shown_path
 from archlint.files.errors import UsageError
 from archlint.files.files import Files
 from archlint.files.tree import DISK
-from archlint.manifest.routes import RouteError, parse_route
+from archlint.manifest.field_paths import FieldPathError, parse_route
 from archlint.manifest.text.problems import Place, Problem
 from archlint.manifest.text.reader import Document, read
 from archlint.phrases import did_you_mean
@@ -167,7 +167,7 @@ class _RuleReader:
         plans = variable_types[rule["select"].lower()]
         try:
             parts = parse_route(rule["field"])
-        except RouteError as error:
+        except FieldPathError as error:
             self._note((*path, "field"), f"invalid field path `{rule['field']}`: {error}")
             return
         for index, part in enumerate(parts):

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from archlint.engine.findings.results import AdvisedValue
+from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.manifest.overrides import REMOVE, OverrideError, parse_value
-from archlint.manifest.routes import RouteError, parse_route, resolve
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.short_forms import long_form_at
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
@@ -37,7 +37,7 @@ def _field_of(advised: AdvisedValue, data: object) -> tuple[Path, object]:
     try:
         path = _path_of(advised.path, data)
         return path, parse_value(path[-1], advised.value)
-    except (OverrideError, RouteError) as error:
+    except (OverrideError, FieldPathError) as error:
         raise UnfitValueError(f"{advised.path}: {error.message}") from None
 
 
@@ -48,7 +48,7 @@ def _path_of(route: str, data: object) -> Path:
         holder = value_at(data, path)
         is_item = part.bracketed and not part.quoted
         if is_item and not isinstance(holder, list):  # as a call that only the deployment files have
-            raise RouteError(f"there is no item `{part}`")
+            raise FieldPathError(f"there is no item `{part}`")
         path += resolve((part,), holder if isinstance(holder, dict | list) else None, absent=True)
     return path
 

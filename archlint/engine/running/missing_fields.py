@@ -16,8 +16,8 @@ from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import MissingFields
 from archlint.engine.findings.scope import Unevaluated
 from archlint.engine.running.subjects import IN_FILES
+from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.manifest.models import SECTIONS
-from archlint.manifest.routes import RouteError, parse_route, resolve
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.records import dataclass
 from archlint.system.elements import (
@@ -120,7 +120,7 @@ def _locate_absolute_route(system: System, route: str) -> list[Field]:
     """
     try:
         path = resolve(parse_route(route), system.document.data, absent=True)
-    except RouteError:
+    except FieldPathError:
         return [(system, route)]
     if value_at(system.document.data, path) is not ABSENT:
         return []

@@ -17,8 +17,8 @@ from archlint.engine.findings.places import concrete_path, route_of
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import lowered_for_guess
 from archlint.engine.running.visiting import is_built_in
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.origins import FigureOrigin, imported_origin, origins_of
-from archlint.manifest.routes import format_route
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import value_at
 from archlint.phrases import listed

@@ -27,7 +27,7 @@ from archlint.engine.suppression.ignore_syntax import parse_ignore
 from archlint.engine.suppression.marking import deciding_suppression
 from archlint.engine.suppression.reach import is_shared
 from archlint.engine.suppression.targets import Target, Targets
-from archlint.manifest.routes import RouteError, parse_route, resolve
+from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.manifest.text.comments import Comment, directives
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import Document
@@ -89,7 +89,7 @@ def manifest_line(document: Document, depth: int | None, finding: ReportedFindin
     """
     try:
         path = resolve(parse_route(finding.path), document.data, absent=True)
-    except RouteError:
+    except FieldPathError:
         return None
     stated_path, place = document.spans.nearest(path[:depth])
     return place.line if finding.system == system_name_in(document.data) and len(stated_path) > 1 else None

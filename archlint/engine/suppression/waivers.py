@@ -20,7 +20,7 @@ from archlint.engine.suppression.reach import Reach, is_unknown_production
 from archlint.engine.suppression.targets import Target, Targets
 from archlint.engine.suppression.worsened_findings import exposure_text
 from archlint.files.paths import with_slashes
-from archlint.manifest.routes import RouteError, RouteStep, parse_route, route_text
+from archlint.manifest.field_paths import FieldPathError, FieldPathStep, parse_route, route_text
 from archlint.records import dataclass
 from archlint.system.elements import System
 from archlint.system.suppressions import Mistake, Waiver
@@ -35,7 +35,7 @@ class _WaiverScope:
     standing: Standing
     site: Site
     reach: Reach
-    route: tuple[RouteStep, ...]
+    route: tuple[FieldPathStep, ...]
 
     @property
     def is_shared(self) -> bool:
@@ -139,31 +139,31 @@ def waiver_as_suppression(waiver: Waiver, *, is_new: bool = False, shared_in: st
     return Suppressed("waiver", spec.reason, str(spec.until), is_new, spec.at, shared_in, spec.owner or "")
 
 
-def _parse_waiver_route(waiver: Waiver) -> tuple[RouteStep, ...] | Mistake:
+def _parse_waiver_route(waiver: Waiver) -> tuple[FieldPathStep, ...] | Mistake:
     """Return the parts of the waiver's `path`, () if it has none, or the mistake if the route is invalid."""
     text = waiver.spec.path
     if text is None:
         return ()
     try:
         return parse_route(text)
-    except RouteError as error:
+    except FieldPathError as error:
         return Mistake(
             f"`{text}` is not a valid path ({error.message})", "Copy the path from the finding.", text, "path"
         )
 
 
-def _is_prefix_of(route: Sequence[RouteStep], path: Sequence[RouteStep]) -> bool:
+def _is_prefix_of(route: Sequence[FieldPathStep], path: Sequence[FieldPathStep]) -> bool:
     """Return whether `path` is at or below the waiver's `route`."""
     return len(route) <= len(path) and all(map(_part_matches, route, path))
 
 
-def _part_matches(part: RouteStep, step: RouteStep) -> bool:
+def _part_matches(part: FieldPathStep, step: FieldPathStep) -> bool:
     """Return whether a part of a waiver's route matches a step. `*` matches all; `a[b]` and `a.b` are the same."""
     if part.any:
         return True
     return (part.name, part.index, part.twin) == (step.name, step.index, step.twin)
 
 
-def _prefix_before_wildcard(route: Sequence[RouteStep]) -> str:
+def _prefix_before_wildcard(route: Sequence[FieldPathStep]) -> str:
     """Return the route as text, up to its first `*`."""
     return route_text(list(takewhile(lambda part: not part.any, route)))

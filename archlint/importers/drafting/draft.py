@@ -11,7 +11,7 @@ from enum import IntEnum
 from itertools import chain
 from typing import TYPE_CHECKING, Any, Literal
 
-from archlint.importers.drafting.copying import may_be_copied
+from archlint.importers.drafting.safe_text import may_be_copied
 from archlint.importers.selection.record import StatedCall
 from archlint.manifest.origins import ESTIMATED
 from archlint.manifest.text.credentials import names_a_secret, without_credentials

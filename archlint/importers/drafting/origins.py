@@ -9,8 +9,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from archlint.importers.drafting.data import Finished, fields_of
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.origins import ORIGINS, FigureOrigin
-from archlint.manifest.routes import format_route
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.production.parts import Origin

@@ -6,9 +6,9 @@ from archlint.importers.drafting.data import Finished
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.origins import origins_by_holder, with_origins
 from archlint.importers.drafting.writing import body
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.loading import Loaded, load
 from archlint.manifest.origins import ORIGINS
-from archlint.manifest.routes import format_route
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import value_at
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from archlint.importers.drafting.copying import may_be_copied
 from archlint.importers.drafting.draft import Component, Draft, Statement
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.resources import Resource, topic_name
+from archlint.importers.drafting.safe_text import may_be_copied
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.production.parts import Origin
 from archlint.production.verdicts import NoEffect

@@ -32,8 +32,8 @@ def read_yaml(file: SourceFile) -> tuple[Part, ...]:
     try:
         return tuple(_DeploymentTreeBuilder(file).documents())
     except yaml.YAMLError as error:
-        from archlint.manifest.text.slips import invisible_near
         from archlint.manifest.text.syntax import syntax_problem
+        from archlint.manifest.text.typos import invisible_near
 
         problem = syntax_problem(error, file.text)
         problem = invisible_near(problem, file.text)

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from archlint.files.activity import Activity
 from archlint.files.discovery import STANDARD_INPUT, display_name
-from archlint.files.memory import Memory
+from archlint.files.import_cache import Memory
 from archlint.files.reads import Recording
 from archlint.files.tree import DISK
 from archlint.importers.reading.files import MAX_BYTES, ParsedFile, decode

@@ -10,10 +10,10 @@ from functools import cached_property
 from typing import Any, TypeVar
 
 from archlint.files.discovery import Source, is_discovered
+from archlint.files.disk_cache import digest
 from archlint.files.gitignore import Rules
 from archlint.files.keys import exclusion_key
 from archlint.files.live_manifests import is_live
-from archlint.files.store import digest
 from archlint.importers.selection.alternatives import not_chosen
 from archlint.importers.selection.candidates import NO_EVIDENCE, C, Candidates, Evidence
 from archlint.importers.selection.environments import read_path

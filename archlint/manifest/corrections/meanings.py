@@ -9,7 +9,7 @@ from itertools import chain
 
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.plans import Plans
-from archlint.knowledge.trade_words import TradeWord, trade_words
+from archlint.knowledge.synonyms import Synonym, synonyms
 from archlint.manifest.corrections.examples import needed_keys, parse_value
 from archlint.manifest.corrections.slots import MANIFEST, Slot
 from archlint.manifest.corrections.values import guess
@@ -207,7 +207,7 @@ def similar_fields(holder: Slot, key: str) -> list[str]:
 
 def meaning_of_value(entry: Entry) -> Meaning | None:
     """Return what the table of trade words says a refused value means, as for `failover: automatic`."""
-    meaning = next((meaning for meaning in _trade_word_meanings(entry) if meaning.fits), None)
+    meaning = next((meaning for meaning in _synonym_meanings(entry) if meaning.fits), None)
     is_unchanged = meaning is not None and meaning.route == (entry.key,) and meaning.value is entry.value
     return None if is_unchanged else meaning
 
@@ -265,7 +265,7 @@ def _local_meanings(entry: Entry) -> Iterator[Meaning]:
 
 def _named_fields(entry: Entry) -> Iterator[Meaning]:
     """Yield the fields that the key names as a trade word, or with the same letters."""
-    yield from _trade_word_meanings(entry)
+    yield from _synonym_meanings(entry)
     for field in entry.holder.fields:
         if letters(field) == letters(entry.key):
             yield Meaning(entry.holder, (field,), entry.value, is_certain=True, is_slip=True)
@@ -275,7 +275,7 @@ def _misspelt_field(entry: Entry) -> str | None:
     """Return the field of the same mapping that the key misspells, or None."""
     field = only_spelling(entry.key, entry.holder.fields)
     # A field of something else stands in the wrong place, and is not misspelt: `rpo` is no `rto`.
-    is_other_word = entry.key in _all_keys() or letters(entry.key) in trade_words()
+    is_other_word = entry.key in _all_keys() or letters(entry.key) in synonyms()
     return field if field and (not is_other_word or is_plural_pair(entry.key, field)) else None
 
 
@@ -313,7 +313,7 @@ def _meanings_elsewhere(entry: Entry) -> Iterator[Meaning]:
         if holder.holder and holder.holder is not MANIFEST and not holder.is_item:
             yield from _guesses_at(holder.holder, entry)
     # A word that the table has for this kind of element is about the element itself, whatever its value.
-    is_own_word = any(holder.kind in row.kinds for row in trade_words().get(letters(entry.key), ()))
+    is_own_word = any(holder.kind in row.kinds for row in synonyms().get(letters(entry.key), ()))
     is_section = entry.key in MANIFEST.fields and isinstance(entry.value, dict) and not is_own_word
     if is_section and holder.is_item and len(holder.route) == 2:
         yield Meaning(MANIFEST, (entry.key,), entry.value)
@@ -376,11 +376,11 @@ def _is_setting(entry: Entry) -> bool:
     return technology is not None and technology.key_named(entry.key) is not None
 
 
-def _trade_word_meanings(entry: Entry) -> Iterator[Meaning]:
+def _synonym_meanings(entry: Entry) -> Iterator[Meaning]:
     """Yield the meanings that the table of trade words gives for the entry's key."""
     if _names_a_plan(entry):
         yield _as_plan(entry)
-    for row in trade_words().get(letters(entry.key), ()):
+    for row in synonyms().get(letters(entry.key), ()):
         if entry.holder.kind in row.kinds and _row_applies(row, entry):
             is_plan = row.route == _ANY_PLAN and _plans_of(entry).names
             yield from [_as_plan(entry)] if is_plan else meanings_of_row(row, entry)
@@ -413,7 +413,7 @@ def _as_plan(entry: Entry) -> Meaning:
     return Meaning(entry.holder, ("settings", plans.key), entry.value, " ".join(notes))
 
 
-def _row_applies(row: TradeWord, entry: Entry) -> bool:
+def _row_applies(row: Synonym, entry: Entry) -> bool:
     """Return whether the entry meets the condition of a row of the trade words."""
     if "$technology" in row.value and entry.technology is None:
         return False
@@ -433,7 +433,7 @@ def _row_applies(row: TradeWord, entry: Entry) -> bool:
     return is_plain and bool(re.fullmatch(row.when, " ".join(map(str, words))[:_LONGEST_KEY], re.IGNORECASE))
 
 
-def meanings_of_row(row: TradeWord, entry: Entry) -> Iterator[Meaning]:
+def meanings_of_row(row: Synonym, entry: Entry) -> Iterator[Meaning]:
     """Yield the meaning that a row of the trade words gives the entry, if the mapping has the row's field."""
     if not row.route:
         yield Meaning(entry.holder, (), entry.value, row.note, note_has_replacement=row.note_has_replacement)

@@ -11,10 +11,10 @@ from archlint.manifest.corrections.meanings import Entry, Meaning, meaning_of_ke
 from archlint.manifest.corrections.slots import ANY_NAME, MANIFEST, Slot
 from archlint.manifest.corrections.values import guess
 from archlint.manifest.fast_path.specs import Deviation, reader
+from archlint.manifest.field_paths import ELEMENT_NAME
 from archlint.manifest.fields import Text
 from archlint.manifest.models.base import Control
 from archlint.manifest.readings import WrongFormError
-from archlint.manifest.routes import ELEMENT_NAME
 from archlint.manifest.shapes import is_item
 from archlint.manifest.text.credentials import holds_credentials
 from archlint.manifest.text.problems import Path, Problem, UnitAdvice

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from archlint.manifest.grammar import ALIASES, DURATIONS, GRAMMARS, PERIODS, Dimension, decimal
-from archlint.manifest.text.slips import without_comma
+from archlint.manifest.text.typos import without_comma
 from archlint.manifest.units import meant_unit
 from archlint.time_units import DAY
 

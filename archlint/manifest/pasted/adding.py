@@ -6,9 +6,9 @@ from typing import Any
 
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest import shapes
+from archlint.manifest.field_paths import item_name
 from archlint.manifest.layering import index_of_item, naming_field
 from archlint.manifest.models import EDGE_KEYS
-from archlint.manifest.routes import item_name
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.short_forms import extendable
 from archlint.manifest.text.tree import ABSENT, value_at

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
+from archlint.manifest.field_paths import FieldPathError, format_route, parse_route
 from archlint.manifest.overrides import REMOVE, OverrideError, parse_value, path_to_set
 from archlint.manifest.pasted.adding import ConflictError, with_answer
 from archlint.manifest.pasted.scanning import Pasted
-from archlint.manifest.routes import RouteError, format_route, parse_route
 from archlint.manifest.text.problems import Path, Problem
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.short_forms import COMPONENTS, long_form_at
@@ -129,7 +129,7 @@ def _path_and_value(line: Pasted, data: dict[str, Any]) -> tuple[Path, Any]:
             raise RejectionError("`from` decides which files are read", "Edit `from` by hand, and remove this line.")
         _reject_placeholders([step.name for step in steps[:2]], data)
         path = path_to_set(steps, data)
-    except RouteError as error:
+    except FieldPathError as error:
         raise RejectionError(error.message) from None
     try:
         value = parse_value(path[-1], line.value.lstrip(" \t\xa0").rstrip())

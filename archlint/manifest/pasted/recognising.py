@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterator
 from itertools import dropwhile
 
+from archlint.manifest.field_paths import FieldPathError, parse_route
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.pasted.scanning import Pasted, blanked, scan
-from archlint.manifest.routes import RouteError, parse_route
 from archlint.manifest.text.expansion import is_extension
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document, read
@@ -90,7 +90,7 @@ def _leads_to_field(part: Pasted, document: Document) -> bool:
     """Return whether the route leads into a declared component, or to a field that the language has."""
     try:
         names = tuple(step.name or "" for step in parse_route(part.route))
-    except RouteError:
+    except FieldPathError:
         return False
     if len(names) < 2 or names[0] not in SECTIONS:
         return False

@@ -13,7 +13,7 @@ from archlint.analysis.limits.forecasts import Forecast
 from archlint.analysis.limits.growth import Growth, figures_date
 from archlint.engine.findings.places import route_of
 from archlint.engine.running.subsumption import Place
-from archlint.manifest.routes import parse_route
+from archlint.manifest.field_paths import parse_route
 from archlint.queries.bottlenecks.probes import Multiple
 from archlint.records import dataclass
 from archlint.system.elements import Call, Element

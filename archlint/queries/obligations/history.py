@@ -11,8 +11,8 @@ from typing import Any
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.files.errors import UsageError
 from archlint.files.git import repository_around
+from archlint.manifest.field_paths import FieldPathError, format_route, parse_route, resolve
 from archlint.manifest.loading import load
-from archlint.manifest.routes import RouteError, format_route, parse_route, resolve
 from archlint.manifest.text.tree import value_at
 from archlint.queries.obligations.model import Obligation
 from archlint.records import replace
@@ -83,7 +83,7 @@ def _changes(claim: Obligation, before: Any) -> Iterator[str]:
     for part in parts:
         try:
             path = resolve(parse_route(format_route(part.path, now)), before)
-        except RouteError:
+        except FieldPathError:
             path = None
         old, new = value_at(before, path) if path else None, value_at(now, part.path)
         if isinstance(old, dict) and isinstance(new, dict):

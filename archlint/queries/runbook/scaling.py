@@ -10,7 +10,7 @@ from archlint.analysis.values import Known
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.request import Request
 from archlint.engine.trials import Trials
-from archlint.manifest.routes import format_route
+from archlint.manifest.field_paths import format_route
 from archlint.queries.runbook.advice import most_instances
 from archlint.queries.trials import advice_trials, outage_findings
 from archlint.records import dataclass, replace

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
-from archlint.knowledge.trade_words import TradeWord, trade_words
+from archlint.knowledge.synonyms import Synonym, synonyms
 from archlint.manifest.spelling import letters
 from archlint.records import replace
 from archlint.report.pages.explanation import Explanation
@@ -17,12 +17,12 @@ if TYPE_CHECKING:
     from archlint.plugin import Check
 
 
-def explanation_of_trade_word(word: str, checks: Iterable[Check]) -> Explanation | None:
+def explanation_of_synonym(word: str, checks: Iterable[Check]) -> Explanation | None:
     """Return the page for a word of other tools, such as `dlq`, or None if the word is not known."""
-    rows = trade_words().get(letters(word))
+    rows = synonyms().get(letters(word))
     if rows is None:
         return None
-    field = field_of_trade_word(word)
+    field = field_of_synonym(word)
     for_any_value = {row.route for row in rows if row.when is None}
     general = [row for row in rows if row.when is None or row.route not in for_any_value]
     meanings = "\n".join(dict.fromkeys(_advice_bullet(row) for row in general))
@@ -34,13 +34,13 @@ def explanation_of_trade_word(word: str, checks: Iterable[Check]) -> Explanation
     return replace(page, sections=section | page.sections)
 
 
-def field_of_trade_word(word: str) -> Field | None:
+def field_of_synonym(word: str) -> Field | None:
     """Return the manifest field for a word of other tools, or None."""
-    rows = trade_words().get(letters(word), ())
+    rows = synonyms().get(letters(word), ())
     return next((field for row in rows for field in _fields_of(row)), None)
 
 
-def _fields_of(row: TradeWord) -> Iterator[Field]:
+def _fields_of(row: Synonym) -> Iterator[Field]:
     """Yield the field of the row for each kind that has it; for a free key, the mapping that holds it."""
     route = row.route[:1] if row.route[:1] in (("settings",), ("domains",)) else row.route
     for kind in row.kinds if route else ():
@@ -60,7 +60,7 @@ def _parent_routes(kind: str, start: str) -> list[str]:
     return [route.rpartition(".")[0] if start else route for route in routes]
 
 
-def _advice_bullet(row: TradeWord) -> str:
+def _advice_bullet(row: Synonym) -> str:
     """Return a bullet that says what to write in a manifest for the word, and where."""
     field = next(_fields_of(row), None)
     kinds = "at the top level" if row.kinds == ("manifest",) else f"in {', '.join(row.kinds)}"

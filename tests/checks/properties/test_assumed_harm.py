@@ -12,7 +12,7 @@ from operator import getitem
 
 import pytest
 
-from archlint.manifest.routes import parse_route, resolve
+from archlint.manifest.field_paths import parse_route, resolve
 from archlint.manifest.text.reader import read
 from archlint.plugin import WARNING
 from archlint.testing import lint

@@ -20,7 +20,7 @@ from typing import NamedTuple
 import pytest
 
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding
-from archlint.manifest.routes import RouteError, parse_route, resolve
+from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.plugin import INFO
 from archlint.records import replace
 from tests.support.checks.fix_trials import (
@@ -108,7 +108,7 @@ def failed_trials(fixture: Fixture) -> Iterator[tuple[FailedTrial, str]]:
 def is_stated(fixture: Fixture, path: str) -> bool:
     try:
         resolve(parse_route(path), fixture.linked.files[0].document.data)
-    except RouteError:
+    except FieldPathError:
         return False
     return True
 

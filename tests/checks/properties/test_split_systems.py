@@ -16,9 +16,9 @@ from archlint.files.discovery import Source
 from archlint.importers.drafting.data import Finished
 from archlint.importers.importing import Asked, import_sources
 from archlint.importers.reading.files import ParsedFile
+from archlint.manifest.field_paths import item_name
 from archlint.manifest.loading import load
 from archlint.manifest.matching import Node, components_of
-from archlint.manifest.routes import item_name
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.spans import NAMING
 from archlint.production.parts import Origin

@@ -14,7 +14,8 @@ from archlint.engine import session
 from archlint.engine.caching import run
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
-from archlint.files import keys, store
+from archlint.files import disk_cache as store
+from archlint.files import keys
 from archlint.files.discovery import Source
 from archlint.report import RenderOptions, render
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.manifest.routes import format_route
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import TreeCopy
 from archlint.manifest.text.writing import flow

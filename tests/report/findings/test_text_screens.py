@@ -15,7 +15,7 @@ from archlint.cli.main import main
 from archlint.cli.overwrite_guard.old_reports import is_report
 from archlint.engine.exit_codes import fails_run
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.manifest.routes import parse_route, resolve
+from archlint.manifest.field_paths import parse_route, resolve
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.report import TEXT_FORMATS, RenderOptions, render
 from archlint.testing import lint

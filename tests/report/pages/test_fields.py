@@ -10,12 +10,12 @@ from archlint.engine.registration import load_registry
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.questions import field_questions
-from archlint.knowledge.trade_words import trade_word_rows
+from archlint.knowledge.synonyms import synonym_rows
 from archlint.report.pages.field_order import USUAL, group_fields
 from archlint.report.pages.field_page import explanation_of_field
 from archlint.report.pages.field_search import field_at, fields_named, no_such_field
 from archlint.report.pages.fields import manifest_fields, parts_of
-from archlint.report.pages.synonym_page import explanation_of_trade_word, field_of_trade_word
+from archlint.report.pages.synonym_page import explanation_of_synonym, field_of_synonym
 from archlint.testing import lint, whole
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -164,8 +164,8 @@ def test_the_usual_fields_of_an_element_come_first_and_none_is_lost():
 
 
 def test_each_word_of_the_trade_has_a_page():
-    assert field_of_trade_word("dlq").key == "dead_letter"
-    assert field_of_trade_word("VisibilityTimeout").key == "lease"
-    for row in trade_word_rows():
-        page = explanation_of_trade_word(row.words[0], ())
+    assert field_of_synonym("dlq").key == "dead_letter"
+    assert field_of_synonym("VisibilityTimeout").key == "lease"
+    for row in synonym_rows():
+        page = explanation_of_synonym(row.words[0], ())
         assert not next(iter(page.sections.values())).endswith(": "), row

@@ -11,7 +11,7 @@ from archlint.engine.gate.edits.fields import SETTINGS, ChangedField, overlap
 from archlint.engine.gate.edits.owners import owner_of
 from archlint.engine.gate.loading.values import element_at
 from archlint.engine.gate.loading.versions import canonical_technology
-from archlint.manifest.routes import format_route
+from archlint.manifest.field_paths import format_route
 from archlint.records import NamedTuple
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from archlint.engine.findings.results import DatedWaiver, Report, ReportedFinding
 from archlint.engine.reporting.building import system_name_in
 from archlint.files.discovery import Source
-from archlint.manifest.routes import format_route
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.reader import Document, read

@@ -9,8 +9,8 @@ from archlint.engine.findings.fingerprint import Route
 from archlint.engine.gate.loading.rewriting import NEW_ITEM, Rewrite, Spot
 from archlint.engine.gate.loading.values import Field, as_text, element_at, field_at
 from archlint.engine.gate.matching.parts import NAMESPACES, TOPICS, Part
+from archlint.manifest.field_paths import item_name
 from archlint.manifest.models import EDGE_KEYS
-from archlint.manifest.routes import item_name
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.records import dataclass
 

@@ -18,10 +18,10 @@ from archlint.engine.gate.loading.rewriting import Spot
 from archlint.engine.gate.loading.values import Field, as_text, field_at
 from archlint.engine.gate.matching.parts import TOPICS, Part
 from archlint.files.discovery import repository_root
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.layers import FROM
 from archlint.manifest.manifest import is_detached, reads_files
 from archlint.manifest.models import EDGE_KEYS
-from archlint.manifest.routes import format_route
 from archlint.manifest.text.credentials import HIDDEN, names_a_secret, without_credentials
 from archlint.records import replace
 

@@ -14,9 +14,9 @@ from archlint.engine.linting import load_catalogue
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.texts import load_sources
 from archlint.engine.trials import Linked, link_files, with_edits
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.loading import Loaded, load_document
 from archlint.manifest.overrides import parse_overrides
-from archlint.manifest.routes import format_route
 from archlint.manifest.text.decoding import decode
 from archlint.plugin import show
 from archlint.records import dataclass, replace

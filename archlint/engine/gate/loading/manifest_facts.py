@@ -16,10 +16,10 @@ from archlint.engine.reporting.building import system_name_in
 from archlint.files.discovery import Source
 from archlint.files.live_manifests import is_live
 from archlint.files.paths import with_slashes
+from archlint.manifest.field_paths import item_name
 from archlint.manifest.layers import DEPLOYED, FROM, MISREAD
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.models import EDGE_KEYS
-from archlint.manifest.routes import item_name
 from archlint.system.build import COMPONENT_SECTIONS
 
 if TYPE_CHECKING:

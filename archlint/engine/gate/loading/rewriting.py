@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from archlint.engine.gate.loading.values import long_form
 from archlint.files.discovery import Source
-from archlint.manifest.routes import format_route
+from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.spans import NAMING
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at

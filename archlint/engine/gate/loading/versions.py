@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from archlint.analysis.technology import running
 from archlint.engine.reporting.building import system_name_in
 from archlint.manifest.defaults import merge_defaults, supplied_by
-from archlint.manifest.routes import item_name
+from archlint.manifest.field_paths import item_name
 from archlint.system.build import COMPONENT_SECTIONS
 
 if TYPE_CHECKING:

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.manifest.routes import item_name
+from archlint.manifest.field_paths import item_name
 from archlint.records import NamedTuple
 
 if TYPE_CHECKING:

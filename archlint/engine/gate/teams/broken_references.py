@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.engine.findings.results import THERE, Edit, ReportedAlternative, ReportedFinding
-from archlint.manifest.routes import RouteError, parse_route, resolve
+from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
 from archlint.manifest.text.tree import value_at
 from archlint.records import dataclass, replace
 
@@ -36,7 +36,7 @@ def reference_of(error: ReportedFinding, side: Side) -> Reference | None:
         return None
     try:
         value = value_at(version.data, resolve(parse_route(error.path), version.data, absent=True))
-    except RouteError:
+    except FieldPathError:
         return None
     system, _, target = value.partition("/") if isinstance(value, str) else ("", "", "")
     return Reference(system, target) if target and system != error.system and system in side.versions else None

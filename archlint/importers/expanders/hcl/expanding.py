@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
 
-from archlint.files.store import digest
+from archlint.files.disk_cache import digest
 from archlint.importers.expanders.hcl import MODULE_FILES, STACK_FILE, UNIT_FILES
 from archlint.importers.expanders.hcl.addresses import (
     address_of,

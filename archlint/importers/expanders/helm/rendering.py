@@ -15,9 +15,9 @@ from archlint.importers.expanders.helm.chart_marks import mark_rendered_workload
 from archlint.importers.expanders.helm.gotpl_library import Fault
 from archlint.importers.expanders.helm.includes import Includes
 from archlint.importers.expanders.helm.interpreter import Body, Interpreter, Template, Templates
-from archlint.importers.expanders.helm.kept import Outcome, cached_rendering
 from archlint.importers.expanders.helm.output import OLD_DEFINITION, Output
 from archlint.importers.expanders.helm.release import Release
+from archlint.importers.expanders.helm.render_cache import Outcome, cached_rendering
 from archlint.importers.expanders.helm.traced import is_undecided, traced
 from archlint.importers.expanders.helm.values import flag_of, layered
 from archlint.importers.reading.expanded import as_undecided, placed

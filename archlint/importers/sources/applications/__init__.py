@@ -57,8 +57,8 @@ from archlint.importers.sources.applications.code import Files
 from archlint.importers.sources.applications.folders import Folders
 from archlint.importers.sources.applications.jobs.drafting import Payments
 from archlint.importers.sources.applications.lifecycle import record_probe_of_image, state_lifecycle
+from archlint.importers.sources.applications.settings_to_fields import FieldWriter
 from archlint.importers.sources.applications.sidecars import state_scheduler_of_sidecar
-from archlint.importers.sources.applications.stating import Stating
 from archlint.importers.sources.applications.targets import Targets
 from archlint.importers.sources.applications.versions import state_runtime_of, state_version
 from archlint.production.parts import SourceFile
@@ -108,7 +108,7 @@ def state_applications(draft: Draft, repositories: Sequence[Repository]) -> None
                 _state_sidecars(component, program, folders, files)
             if component.section == "services" or application.starts_its_code:
                 _state_ineffective_settings(component, application)
-                Stating(application, component, draft, targets, payments).run()
+                FieldWriter(application, component, draft, targets, payments).run()
             if component.section == "services":
                 state_lifecycle(application, component)
                 record_probe_of_image(application, draft.addresses.get(component.name), draft.production)

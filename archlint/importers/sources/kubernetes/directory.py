@@ -7,8 +7,8 @@ from collections.abc import Sequence, Set
 
 from archlint.importers.drafting.addresses import GivenSetting
 from archlint.importers.drafting.draft import Draft
+from archlint.importers.sources.kubernetes.grouped_notes import note_objects
 from archlint.importers.sources.kubernetes.naming import assign_names
-from archlint.importers.sources.kubernetes.telling import note_objects
 from archlint.importers.sources.kubernetes.workloads import Workload
 from archlint.production.certainty import is_certain, may_select
 from archlint.production.objects import DEFAULT, Object, Objects, texts_of

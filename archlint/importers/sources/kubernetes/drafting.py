@@ -22,6 +22,7 @@ from archlint.importers.sources.kubernetes.cron import interval
 from archlint.importers.sources.kubernetes.directory import Directory, register_services, register_workloads
 from archlint.importers.sources.kubernetes.dump_jobs import state_dumps
 from archlint.importers.sources.kubernetes.entries import register_public_hosts, state_entries, state_served
+from archlint.importers.sources.kubernetes.grouped_notes import note_objects
 from archlint.importers.sources.kubernetes.kinds import may_start_pods, note_duplicates, note_unknown_kinds
 from archlint.importers.sources.kubernetes.lifecycle import state_lifecycle, state_unordered_migrations
 from archlint.importers.sources.kubernetes.members import (
@@ -46,7 +47,6 @@ from archlint.importers.sources.kubernetes.scaling import (
     state_scaling,
 )
 from archlint.importers.sources.kubernetes.settings import hides_settings, state_settings
-from archlint.importers.sources.kubernetes.telling import note_objects
 from archlint.importers.sources.kubernetes.triggers import state_consumers
 from archlint.importers.sources.kubernetes.unselected import state_unselected
 from archlint.importers.sources.kubernetes.workloads import Workload, workloads_of

@@ -19,9 +19,9 @@ from archlint.importers.sources.kubernetes.annotations import (
 )
 from archlint.importers.sources.kubernetes.directory import Directory, takes_requests
 from archlint.importers.sources.kubernetes.exposure import exposures_by, main_hosts
+from archlint.importers.sources.kubernetes.grouped_notes import note_objects
 from archlint.importers.sources.kubernetes.lifecycle import state_no_stop_delay
 from archlint.importers.sources.kubernetes.single_pods import reached_target
-from archlint.importers.sources.kubernetes.telling import note_objects
 from archlint.importers.sources.kubernetes.workloads import Workload
 from archlint.knowledge.catalogue import Catalogue
 from archlint.production.certainty import Selectors, is_certain

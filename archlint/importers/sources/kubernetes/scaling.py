@@ -11,7 +11,7 @@ from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.quantities import share
 from archlint.importers.drafting.verdicts import state_verdicts
 from archlint.importers.sources.kubernetes.amounts import count_or_share
-from archlint.importers.sources.kubernetes.telling import note_objects
+from archlint.importers.sources.kubernetes.grouped_notes import note_objects
 from archlint.importers.sources.kubernetes.workloads import Workload
 from archlint.phrases import listed_names
 from archlint.production.certainty import Selectors, is_certain

@@ -8,8 +8,8 @@ from collections.abc import Sequence
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.names import as_name
 from archlint.importers.sources.kubernetes.directory import Directory, Target
+from archlint.importers.sources.kubernetes.grouped_notes import note_objects
 from archlint.importers.sources.kubernetes.kinds import may_start_pods
-from archlint.importers.sources.kubernetes.telling import note_objects
 from archlint.importers.sources.kubernetes.workloads import Workload, workloads_of
 from archlint.production.objects import Object, Objects, texts_of
 

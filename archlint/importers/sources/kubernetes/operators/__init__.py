@@ -20,10 +20,10 @@ from collections.abc import Sequence
 
 from archlint.importers.drafting.verdicts import state_verdicts
 from archlint.importers.sources.kubernetes.directory import Directory, Target
+from archlint.importers.sources.kubernetes.grouped_notes import note_objects
 from archlint.importers.sources.kubernetes.operators import others, postgres, strimzi
 from archlint.importers.sources.kubernetes.operators.budgets import state_blocking_budget
 from archlint.importers.sources.kubernetes.operators.resource import DraftContext, Resource
-from archlint.importers.sources.kubernetes.telling import note_objects
 from archlint.production.objects import Objects
 from archlint.production.verdicts.base_backups import missing_base_backup
 from archlint.records import replace

@@ -9,9 +9,9 @@ from itertools import chain
 from typing import Any
 
 from archlint.files.blanking import MARK, ComputedWordError, blank, fill_in, with_expander_words, words_of
+from archlint.files.disk_cache import Store, digest
 from archlint.files.log import debug
 from archlint.files.reads import Read, Recording, without_absent_names
-from archlint.files.store import Store, digest
 from archlint.manifest.text.decoding import decode_text
 
 

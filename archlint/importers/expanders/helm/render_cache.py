@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from typing import Any
 
+from archlint.files.import_cache import Memory
 from archlint.files.log import debug
-from archlint.files.memory import Memory
 from archlint.importers.expanders.helm.budget import Budget, text_key
 from archlint.importers.expanders.helm.builtin_objects import text_of
 from archlint.importers.expanders.helm.chart import Chart

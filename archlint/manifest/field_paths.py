@@ -29,7 +29,7 @@ _TWIN = re.compile(r"#([1-9][0-9]*)")
 TOP_LEVEL = "the top level"
 
 
-class RouteError(Exception):
+class FieldPathError(Exception):
     """A route that cannot be read or leads nowhere. `column` counts from 1 in the route's text, if known."""
 
     def __init__(self, message: str, column: int | None = None) -> None:
@@ -39,7 +39,7 @@ class RouteError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class RouteStep:
+class FieldPathStep:
     """One step of a route: a name, an index, or (neither) any name.
 
     `bracketed` names are items of a list, or keys; `twin` counts items of one name from 1. `quoted` is
@@ -91,8 +91,8 @@ def format_route(path: Path, data: Any, ordinals: Ordinals | None = None) -> str
 
 
 @lru_cache(maxsize=1024)
-def parse_route(text: str) -> tuple[RouteStep, ...]:
-    """Return the parts of a route. Raises RouteError, with the column, if the text is not a route."""
+def parse_route(text: str) -> tuple[FieldPathStep, ...]:
+    """Return the parts of a route. Raises FieldPathError, with the column, if the text is not a route."""
     parts = []
     position = 0
     while position < len(text):
@@ -104,16 +104,16 @@ def parse_route(text: str) -> tuple[RouteStep, ...]:
     return tuple(parts)
 
 
-def resolve(parts: Sequence[RouteStep], data: Any, *, absent: bool = False, top: str = TOP_LEVEL) -> Path:
+def resolve(parts: Sequence[FieldPathStep], data: Any, *, absent: bool = False, top: str = TOP_LEVEL) -> Path:
     """Return the one path that the parts of a route lead to.
 
-    With `absent`, the keys after the last stated part may be missing. Raises RouteError if a part does not exist or is
-    `*`. `top` is what its message calls `data`.
+    With `absent`, the keys after the last stated part may be missing. Raises FieldPathError if a part does not exist or
+    is `*`. `top` is what its message calls `data`.
     """
     path: Path = ()
     for index, part in enumerate(parts):
         if part.any:
-            raise RouteError(f"`*` isn't allowed here; use a specific name {_after_route_in_words(parts[:index])}")
+            raise FieldPathError(f"`*` isn't allowed here; use a specific name {_after_route_in_words(parts[:index])}")
         step = _step(part, data)
         if step is None:
             if absent and isinstance(data, dict | None) and _are_all_keys(parts[index:]):
@@ -124,10 +124,10 @@ def resolve(parts: Sequence[RouteStep], data: Any, *, absent: bool = False, top:
     return path
 
 
-def resolve_all(parts: Sequence[RouteStep], data: Any, *, top: str = TOP_LEVEL) -> list[Path]:
+def resolve_all(parts: Sequence[FieldPathStep], data: Any, *, top: str = TOP_LEVEL) -> list[Path]:
     """Return every path that the parts lead to, in the order of the document. `*` matches any key or item.
 
-    Raises RouteError where a part exists nowhere. `top` is what its message calls `data`.
+    Raises FieldPathError where a part exists nowhere. `top` is what its message calls `data`.
     """
     reached: list[tuple[Path, Any]] = [((), data)]
     for index, part in enumerate(parts):
@@ -162,7 +162,7 @@ def _item_text(index: int, items: Any, ordinals: Ordinals) -> str:
     twin_numbers = ordinals.get(id(items))
     if twin_numbers is None:
         twin_numbers = ordinals[id(items)] = _twin_numbers(items)
-    return str(RouteStep(name, bracketed=True, twin=twin_numbers[index]))
+    return str(FieldPathStep(name, bracketed=True, twin=twin_numbers[index]))
 
 
 def _holds_credentials(name: str) -> bool:
@@ -201,74 +201,74 @@ def _child(data: Any, step: str | int) -> Any:
     return None
 
 
-def _parse_key(text: str, position: int) -> tuple[RouteStep, int]:
+def _parse_key(text: str, position: int) -> tuple[FieldPathStep, int]:
     """Parse `.key` or `.*` at a position, and return the part and the position after it."""
     if position and text[position] != ".":
-        raise RouteError(f"expected `.` or `[` before `{text[position]}`", position + 1)
+        raise FieldPathError(f"expected `.` or `[` before `{text[position]}`", position + 1)
     position += position > 0
     if text.startswith("*", position):
-        return RouteStep(), position + 1
+        return FieldPathStep(), position + 1
     match = _KEY.match(text, position)
     if match is None:
         problem = f"unexpected `{text[position]}` in a key" if position < len(text) else "the path ends with `.`"
-        raise RouteError(f'{problem}; write keys with special characters as `["a.b"]`', position + 1)
-    return RouteStep(match[0]), match.end()
+        raise FieldPathError(f'{problem}; write keys with special characters as `["a.b"]`', position + 1)
+    return FieldPathStep(match[0]), match.end()
 
 
-def _parse_bracket(text: str, opened: int) -> tuple[RouteStep, int]:
+def _parse_bracket(text: str, opened: int) -> tuple[FieldPathStep, int]:
     """Parse `[...]` that opens at a position, and return the part and the position after it."""
     position = opened + 1
     quoted = text.startswith('"', position)
     if quoted:
         name, position = _parse_quoted(text, position)
     elif text.startswith("*]", position):
-        return RouteStep(bracketed=True), position + 2
+        return FieldPathStep(bracketed=True), position + 2
     else:
         match = _NAME.match(text, position)
         if match is None:
-            raise RouteError("expected a name after `[`; quote names with special characters", position + 1)
+            raise FieldPathError("expected a name after `[`; quote names with special characters", position + 1)
         name, position = match[0], match.end()
         if _DIGITS.fullmatch(name):
-            return RouteStep(index=_parse_index(name, opened + 2), bracketed=True), _skip_closing_bracket(
+            return FieldPathStep(index=_parse_index(name, opened + 2), bracketed=True), _skip_closing_bracket(
                 text, position
             )
     twin = _TWIN.match(text, position)
     if twin is None:
-        return RouteStep(name, bracketed=True, quoted=quoted), _skip_closing_bracket(text, position)
+        return FieldPathStep(name, bracketed=True, quoted=quoted), _skip_closing_bracket(text, position)
     ordinal = _parse_index(twin[1], twin.start(1) + 1)
-    return RouteStep(name, bracketed=True, twin=ordinal, quoted=quoted), _skip_closing_bracket(text, twin.end())
+    return FieldPathStep(name, bracketed=True, twin=ordinal, quoted=quoted), _skip_closing_bracket(text, twin.end())
 
 
 def _parse_quoted(text: str, position: int) -> tuple[str, int]:
     """Parse a name in double quotes, and return it and the position after it."""
     match = _QUOTED.match(text, position)
     if match is None:
-        raise RouteError("missing closing quote", position + 1)
+        raise FieldPathError("missing closing quote", position + 1)
     try:
         return str(json.loads(match[0], strict=False)), match.end()
     except ValueError:
-        raise RouteError("unknown escape sequence in a quoted name", position + 1) from None
+        raise FieldPathError("unknown escape sequence in a quoted name", position + 1) from None
 
 
 def _parse_index(digits: str, column: int) -> int:
     if len(digits) > 9:
-        raise RouteError("the index is too large", column)
+        raise FieldPathError("the index is too large", column)
     return int(digits)
 
 
 def _skip_closing_bracket(text: str, position: int) -> int:
-    """Return the position after the `]` that must be at this position. Raises RouteError if it is missing."""
+    """Return the position after the `]` that must be at this position. Raises FieldPathError if it is missing."""
     if not text.startswith("]", position):
-        raise RouteError("missing `]`", position + 1)
+        raise FieldPathError("missing `]`", position + 1)
     return position + 1
 
 
-def _step(part: RouteStep, data: Any) -> str | int | None:
+def _step(part: FieldPathStep, data: Any) -> str | int | None:
     """Return the first key or index of `data` that a part of a route matches, or None."""
     return next(_matching_steps(part, data), None)
 
 
-def _matching_steps(part: RouteStep, data: Any) -> Iterator[str | int]:
+def _matching_steps(part: FieldPathStep, data: Any) -> Iterator[str | int]:
     """Yield the keys or indexes of `data` that a part of a route matches."""
     if isinstance(data, dict):
         if part.any:
@@ -279,7 +279,7 @@ def _matching_steps(part: RouteStep, data: Any) -> Iterator[str | int]:
         yield from _matching_indexes(part, data)
 
 
-def _matching_indexes(part: RouteStep, data: list[Any]) -> Iterator[int]:
+def _matching_indexes(part: FieldPathStep, data: list[Any]) -> Iterator[int]:
     if part.any:
         yield from range(len(data))
     elif part.index is not None:
@@ -289,44 +289,44 @@ def _matching_indexes(part: RouteStep, data: list[Any]) -> Iterator[int]:
         yield from named[part.twin - 1 : part.twin]
 
 
-def _are_all_keys(parts: Sequence[RouteStep]) -> bool:
+def _are_all_keys(parts: Sequence[FieldPathStep]) -> bool:
     """Return whether every part could be a key of a mapping: no index, `*` or `#2`."""
     return all(part.name is not None and part.twin == 1 for part in parts)
 
 
-def route_text(parts: Sequence[RouteStep]) -> str:
+def route_text(parts: Sequence[FieldPathStep]) -> str:
     text = ""
     for part in parts:
         text += f".{part}" if text and not part.bracketed else str(part)
     return text
 
 
-def _route_in_words(parts: Sequence[RouteStep], top: str = TOP_LEVEL) -> str:
+def _route_in_words(parts: Sequence[FieldPathStep], top: str = TOP_LEVEL) -> str:
     """Return the route in backticks, or `top` for an empty route."""
     return f"`{route_text(parts)}`" if parts else top
 
 
-def _after_route_in_words(parts: Sequence[RouteStep]) -> str:
+def _after_route_in_words(parts: Sequence[FieldPathStep]) -> str:
     """Return "after `route`", or "at the top level" for an empty route."""
     return f"after {_route_in_words(parts)}" if parts else "at the top level"
 
 
-def _missing_part_error(parts: Sequence[RouteStep], index: int, data: Any, top: str) -> RouteError:
+def _missing_part_error(parts: Sequence[FieldPathStep], index: int, data: Any, top: str) -> FieldPathError:
     """Return the error that the part at an index does not exist in `data`, with a similar name if there is one."""
     part, where = parts[index], _route_in_words(parts[:index], top)
     if isinstance(data, list):
         names = [name for item in data if (name := item_name(item)) is not None]
         if not part.bracketed:
-            return RouteError(f"{where} is a list; select an item with {_example_item(names)}")
+            return FieldPathError(f"{where} is a list; select an item with {_example_item(names)}")
     elif isinstance(data, dict):
         names = [key for key in data if isinstance(key, str)]
     else:
-        return RouteError(f"{where} is a single value, so it has no `{part}`")
+        return FieldPathError(f"{where} is a single value, so it has no `{part}`")
     from difflib import get_close_matches  # only for a suggestion: its import is slow
 
     similar = get_close_matches(part.name or "", names, 1)
     hint = f"; did you mean `{similar[0]}`?" if similar and similar[0] != part.name else ""
-    return RouteError(f"{where} has no `{part}`{hint}")
+    return FieldPathError(f"{where} has no `{part}`{hint}")
 
 
 def _example_item(names: list[str]) -> str:

@@ -34,7 +34,7 @@ _NOT_FOR_REQUESTS = (
 )  # fmt: skip
 
 
-class Stating:
+class FieldWriter:
     """A writer of one application into the draft. It keeps what a deployment has already stated."""
 
     def __init__(

@@ -15,8 +15,8 @@ _GROUPS = {"store": _STORES, "component": (*_STORES, "services", "externals", "n
 
 
 @dataclass(frozen=True, slots=True)
-class TradeWord:
-    """One row of `trade_words.tsv`, whose head describes the columns. Without a route it has only a note."""
+class Synonym:
+    """One row of `synonyms.tsv`, whose head describes the columns. Without a route it has only a note."""
 
     kinds: tuple[str, ...]
     words: tuple[str, ...]
@@ -30,25 +30,25 @@ class TradeWord:
 
 
 @cache
-def trade_word_rows() -> tuple[TradeWord, ...]:
-    """Return the rows of `trade_words.tsv`: other tools' words, each with what to write in a manifest."""
-    return tuple(_parse_row(*columns) for columns in rows_of("trade_words.tsv") if columns != [""])
+def synonym_rows() -> tuple[Synonym, ...]:
+    """Return the rows of `synonyms.tsv`: other tools' words, each with what to write in a manifest."""
+    return tuple(_parse_row(*columns) for columns in rows_of("synonyms.tsv") if columns != [""])
 
 
 @cache
-def trade_words() -> dict[str, list[TradeWord]]:
+def synonyms() -> dict[str, list[Synonym]]:
     """Return the rows by word, in small letters and without separators."""
-    rows: dict[str, list[TradeWord]] = {}
-    for row in trade_word_rows():
+    rows: dict[str, list[Synonym]] = {}
+    for row in synonym_rows():
         for word in dict.fromkeys(re.sub(r"[-_. ]", "", word.lower()) for word in row.words):
             rows.setdefault(word, []).append(row)
     return rows
 
 
-def _parse_row(kinds: str, words: str, when: str, write: str, note: str = "") -> TradeWord:
+def _parse_row(kinds: str, words: str, when: str, write: str, note: str = "") -> Synonym:
     target, _, value = write.removesuffix(" !").partition(": ")
     start, _, route = target.rpartition("/")
-    return TradeWord(
+    return Synonym(
         kinds=tuple(kind for group in kinds.split() for kind in _GROUPS.get(group, (group,))),
         words=tuple(words.split()),
         when=None if when == _EMPTY else when,

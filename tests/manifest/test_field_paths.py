@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from archlint.manifest.routes import RouteError, RouteStep, format_route, parse_route, resolve, resolve_all
+from archlint.manifest.field_paths import FieldPathError, FieldPathStep, format_route, parse_route, resolve, resolve_all
 from archlint.manifest.text.problems import Path
 
 SYSTEM: dict[str, Any] = {
@@ -59,12 +59,12 @@ def test_a_route_may_go_on_beyond_the_data() -> None:
 
 def test_parts_say_what_was_written() -> None:
     assert parse_route('a.*[b#2]["c d"][0][*]') == (
-        RouteStep("a"),
-        RouteStep(),
-        RouteStep("b", bracketed=True, twin=2),
-        RouteStep("c d", bracketed=True, quoted=True),
-        RouteStep(index=0, bracketed=True),
-        RouteStep(bracketed=True),
+        FieldPathStep("a"),
+        FieldPathStep(),
+        FieldPathStep("b", bracketed=True, twin=2),
+        FieldPathStep("c d", bracketed=True, quoted=True),
+        FieldPathStep(index=0, bracketed=True),
+        FieldPathStep(bracketed=True),
     )
 
 
@@ -87,7 +87,7 @@ def test_parts_say_what_was_written() -> None:
     ],
 )
 def test_what_is_no_route_is_refused_with_a_column(route: str, column: int) -> None:
-    with pytest.raises(RouteError) as raised:
+    with pytest.raises(FieldPathError) as raised:
         parse_route(route)
     assert raised.value.column == column
 
@@ -113,7 +113,7 @@ def test_what_is_no_route_is_refused_with_a_column(route: str, column: int) -> N
     ],
 )
 def test_what_leads_nowhere_is_refused_with_the_part(route: str, words: str) -> None:
-    with pytest.raises(RouteError) as raised:
+    with pytest.raises(FieldPathError) as raised:
         resolve(parse_route(route), SYSTEM)
     assert raised.value.message == words
 
@@ -129,7 +129,7 @@ def test_any_name_matches_all() -> None:
 
 
 def test_any_name_that_leads_nowhere_is_refused() -> None:
-    with pytest.raises(RouteError, match=r"`services\.\*` has no `cals`; did you mean `calls`\?"):
+    with pytest.raises(FieldPathError, match=r"`services\.\*` has no `cals`; did you mean `calls`\?"):
         resolve_all(parse_route("services.*.cals"), SYSTEM)
 
 
