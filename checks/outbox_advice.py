@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.analysis.load.row_locks import locks_rows
+from archlint.analysis.load.partitions.row_locks import locks_rows
 from archlint.analysis.primitives.commits import has_transactions
 from archlint.analysis.replication.counts import is_sharded
 from archlint.analysis.technology import behaves, known_technology, mode_of, reached_by, technology_of

@@ -7,8 +7,8 @@ import math
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least
 from archlint.analysis.limits.key_ceilings import documented_lanes
-from archlint.analysis.load.hot_keys import hot_key
-from archlint.analysis.load.lanes import Lane, lanes_of
+from archlint.analysis.load.partitions.hot_keys import hot_key
+from archlint.analysis.load.partitions.lanes import Lane, lanes_of
 from archlint.plugin import Component
 
 MAX_KEY_FILL = 0.75

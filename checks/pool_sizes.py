@@ -8,10 +8,16 @@ from collections.abc import Iterator, Sequence
 from archlint.analysis.formulas.thresholds import NEAR, at_least, fewest, round_down
 from archlint.analysis.formulas.utilisation import HEADROOM
 from archlint.analysis.limits.connections import Pool, lasting_pools
-from archlint.analysis.load.callers import connections_in_use, is_pooler, of_processes, opened_by, sharing_pool
+from archlint.analysis.load.connections.callers import (
+    connections_in_use,
+    is_pooler,
+    of_processes,
+    opened_by,
+    sharing_pool,
+)
 from archlint.analysis.load.instances import rate_of_one, serving_nodes, surge
-from archlint.analysis.load.mitigations import limit_in_flight
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.overload.mitigations import limit_in_flight
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.settings.meanings import settings_for
 from archlint.analysis.technology import behaves, does, known_technology
 from archlint.analysis.values import Known
@@ -135,7 +141,7 @@ def fewer_connections(
 
 def _limit_pooler(pooler: Component, connections: int) -> Remedy:
     """Return the instruction to let each node of a pooler open only so many connections, without a period."""
-    from archlint.analysis.load.poolers import keeps_sessions
+    from archlint.analysis.load.connections.poolers import keeps_sessions
 
     advice = f"Limit each '{pooler.label}' node to " + edit_pooler_size(pooler, connections) + " connections"
     sessions = sum(pool.deploying for pool in lasting_pools(pooler)) if keeps_sessions(pooler) else 0

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, fewest
+from archlint.analysis.load.concurrency import field_of_runs
 from archlint.analysis.load.consumers import consumers, parallelism
 from archlint.analysis.load.instances import fullest_zone, greatest, instances_field, is_function, most_runs, placement
-from archlint.analysis.load.slots import field_of_runs
 from archlint.analysis.technology import is_log
 from archlint.analysis.values import Known
 from archlint.checks.counts import edit_count

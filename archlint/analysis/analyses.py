@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from archlint.analysis.availability.budget_owners import BudgetOwners
     from archlint.analysis.availability.cuts import SingleFailures
+    from archlint.analysis.availability.expiring_protections import ExpiringProtections
     from archlint.analysis.availability.flow_availability import Availability
-    from archlint.analysis.availability.lapses import Lapses
     from archlint.analysis.availability.planes import DataPath
     from archlint.analysis.availability.recovery_cycles import RecoveryCycles
     from archlint.analysis.cascades.cascade import OutageModel
@@ -22,13 +22,13 @@ if TYPE_CHECKING:
     from archlint.analysis.geography.transfer import Transfers
     from archlint.analysis.geography.typical_round_trips import TypicalGeography
     from archlint.analysis.limits.comparison import Measures
-    from archlint.analysis.load.amplification import Amplification
     from archlint.analysis.load.capacity import Capacity
-    from archlint.analysis.load.coinciding_peaks import CoincidingPeaks
-    from archlint.analysis.load.dead_letters import DeadLetters
-    from archlint.analysis.load.offered_load import Load
-    from archlint.analysis.load.surge_paths import SurgePaths
-    from archlint.analysis.load.surges import Surges
+    from archlint.analysis.load.overload.amplification import Amplification
+    from archlint.analysis.load.overload.surge_paths import SurgePaths
+    from archlint.analysis.load.overload.surges import Surges
+    from archlint.analysis.load.rates.coinciding_peaks import CoincidingPeaks
+    from archlint.analysis.load.rates.offered_load import Load
+    from archlint.analysis.load.topics.dead_letters import DeadLetters
     from archlint.analysis.ownership import Ownership
     from archlint.analysis.replication.counts import Replication
     from archlint.analysis.requests.graph import RequestGraph
@@ -105,7 +105,7 @@ class Analyses:
     @cached_property
     def load(self) -> Load:
         """Return the analysis of each component's declared and derived load."""
-        from archlint.analysis.load.offered_load import load_of
+        from archlint.analysis.load.rates.offered_load import load_of
 
         return load_of(self.systems)
 
@@ -142,11 +142,11 @@ class Analyses:
         return SingleFailures(self.systems, self.promises, self.knowledge)
 
     @cached_property
-    def lapses(self) -> Lapses:
+    def lapses(self) -> ExpiringProtections:
         """Return the analysis of single failures that outlast a cached response, a cache or a buffer."""
-        from archlint.analysis.availability.lapses import Lapses
+        from archlint.analysis.availability.expiring_protections import ExpiringProtections
 
-        return Lapses(self.single_failures, self._time_to_fill)
+        return ExpiringProtections(self.single_failures, self._time_to_fill)
 
     def _time_to_fill(self, send: Send, topic: Topic) -> float | None:
         from archlint.analysis.operations.buffers import time_until_full
@@ -216,21 +216,21 @@ class Analyses:
     @cached_property
     def surges(self) -> Surges:
         """Return the analysis of how far surges exceed the peak load."""
-        from archlint.analysis.load.surges import Surges
+        from archlint.analysis.load.overload.surges import Surges
 
         return Surges(self.load, self.surge_paths)
 
     @cached_property
     def surge_paths(self) -> SurgePaths:
         """Return the analysis of the paths that a surge takes."""
-        from archlint.analysis.load.surge_paths import SurgePaths
+        from archlint.analysis.load.overload.surge_paths import SurgePaths
 
         return SurgePaths(self.systems)
 
     @cached_property
     def amplification(self) -> Amplification:
         """Return the analysis of how retries add load to a failing component, and whether it recovers."""
-        from archlint.analysis.load.amplification import Amplification
+        from archlint.analysis.load.overload.amplification import Amplification
 
         return Amplification(self.systems, self.capacity, self.retries)
 
@@ -313,7 +313,7 @@ class Analyses:
     def costs(self) -> Costs:
         """Return the analysis of what each system costs a month, by component and flow."""
         from archlint.analysis.costs.system_costs import Costs
-        from archlint.analysis.load.known_load import with_defaults
+        from archlint.analysis.load.rates.known_load import with_defaults
 
         load = with_defaults(self.load)
         billed = self.under(load) if load.shares or load.forwards or load.for_each_message else self
@@ -336,7 +336,7 @@ class Analyses:
     @cached_property
     def dead_letters(self) -> DeadLetters:
         """Return the analysis of which topics hold messages that could not be handled."""
-        from archlint.analysis.load.dead_letters import DeadLetters
+        from archlint.analysis.load.topics.dead_letters import DeadLetters
 
         return DeadLetters(self.systems)
 
@@ -350,7 +350,7 @@ class Analyses:
     @cached_property
     def coinciding_peaks(self) -> CoincidingPeaks:
         """Return the analysis of how much derived load arrives even if the peaks of callers do not coincide."""
-        from archlint.analysis.load.coinciding_peaks import CoincidingPeaks
+        from archlint.analysis.load.rates.coinciding_peaks import CoincidingPeaks
 
         return CoincidingPeaks(self.systems, self.load.stated_terms)
 

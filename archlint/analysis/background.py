@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from archlint.analysis.load.lag import allowed_lag
+from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.timing.library_defaults import job_retries
 from archlint.system.elements import Component, Service, stated
 

@@ -9,11 +9,11 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cuts import Hit, SinglePoint
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.downtime import with_stated_recovery
-from archlint.analysis.availability.lapses import Lapse
+from archlint.analysis.availability.expiring_protections import ExpiredProtection
 from archlint.analysis.availability.losses import Instance
 from archlint.analysis.formulas.requirements import Group
 from archlint.analysis.load.consumers import sharing
-from archlint.analysis.load.topic_inflow import TopicInflow
+from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.memo import once
 from archlint.analysis.operations.buffers import bytes_of_log, queue_of, refuses_when_full, time_until_refused
 from archlint.analysis.primitives.message_loss import is_stated_disposable
@@ -37,7 +37,7 @@ class _Overflow:
     gap: Gap
 
 
-def lapse_by_full_queue(component: Component, lost: Instance | Domain, analyses: Analyses) -> Lapse | None:
+def lapse_by_full_queue(component: Component, lost: Instance | Domain, analyses: Analyses) -> ExpiredProtection | None:
     """Return the flows that this loss stops at the component, because a queue cannot wait for its recovery."""
     failures = analyses.single_failures
     overflows = _overflows(analyses)
@@ -55,7 +55,9 @@ def lapse_by_full_queue(component: Component, lost: Instance | Domain, analyses:
             critical = analyses.promises.matters(overflow.topic)
             point = SinglePoint(lost, component, (component,), "replicas", hits, rest, critical=critical)
             lasts = format_duration(overflow.after)
-            return Lapse(point, overflow.after, overflow.gap.shortfall(topic=overflow.topic.label, lasts=lasts))
+            return ExpiredProtection(
+                point, overflow.after, overflow.gap.shortfall(topic=overflow.topic.label, lasts=lasts)
+            )
     return None
 
 

@@ -7,9 +7,9 @@ from collections.abc import Container, Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.limits import use_at_peak
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.known_load import assumed_load
-from archlint.analysis.load.lanes import rate_with_hot_key
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.partitions.lanes import rate_with_hot_key
+from archlint.analysis.load.rates.known_load import assumed_load
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.requests.started_work import work_started_by
 from archlint.records import dataclass
 from archlint.system.elements import Component, Flow, Topic, given

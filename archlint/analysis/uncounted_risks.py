@@ -21,7 +21,7 @@ from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.instance_overloads import instance_overloads, without_spare_instance
 from archlint.analysis.load.instances import fewest, greatest
-from archlint.analysis.load.mitigations import fails_on_timeout
+from archlint.analysis.load.overload.mitigations import fails_on_timeout
 from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.replication.rotation import has_no_probe, stays_in_rotation
 from archlint.analysis.requests.covers import covers_of, expiry_field

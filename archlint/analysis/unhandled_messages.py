@@ -14,8 +14,8 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.catching_up import brake_of
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.consumers import CatchUp, active_consumers, group_of, keeps_order, parallelism
-from archlint.analysis.load.lag import allowed_lag
-from archlint.analysis.load.topic_inflow import TopicInflow
+from archlint.analysis.load.topics.inflow import TopicInflow
+from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.operations.buffers import (
     length_of,
     memory_for,

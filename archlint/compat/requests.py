@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator
 
-from archlint.analysis.load.mitigations import refuses_excess
+from archlint.analysis.load.overload.mitigations import refuses_excess
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.system.elements import Call, Component
 

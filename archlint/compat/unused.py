@@ -18,14 +18,14 @@ from archlint.analysis.cascades.zone_capacity import ZoneLoss
 from archlint.analysis.formulas.thresholds import nearest_start
 from archlint.analysis.limits.connections import pool_of_caller, pools_in
 from archlint.analysis.limits.stated_limits import Bound
-from archlint.analysis.load.callers import connections_of_one
-from archlint.analysis.load.consumer_demand import must_handle
+from archlint.analysis.load.connections.callers import connections_of_one
 from archlint.analysis.load.consumers import group_without
-from archlint.analysis.load.hot_keys import SPLIT
 from archlint.analysis.load.instances import greatest, scale
-from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.partition_keys import hottest_share_of
+from archlint.analysis.load.partitions.hot_keys import SPLIT
 from archlint.analysis.load.plausibility import states_order
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.load.topics.consumer_demand import must_handle
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.analysis.requests.paths import Entry
 from archlint.analysis.technology import _built_in_catalogue

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.flow_availability import Availability
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.busiest_units import with_other_keys
+from archlint.analysis.load.partitions.busiest_units import with_other_keys
 from archlint.design.capabilities import why_not_provided
 from archlint.design.clouds import MEMORYDB
 from archlint.design.drafting.fields import Fields

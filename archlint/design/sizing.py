@@ -12,7 +12,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator
 
-from archlint.analysis.load.busiest_units import with_other_keys
+from archlint.analysis.load.partitions.busiest_units import with_other_keys
 from archlint.design.quantities import rounded_up, two_digits
 from archlint.knowledge.planning.price import Price
 from archlint.knowledge.planning.rates import sustained_vcpu

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 
-from archlint.analysis.load.busiest_units import key_share_at
+from archlint.analysis.load.partitions.busiest_units import key_share_at
 from archlint.knowledge.metrics.figures import FigureRule
 from archlint.manifest.grammar import decimal
 from archlint.prometheus.figures import Figure, spread_of

@@ -8,8 +8,8 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.supplies import rate_without_backlog
 from archlint.analysis.formulas.tail import slowest_statistic
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.consumer_demand import longest_wait, rate_within_lag
 from archlint.analysis.load.consumers import active_consumers, pace_in_group
+from archlint.analysis.load.topics.consumer_demand import longest_wait, rate_within_lag
 from archlint.analysis.peak_overloads import PeakOverload
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.requests.started_work import work_started_by

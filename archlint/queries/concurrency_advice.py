@@ -13,8 +13,8 @@ from archlint.analysis.cascades.cascade import Loss, OutOfSlots, cascade, if_han
 from archlint.analysis.formulas.queueing import MMc, erlang_b
 from archlint.analysis.formulas.tail import CUT, Quantiles, slowest_healthy
 from archlint.analysis.formulas.utilisation import HEADROOM
-from archlint.analysis.load.breakers import FEW
-from archlint.analysis.load.waiting import requests_making
+from archlint.analysis.load.overload.breakers import FEW
+from archlint.analysis.load.overload.waiting import requests_making
 from archlint.analysis.timing.slow_targets import rounds, tries_of_slow
 from archlint.analysis.values import Known
 from archlint.engine.findings.places import route_of

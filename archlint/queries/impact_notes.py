@@ -26,11 +26,11 @@ from archlint.analysis.costs.estimated_capacity import estimated_use
 from archlint.analysis.formulas.chances import SAMPLES
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.formulas.utilisation import HEADROOM
-from archlint.analysis.load.callers import calls_at, opened_by
+from archlint.analysis.load.connections.callers import calls_at, opened_by
+from archlint.analysis.load.connections.poolers import server_pools
 from archlint.analysis.load.instances import instances_field, states_only_machines
-from archlint.analysis.load.known_load import with_defaults
-from archlint.analysis.load.offered_load import load_fields
-from archlint.analysis.load.poolers import server_pools
+from archlint.analysis.load.rates.known_load import with_defaults
+from archlint.analysis.load.rates.offered_load import load_fields
 from archlint.analysis.operations.buffers import buffer_of
 from archlint.analysis.operations.outage_timeline import Timeline
 from archlint.analysis.replication.elections import voters_assumption

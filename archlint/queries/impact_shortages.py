@@ -9,8 +9,8 @@ from archlint.analysis.cascades.cascade import Cascade, strained
 from archlint.analysis.cascades.loss import loses_instances
 from archlint.analysis.cascades.supplies import Supply, resource_title, supplies
 from archlint.analysis.cascades.transitions import running_short, shortage_after
-from archlint.analysis.load.known_load import assumed_load, is_assumed
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.known_load import assumed_load, is_assumed
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.engine.findings.places import route_of
 from archlint.plugin import show
 from archlint.records import dataclass

@@ -8,7 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.capabilities.guaranteed import Capability, Use, answer_of, missing
 from archlint.analysis.capabilities.staleness import quorums_meet, reads_replicas
 from archlint.analysis.capabilities.traits import has_trait, regions_of
-from archlint.analysis.load.callers import calls_to
+from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.replication.consistency_levels import stated_levels
 from archlint.analysis.technology import does
 from archlint.checks.capabilities.breaches import Breach, Kept, Open, judge_by_technology, with_settings_remedy

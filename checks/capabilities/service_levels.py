@@ -8,7 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.measurements import availability_bound
 from archlint.analysis.capabilities.journeys import Journey
 from archlint.analysis.capabilities.requirements import Requirement
-from archlint.analysis.load.mitigations import hides_failures
+from archlint.analysis.load.overload.mitigations import hides_failures
 from archlint.analysis.primitives.admitted_load import is_limited_by_tenant
 from archlint.analysis.replication.writes import has_one_writer
 from archlint.analysis.requests.slo_scope import window_of

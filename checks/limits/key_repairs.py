@@ -10,11 +10,11 @@ from collections.abc import Callable
 
 from archlint.analysis.formulas.skew import keys_for_even_partitions
 from archlint.analysis.formulas.thresholds import NEAR, round_down
-from archlint.analysis.load.busiest_units import Busiest, Relief, is_keyed_by_prefix
-from archlint.analysis.load.key_data import inflow_of_hottest, retention_of, size_limits
-from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.partition_keys import Key, key_of
-from archlint.analysis.load.rising_keys import may_be_hashed, unproven_part
+from archlint.analysis.load.partitions.busiest_units import Busiest, Relief, is_keyed_by_prefix
+from archlint.analysis.load.partitions.key_data import inflow_of_hottest, retention_of, size_limits
+from archlint.analysis.load.partitions.rising_keys import may_be_hashed, unproven_part
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import behaves, keeps_objects, known_technology
 from archlint.checks.setting_advice import quote_settings
 from archlint.checks.split_keys import finer_key_than, quoted_name, replace_key

@@ -5,8 +5,8 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.load.callers import of_processes, pooler_of
-from archlint.analysis.load.mitigations import limit_in_flight
+from archlint.analysis.load.connections.callers import of_processes, pooler_of
+from archlint.analysis.load.overload.mitigations import limit_in_flight
 from archlint.plugin import (
     WARNING,
     Call,

@@ -5,10 +5,16 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.formulas.thresholds import NEAR, round_down, round_up
-from archlint.analysis.load.key_data import LONGEST_GROWTH, KeyData, inflow_of_hottest, largest_values, size_limits
 from archlint.analysis.load.key_names import PERIODS
-from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.partition_keys import Key, key_of
+from archlint.analysis.load.partitions.key_data import (
+    LONGEST_GROWTH,
+    KeyData,
+    inflow_of_hottest,
+    largest_values,
+    size_limits,
+)
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import behaves
 from archlint.checks.split_keys import finer_key_than, quoted_name, replace_key
 from archlint.plugin import Component, Remedy, edit, either, given, quoted_edit, show, stated

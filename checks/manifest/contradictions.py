@@ -10,7 +10,7 @@ from archlint.analysis.availability.measurements import measured_availability
 from archlint.analysis.formulas.tail import quantiles_of
 from archlint.analysis.formulas.thresholds import at_least
 from archlint.analysis.limits.partitioned_logs import acks
-from archlint.analysis.load.mitigations import hides_failures, hides_slow_answers
+from archlint.analysis.load.overload.mitigations import hides_failures, hides_slow_answers
 from archlint.analysis.primitives.message_loss import is_disposable
 from archlint.analysis.requests.kinds import in_sequence
 from archlint.analysis.requests.units import restriction_of

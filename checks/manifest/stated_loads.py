@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.load.pace import has_rate_and_share
 from archlint.analysis.load.provenance import is_typed, was_measured
+from archlint.analysis.load.rates.pace import has_rate_and_share
 from archlint.plugin import (
     INFO,
     WARNING,

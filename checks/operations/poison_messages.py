@@ -7,7 +7,7 @@ from math import inf
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
 from archlint.analysis.load.consumers import keeps_order
-from archlint.analysis.load.lag import seconds_of_allowed_lag
+from archlint.analysis.load.topics.lag import seconds_of_allowed_lag
 from archlint.analysis.primitives.deliveries import deliveries_of, has_a_policy, lease_of, usual, usual_deliveries
 from archlint.analysis.settings.meanings import setting_for
 from archlint.analysis.technology import behaves, dead_letters_at, mode_of, runs

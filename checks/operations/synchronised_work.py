@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds, round_up
 from archlint.analysis.load.instances import greatest
-from archlint.analysis.load.surges import TOGETHER, Herd, Reached, reached_by
+from archlint.analysis.load.overload.surges import TOGETHER, Herd, Reached, reached_by
 from archlint.analysis.timing.retry_policy import thins_out, try_limit
 from archlint.plugin import (
     ERROR,

@@ -7,9 +7,9 @@ from archlint.analysis.availability.measurements import availability_bound, has_
 from archlint.analysis.cascades.held_slots import is_held_apart
 from archlint.analysis.limits.measures.topics import consumers
 from archlint.analysis.load.instances import fewest
-from archlint.analysis.load.lag import allowed_lag
-from archlint.analysis.load.mitigations import hides_slow_answers, limit_in_flight
-from archlint.analysis.load.waiting import limit_at_pool, requests_waiting
+from archlint.analysis.load.overload.mitigations import hides_slow_answers, limit_in_flight
+from archlint.analysis.load.overload.waiting import limit_at_pool, requests_waiting
+from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.settings.configuration import time
 from archlint.analysis.technology import runs
 from archlint.analysis.timing.retry_policy import retries_errors

@@ -9,7 +9,7 @@ from typing import Any
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.redelivery import delivery_of
 from archlint.analysis.limits.crash_loss import SYNCED, CrashLoss, crash_loss
-from archlint.analysis.load.callers import calls_to
+from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.primitives.steps import (
     calls_for,
     can_be_declined,

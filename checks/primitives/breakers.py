@@ -6,7 +6,7 @@ import math
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
-from archlint.analysis.load.breakers import (
+from archlint.analysis.load.overload.breakers import (
     breakers_of_one,
     calls_a_breaker,
     can_trip,
@@ -14,7 +14,7 @@ from archlint.analysis.load.breakers import (
     largest_single_cause,
     most_calls,
 )
-from archlint.analysis.load.mitigations import adapts, hides_failures, limits_calls
+from archlint.analysis.load.overload.mitigations import adapts, hides_failures, limits_calls
 from archlint.analysis.requests.objectives import BEYOND_ONE_PROVIDER, Promise, flows_making
 from archlint.analysis.requests.slo_scope import is_critical, window_of
 from archlint.analysis.requests.units import causes_of, is_always_made, request_makes, restriction_of

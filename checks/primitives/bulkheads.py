@@ -7,10 +7,10 @@ import math
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import may_be_late
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.breakers import can_trip
-from archlint.analysis.load.callers import connections_of_one, sharing_pool, time_in_bulkhead
-from archlint.analysis.load.mitigations import limits_calls
-from archlint.analysis.load.waiting import requests_making
+from archlint.analysis.load.connections.callers import connections_of_one, sharing_pool, time_in_bulkhead
+from archlint.analysis.load.overload.breakers import can_trip
+from archlint.analysis.load.overload.mitigations import limits_calls
+from archlint.analysis.load.overload.waiting import requests_making
 from archlint.analysis.timing.slow_targets import time_waited
 from archlint.checks.counts import show_all
 from archlint.plugin import (

@@ -6,7 +6,7 @@ import math
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.mitigations import refuses_excess
+from archlint.analysis.load.overload.mitigations import refuses_excess
 from archlint.analysis.primitives.cache_entries import is_kept_fresh, reads_of, ttl_of, writes_to
 from archlint.analysis.primitives.cold_caches import (
     FLUSH,

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least, round_up
-from archlint.analysis.load.breakers import FEW
-from archlint.analysis.load.callers import calls_to
+from archlint.analysis.load.connections.callers import calls_to
+from archlint.analysis.load.overload.breakers import FEW
 from archlint.analysis.primitives.cold_caches import calls_of_misses, left_for_reads
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.checks.alternatives import quoted_on_each, with_edits_of

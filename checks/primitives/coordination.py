@@ -7,7 +7,7 @@ from archlint.analysis.capabilities.guaranteed import Capability, Missing, has_o
 from archlint.analysis.duplicates.harm import harm_of_call
 from archlint.analysis.geography.gravity import Geography
 from archlint.analysis.limits.partitioned_logs import default
-from archlint.analysis.load.callers import clients_of
+from archlint.analysis.load.connections.callers import clients_of
 from archlint.analysis.primitives.commits import commits_at_once
 from archlint.analysis.primitives.messages import is_spread_at_random, sequences_of
 from archlint.analysis.settings.configuration import time

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.load.mitigations import refuses_excess
+from archlint.analysis.load.overload.mitigations import refuses_excess
 from archlint.analysis.primitives.cache_entries import reads_of
 from archlint.analysis.primitives.cold_caches import read_limit, readers_hold_back, serving_misses
 from archlint.plugin import (

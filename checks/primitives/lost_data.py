@@ -8,7 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.lost_writes import rpo_of
 from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds, round_up
 from archlint.analysis.limits.crash_loss import scopes_without_copy
-from archlint.analysis.load.callers import calls_to
+from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.primitives.cache_entries import memory_of, ttl_of, working_set_of, writes_to
 from archlint.analysis.replication.failover import provider_fails_over, spreads_itself
 from archlint.analysis.technology import does, runs, runs_itself, technology_of

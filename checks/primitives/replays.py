@@ -8,7 +8,7 @@ from archlint.analysis.limits.kept_data import grows_by
 from archlint.analysis.limits.partitioned_logs import SettingValue
 from archlint.analysis.limits.retention import retention_of
 from archlint.analysis.load.instances import greatest
-from archlint.analysis.load.lag import allowed_lag
+from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.primitives.messages import expiry_of, forgets_consumed_messages, keeps_expired
 from archlint.plugin import (
     ERROR,

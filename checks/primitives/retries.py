@@ -7,10 +7,10 @@ from bisect import bisect_right
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import is_worker
-from archlint.analysis.load.callers import calls_to
+from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.consumers import consumers
 from archlint.analysis.load.instances import scale
-from archlint.analysis.load.mitigations import confines_retries, is_shed
+from archlint.analysis.load.overload.mitigations import confines_retries, is_shed
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import first_with_same_causes, may_cause
 from archlint.analysis.requests.units import request_makes

@@ -10,8 +10,8 @@ from archlint.analysis.background import may_be_late
 from archlint.analysis.cascades.held_slots import holds_a_slot, is_held_apart, requests_publishing
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.run_limits import run_limit
-from archlint.analysis.load.breakers import FEW
-from archlint.analysis.load.callers import calls_to
+from archlint.analysis.load.connections.callers import calls_to
+from archlint.analysis.load.overload.breakers import FEW
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import first_with_same_causes, may_cause
 from archlint.analysis.requests.units import is_always_made

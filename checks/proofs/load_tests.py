@@ -7,7 +7,7 @@ from typing import Any
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import is_uniform
 from archlint.analysis.formulas.thresholds import exceeds, round_up
-from archlint.analysis.load.mitigations import sheds_load
+from archlint.analysis.load.overload.mitigations import sheds_load
 from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.requests.slo_scope import flows_of_load_test, own_flow
 from archlint.analysis.technology import behaves

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from archlint.analysis.availability.domains import Domain, Topologies
 from archlint.analysis.availability.measurements import availability_bound, measured_availability, own_availability
-from archlint.analysis.load.breakers import largest_single_cause
+from archlint.analysis.load.overload.breakers import largest_single_cause
 from archlint.analysis.replication.recovery import recovery_time, repair_of, restart_time
 from archlint.analysis.replication.redundancy import Redundancy, redundancy
 from archlint.analysis.requests.slo_scope import SloScope

@@ -25,7 +25,7 @@ from archlint.analysis.availability.parts import (
     skipping,
 )
 from archlint.analysis.formulas.requirements import Group, all_of
-from archlint.analysis.load.mitigations import repaired_share
+from archlint.analysis.load.overload.mitigations import repaired_share
 from archlint.analysis.replication.leaders import StoreLeader
 from archlint.analysis.replication.recovery import failover_time, repair_of
 from archlint.analysis.requests.paths import Reliance, needing_share, passed_by, share_of

@@ -21,9 +21,9 @@ from archlint.analysis.cascades.loss import instances_left, loses_instances, ref
 from archlint.analysis.cascades.occupancy import FullPool, Occupancy
 from archlint.analysis.cascades.shifted_load import offered
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.callers import is_pooler
-from archlint.analysis.load.mitigations import sheds_load
-from archlint.analysis.load.propagation import Amount, RunningSum
+from archlint.analysis.load.connections.callers import is_pooler
+from archlint.analysis.load.overload.mitigations import sheds_load
+from archlint.analysis.load.rates.propagation import Amount, RunningSum
 from archlint.analysis.values import Known
 from archlint.records import dataclass, field, replace
 from archlint.system.elements import NONE, Call, Component, Service, stated

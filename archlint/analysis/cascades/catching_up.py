@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from archlint.analysis.cascades.limits import Use, use_at_peak, use_of_capacities
 from archlint.analysis.load.consumers import most_handled, sharing
 from archlint.analysis.load.instances import capacities_shared_with
-from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.rate_limits import rate_limit
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.requests.units import is_for_each_message
 from archlint.records import dataclass
 from archlint.system.elements import Cache, Call, Component, Consume, Datastore, stated

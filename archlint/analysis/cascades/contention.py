@@ -23,13 +23,13 @@ from archlint.analysis.cascades.occupancy import (
 from archlint.analysis.cascades.poolers import ConnectionUse, calls_sharing, servers_used, short_of_connections
 from archlint.analysis.cascades.shifted_load import ShiftedTraffic, offered, shifted
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.breakers import can_trip
-from archlint.analysis.load.callers import calls_at, is_pooler
+from archlint.analysis.load.connections.callers import calls_at, is_pooler
 from archlint.analysis.load.instances import serving_nodes
-from archlint.analysis.load.pace import periodic_rate
-from archlint.analysis.load.propagation import Solution
-from archlint.analysis.load.traffic import beyond_misses
-from archlint.analysis.load.waiting import requests_making
+from archlint.analysis.load.overload.breakers import can_trip
+from archlint.analysis.load.overload.waiting import requests_making
+from archlint.analysis.load.rates.pace import periodic_rate
+from archlint.analysis.load.rates.propagation import Solution
+from archlint.analysis.load.rates.traffic import beyond_misses
 from archlint.analysis.requests.units import causes_of, restriction_of
 from archlint.analysis.timing.balancers import PATIENCE
 from archlint.analysis.timing.proxies import longest_wait

@@ -8,7 +8,7 @@ from functools import cache
 
 from archlint.analysis.cascades.delays import Delays, Wait
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.requests.units import request_makes
 from archlint.analysis.timing.balancers import Balancer, balancer_of
 from archlint.analysis.timing.proxies import passes_on

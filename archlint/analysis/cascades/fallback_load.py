@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from archlint.analysis.cascades.limits import Use, serves_under_overload, use_of, without_access
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import estimated_rate, greatest
-from archlint.analysis.load.offered_load import Load
-from archlint.analysis.load.pace import is_off_peak
-from archlint.analysis.load.propagation import Amount, RunningSum
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.load.rates.pace import is_off_peak
+from archlint.analysis.load.rates.propagation import Amount, RunningSum
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.values import Known
 from archlint.records import dataclass, field

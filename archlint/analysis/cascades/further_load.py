@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.cascades.fallback_load import TakenOver, taken_over, taking
 from archlint.analysis.formulas.graph import postorder
-from archlint.analysis.load.offered_load import Load
-from archlint.analysis.load.pace import is_off_peak
-from archlint.analysis.load.propagation import Amount, Solution, solve
-from archlint.analysis.load.traffic import TrafficMap
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.load.rates.pace import is_off_peak
+from archlint.analysis.load.rates.propagation import Amount, Solution, solve
+from archlint.analysis.load.rates.traffic import TrafficMap
 from archlint.analysis.requests.paths import alternatives, with_callers
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.records import replace

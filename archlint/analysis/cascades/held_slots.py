@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import math
 
-from archlint.analysis.load.breakers import can_trip
 from archlint.analysis.load.capacity import Capacity
-from archlint.analysis.load.mitigations import limit_in_flight, limits_calls
+from archlint.analysis.load.overload.breakers import can_trip
+from archlint.analysis.load.overload.mitigations import limit_in_flight, limits_calls
 from archlint.analysis.timing.retries import Retries
 from archlint.system.elements import Call, Publish, Service
 

@@ -6,12 +6,12 @@ from collections.abc import Collection, Iterator, Set
 
 from archlint.analysis.availability.domains import Domain, Topologies
 from archlint.analysis.formulas.thresholds import TOLERANCE
-from archlint.analysis.load.callers import calls_to
+from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.instances import greatest, placement, rate_of_one, serving_nodes, shared_capacities, zones
-from archlint.analysis.load.mitigations import refuses_excess
-from archlint.analysis.load.offered_load import Load
-from archlint.analysis.load.propagation import Amount
+from archlint.analysis.load.overload.mitigations import refuses_excess
 from archlint.analysis.load.rate_limits import is_per_instance, rate_limit
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.load.rates.propagation import Amount
 from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.technology import does, logical_stores, runs
 from archlint.analysis.timing.proxies import standbys

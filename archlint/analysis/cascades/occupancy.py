@@ -13,10 +13,10 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import TypeAlias
 
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.callers import connections_of_one, pool_of
-from archlint.analysis.load.mitigations import limit_in_flight, limits_calls
-from archlint.analysis.load.offered_load import Load
-from archlint.analysis.load.waiting import requests_making
+from archlint.analysis.load.connections.callers import connections_of_one, pool_of
+from archlint.analysis.load.overload.mitigations import limit_in_flight, limits_calls
+from archlint.analysis.load.overload.waiting import requests_making
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import in_sequence
 from archlint.analysis.requests.standbys import failover_targets

@@ -7,7 +7,7 @@ import math
 from archlint.analysis.cascades.supplies import Supply, request_rate_supply, supplies
 from archlint.analysis.load.consumers import consumers, sharing
 from archlint.analysis.load.instances import greatest, possible_zones
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.timing.latency import Latencies
 from archlint.analysis.values import Known
 from archlint.records import replace

@@ -13,7 +13,7 @@ from typing import TypeVar
 
 from archlint.analysis.cascades.occupancy import FullPool
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.callers import (
+from archlint.analysis.load.connections.callers import (
     calls_at,
     calls_to,
     connections_of_one,
@@ -22,8 +22,8 @@ from archlint.analysis.load.callers import (
     pool_of,
     pooler_of,
 )
-from archlint.analysis.load.mitigations import limit_in_flight
-from archlint.analysis.load.poolers import keeps_sessions, server_pools, wait_for_a_connection
+from archlint.analysis.load.connections.poolers import keeps_sessions, server_pools, wait_for_a_connection
+from archlint.analysis.load.overload.mitigations import limit_in_flight
 from archlint.analysis.technology import served_at
 from archlint.analysis.timing.retry_policy import request_limit
 from archlint.records import dataclass

@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
 from archlint.analysis.cascades.answers import FailureRates
-from archlint.analysis.load.amplification import REPORTED
-from archlint.analysis.load.offered_load import Load
-from archlint.analysis.load.propagation import Amount, RunningSum, Solution, Traffic, solve
-from archlint.analysis.load.traffic import TrafficMap, beyond_misses
+from archlint.analysis.load.overload.amplification import REPORTED
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.load.rates.propagation import Amount, RunningSum, Solution, Traffic, solve
+from archlint.analysis.load.rates.traffic import TrafficMap, beyond_misses
 from archlint.analysis.requests.optional_caches import store_behind_optional_cache
 from archlint.analysis.timing.balancers import balancer_of, tries_on_the_path
 from archlint.analysis.values import Known, Unknown

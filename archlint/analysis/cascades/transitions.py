@@ -12,8 +12,8 @@ from archlint.analysis.cascades.supplies import Supply, supplies
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.consumers import group_without
 from archlint.analysis.load.instances import greatest, zones
-from archlint.analysis.load.offered_load import Load
-from archlint.analysis.load.propagation import Amount, RunningSum
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.load.rates.propagation import Amount, RunningSum
 from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.timing.latency import Latencies
 from archlint.analysis.timing.proxies import has_standby, standbys

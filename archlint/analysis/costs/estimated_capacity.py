@@ -12,7 +12,7 @@ from archlint.records import dataclass, replace
 from archlint.system.elements import Broker, Component, stated
 
 if TYPE_CHECKING:
-    from archlint.analysis.load.offered_load import Load
+    from archlint.analysis.load.rates.offered_load import Load
     from archlint.knowledge.catalogue import Catalogue
     from archlint.knowledge.planning.rates import Cluster, Rates
 

@@ -8,10 +8,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 
 from archlint.analysis.formulas.graph import postorder
-from archlint.analysis.load.known_load import AssumedLoad, AssumedTraffic, with_defaults
-from archlint.analysis.load.offered_load import Load
-from archlint.analysis.load.pace import periodic_rate
-from archlint.analysis.load.propagation import SETTLED, WRITE, Amount, Inflow, Traffic, solve
+from archlint.analysis.load.rates.known_load import AssumedLoad, AssumedTraffic, with_defaults
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.load.rates.pace import periodic_rate
+from archlint.analysis.load.rates.propagation import SETTLED, WRITE, Amount, Inflow, Traffic, solve
 from archlint.analysis.requests.units import access_at, causes_of, request_makes, restriction_of
 from archlint.analysis.technology import server_of
 from archlint.system.elements import (

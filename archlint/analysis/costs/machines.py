@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.costs.charges import Charge, Dependent, Unpriced, shown_count
 from archlint.analysis.costs.tariff import Tariff, named_machine, source_of
 from archlint.analysis.load.instances import instances_field, rate_of_one, scale
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.timing.proxies import standbys
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Component, stated

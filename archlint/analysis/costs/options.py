@@ -8,7 +8,7 @@ from archlint.analysis.costs.charges import Charge, Unpriced, shown_count
 from archlint.analysis.costs.machines import SPOT, instances
 from archlint.analysis.costs.providers import regions_of
 from archlint.analysis.costs.tariff import Tariff, named_machine, source_of
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import running
 from archlint.analysis.values import Unknown
 from archlint.knowledge.planning.price import word_of

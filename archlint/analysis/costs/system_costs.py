@@ -14,8 +14,8 @@ from archlint.analysis.costs.components import cost_of
 from archlint.analysis.costs.providers import provider_of_system, region_of_system
 from archlint.analysis.costs.tariff import Tariff
 from archlint.analysis.geography.transfer import Moved, Transfers
-from archlint.analysis.load.known_load import AssumedLoad, with_defaults
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.known_load import AssumedLoad, with_defaults
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.values import Known
 from archlint.knowledge.planning.regions import regions
 from archlint.phrases import listed_names

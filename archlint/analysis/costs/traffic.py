@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import does
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Broker, Cache, Client, Component, Datastore, given, stated

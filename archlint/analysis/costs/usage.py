@@ -11,8 +11,8 @@ from archlint.analysis.costs.charges import Charge, Dependent
 from archlint.analysis.costs.providers import regions_of
 from archlint.analysis.costs.tariff import Tariff, billed_bytes, source_of
 from archlint.analysis.costs.traffic import delivered, least_size, moved_through
-from archlint.analysis.load.known_load import KnownMeans
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.known_load import KnownMeans
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.replication.counts import keeps_data, replication_of
 from archlint.analysis.technology import runs
 from archlint.analysis.values import Known, Unknown

@@ -13,7 +13,7 @@ from archlint.analysis.duplicates.resent_requests import resent_requests
 from archlint.analysis.duplicates.timers import start_spread, timer_in_each_instance
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.lag import seconds_of_allowed_lag
+from archlint.analysis.load.topics.lag import seconds_of_allowed_lag
 from archlint.analysis.primitives.effects import effects_of_message
 from archlint.analysis.primitives.guards import is_guarded
 from archlint.analysis.primitives.idempotency import has_key, idempotency_of, skips_resent_messages

@@ -11,7 +11,7 @@ from archlint.analysis.duplicates.harm import Harm, exposed_behind, harm_at_targ
 from archlint.analysis.formulas.closures.bits import Bits
 from archlint.analysis.formulas.closures.widest import Closures, Edges
 from archlint.analysis.formulas.graph import postorder
-from archlint.analysis.load.send_counts import count_per_request
+from archlint.analysis.load.rates.send_counts import count_per_request
 from archlint.analysis.primitives.repeats import Sent
 from archlint.analysis.requests.units import NO_FLOW, causes_of
 from archlint.analysis.values import unless_undecided

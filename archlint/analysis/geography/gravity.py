@@ -14,7 +14,7 @@ from typing import Any, TypeAlias
 
 from archlint.analysis.formulas.closures.bits import Bits
 from archlint.analysis.formulas.closures.widest import Closures
-from archlint.analysis.load.callers import reads_from
+from archlint.analysis.load.connections.callers import reads_from
 from archlint.analysis.load.instances import placement, scale
 from archlint.analysis.memo import once
 from archlint.analysis.requests.objectives import flows_making

@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING, Literal, TypeAlias
 from archlint.analysis.geography.gravity import Geography, Shares, transfer_cost
 from archlint.analysis.geography.list_prices import ListPrice, between_zones, of_provider
 from archlint.analysis.load.instances import copies_read, replication_factor
-from archlint.analysis.load.offered_load import Load
-from archlint.analysis.load.pace import periodic_rate
-from archlint.analysis.load.traffic import TrafficMap
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.load.rates.pace import periodic_rate
+from archlint.analysis.load.rates.traffic import TrafficMap
 from archlint.analysis.machines import is_managed
 from archlint.analysis.technology import does, known_technology, served_at
 from archlint.analysis.values import Known, Unknown

@@ -9,7 +9,7 @@ import math
 from collections.abc import Iterable, Sequence
 
 from archlint.analysis.formulas.polyline import Polyline
-from archlint.analysis.load.propagation import READ, WRITE, Amount, RunningSum
+from archlint.analysis.load.rates.propagation import READ, WRITE, Amount, RunningSum
 from archlint.records import dataclass
 
 PARTS = ("total", "reads", "writes")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterable, Mapping
 
-from archlint.analysis.load.propagation import Amount
+from archlint.analysis.load.rates.propagation import Amount
 from archlint.records import dataclass
 from archlint.system.elements import Component
 

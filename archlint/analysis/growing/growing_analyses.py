@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING
 from archlint.analysis.analyses import STEADY, Analyses
 from archlint.analysis.growing.load_curves import LoadCurves
 from archlint.analysis.load.capacity import Capacity
-from archlint.analysis.load.coinciding_peaks import CoincidingPeaks
-from archlint.analysis.load.demand import DemandedLoad, LoadProtections, has_partitions
-from archlint.analysis.load.known_load import LowerBoundLoad, as_whole_solution, assumed_load, partly_known
-from archlint.analysis.load.offered_load import Load, handled, handled_on_average, states_mean, states_peak
-from archlint.analysis.load.propagation import Handled, Solution
+from archlint.analysis.load.rates.coinciding_peaks import CoincidingPeaks
+from archlint.analysis.load.rates.demand import DemandedLoad, LoadProtections, has_partitions
+from archlint.analysis.load.rates.known_load import LowerBoundLoad, as_whole_solution, assumed_load, partly_known
+from archlint.analysis.load.rates.offered_load import Load, handled, handled_on_average, states_mean, states_peak
+from archlint.analysis.load.rates.propagation import Handled, Solution
 from archlint.analysis.memo import LazyMapping
 from archlint.manifest.load_multiplier import LoadMultiplier
 from archlint.system.elements import Component

@@ -9,7 +9,8 @@ from functools import partial
 from archlint.analysis.formulas.polyline import Polyline
 from archlint.analysis.growing.curves import NO_LOAD, PARTS, UNKNOWN, Curve, Curves, Term
 from archlint.analysis.growing.cycles import Sample, sampled
-from archlint.analysis.load.propagation import (
+from archlint.analysis.load.rate_limits import admitted
+from archlint.analysis.load.rates.propagation import (
     NOTHING,
     Amount,
     Cut,
@@ -19,8 +20,7 @@ from archlint.analysis.load.propagation import (
     solve_cycle,
     sources_first,
 )
-from archlint.analysis.load.rate_limits import admitted
-from archlint.analysis.load.traffic import TrafficMap
+from archlint.analysis.load.rates.traffic import TrafficMap
 from archlint.manifest.load_multiplier import LoadMultiplier
 from archlint.records import replace
 from archlint.system.elements import Component

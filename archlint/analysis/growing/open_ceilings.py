@@ -15,9 +15,8 @@ from archlint.analysis.growing.open_writes import open_writes
 from archlint.analysis.limits.growth import WITH_LOAD
 from archlint.analysis.limits.key_ceilings import KeyCeiling, key_ceilings
 from archlint.analysis.limits.measures.units import KIB
-from archlint.analysis.load.busiest_units import busiest_unit
-from archlint.analysis.load.callers import calls_to
-from archlint.analysis.load.consumer_demand import must_handle
+from archlint.analysis.load.concurrency import default_slots
+from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.consumers import (
     active_consumers,
     least_rate_in_group,
@@ -25,16 +24,17 @@ from archlint.analysis.load.consumers import (
     parallelism,
     slots_of_consumer,
 )
-from archlint.analysis.load.hot_keys import (
+from archlint.analysis.load.instances import estimated_rate, most_runs, slots_of
+from archlint.analysis.load.partition_keys import key_of
+from archlint.analysis.load.partitions.busiest_units import busiest_unit
+from archlint.analysis.load.partitions.hot_keys import (
     is_spread_by_key,
     keys_of_unknown_spread,
     partitions_of,
 )
-from archlint.analysis.load.instances import estimated_rate, most_runs, slots_of
-from archlint.analysis.load.key_data import lacks_largest_value, most_under_one_key, record_size
-from archlint.analysis.load.known_load import assumed_load
-from archlint.analysis.load.partition_keys import key_of
-from archlint.analysis.load.slots import default_slots
+from archlint.analysis.load.partitions.key_data import lacks_largest_value, most_under_one_key, record_size
+from archlint.analysis.load.rates.known_load import assumed_load
+from archlint.analysis.load.topics.consumer_demand import must_handle
 from archlint.analysis.technology import keeps_objects, mode_of
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.analysis.values import Known

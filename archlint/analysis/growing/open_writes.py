@@ -7,8 +7,8 @@ from collections.abc import Iterator
 
 from archlint.analysis.limits.comparison import Measures
 from archlint.analysis.limits.key_ceilings import lanes_of_keys
-from archlint.analysis.load.callers import calls_to
-from archlint.analysis.load.hot_keys import hot_key
+from archlint.analysis.load.connections.callers import calls_to
+from archlint.analysis.load.partitions.hot_keys import hot_key
 from archlint.records import NamedTuple
 from archlint.system.elements import Component, Element, stated
 

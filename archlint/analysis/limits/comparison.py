@@ -37,7 +37,7 @@ from archlint.system.elements import Component, Element, System, stated
 if TYPE_CHECKING:
     from archlint.analysis.geography.gravity import Geography
     from archlint.analysis.limits.accounts import Accounts
-    from archlint.analysis.load.offered_load import Load
+    from archlint.analysis.load.rates.offered_load import Load
     from archlint.knowledge.catalogue import Catalogue
     from archlint.knowledge.running import Running
     from archlint.knowledge.technology import Limit, Technology

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, Any
 
-from archlint.analysis.load.callers import of_processes, opened_by
+from archlint.analysis.load.connections.callers import of_processes, opened_by
 from archlint.analysis.replication.counts import keeps_data
 from archlint.analysis.settings.configuration import Setting, Value, flag, named_setting, size, time
 from archlint.analysis.settings.meanings import counts_for, settings_for

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import nearest_start
 from archlint.analysis.limits.connections import ConnectionLimit, connection_limit, pools_at
-from archlint.analysis.load.callers import of_processes
+from archlint.analysis.load.connections.callers import of_processes
 from archlint.analysis.load.instances import rate_of_one, scale
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import server_of
 from archlint.analysis.values import Known
 from archlint.records import dataclass

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator
 
-from archlint.analysis.load.callers import (
+from archlint.analysis.load.connections.callers import (
     calls_at,
     calls_to,
     connects_each_time,
@@ -17,7 +17,7 @@ from archlint.analysis.load.callers import (
     sharing_pool,
 )
 from archlint.analysis.load.instances import greatest, serving_nodes, surge
-from archlint.analysis.load.mitigations import limit_in_flight
+from archlint.analysis.load.overload.mitigations import limit_in_flight
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import stages
 from archlint.analysis.technology import behaves, known_technology, logical_stores, server_of

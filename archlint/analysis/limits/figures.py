@@ -20,9 +20,9 @@ from archlint.system.elements import stated
 
 if TYPE_CHECKING:
     from archlint.analysis.limits.participants import Involved
-    from archlint.analysis.load.busiest_units import Busiest
-    from archlint.analysis.load.key_data import KeyData
-    from archlint.analysis.load.offered_load import Load
+    from archlint.analysis.load.partitions.busiest_units import Busiest
+    from archlint.analysis.load.partitions.key_data import KeyData
+    from archlint.analysis.load.rates.offered_load import Load
     from archlint.analysis.settings.configuration import Setting
     from archlint.knowledge.technology import Limit, Technology
     from archlint.system.elements import Component, Element

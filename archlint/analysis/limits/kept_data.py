@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.limits.measures.topics import Inflow
 from archlint.analysis.limits.partitioned_logs import SettingValue, copies, is_compacted, least_default_copies, setting
 from archlint.analysis.limits.retention import LOCAL, configured_retention, retention_of
-from archlint.analysis.load.busiest_units import busiest_unit
+from archlint.analysis.load.partitions.busiest_units import busiest_unit
 from archlint.analysis.values import Known, Unknown
 from archlint.records import NamedTuple
 from archlint.system.elements import Topic

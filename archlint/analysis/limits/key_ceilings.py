@@ -13,14 +13,14 @@ from archlint.analysis.limits.measures.topics import Inflow, aggregates_records,
 from archlint.analysis.limits.measures.units import topic_call_rate, units_of_all_keys
 from archlint.analysis.limits.stated_limits import Bound
 from archlint.analysis.limits.technology_limits import has_measure
-from archlint.analysis.load.busiest_units import is_keyed_by_prefix, key_share_at
 from archlint.analysis.load.consumers import is_read_in_sequence
-from archlint.analysis.load.hot_keys import hot_key, partitions_of
-from archlint.analysis.load.key_data import data_shared_by_load, size_limits
-from archlint.analysis.load.lanes import Lane, LaneAccess, lanes_of
+from archlint.analysis.load.overload.surges import Rise
 from archlint.analysis.load.partition_keys import splits_by_range
-from archlint.analysis.load.row_locks import may_have_many_rows, row_lane
-from archlint.analysis.load.surges import Rise
+from archlint.analysis.load.partitions.busiest_units import is_keyed_by_prefix, key_share_at
+from archlint.analysis.load.partitions.hot_keys import hot_key, partitions_of
+from archlint.analysis.load.partitions.key_data import data_shared_by_load, size_limits
+from archlint.analysis.load.partitions.lanes import Lane, LaneAccess, lanes_of
+from archlint.analysis.load.partitions.row_locks import may_have_many_rows, row_lane
 from archlint.analysis.technology import keeps_objects, mode_of
 from archlint.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Datastore, Topic, stated

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container
 
-from archlint.analysis.load.callers import calls_at
+from archlint.analysis.load.connections.callers import calls_at
 from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.timing.proxies import passes_on
 from archlint.system.elements import Call, Component, Flow, Service, stated

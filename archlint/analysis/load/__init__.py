@@ -1,7 +1,5 @@
-"""The traffic between components: load, instances and overload.
+"""Computes the load on each component, and the capacity that serves it.
 
-- Little's law counts slots. Queueing counts servers: the lower of `concurrency` and `per_replica` x `service_time`,
-  rounded up.
-- Behind one balancer with `least-connections`, requests wait as in one queue for all instances. Behind round robin,
-  they wait (1 + 1/n) / 2 times as long as with random arrivals at n instances.
+The modules here describe one component: its instances, capacity, rate limits and partition key. `rates/` propagates
+load between components, and the other folders build on those rates. No two folders import each other.
 """

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cached_property
 
 from archlint.analysis.load.instances import greatest, rate_of_one, scale
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Component, stated

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from math import inf
 
 from archlint.analysis.load.instances import greatest
-from archlint.analysis.load.pace import is_started_by_requests
+from archlint.analysis.load.rates.pace import is_started_by_requests
 from archlint.analysis.memo import once
 from archlint.analysis.no_effect.fact import Fact
 from archlint.analysis.requests.units import units_of

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.limits.disks import disk_of, is_enlarged
 from archlint.analysis.limits.partitioned_logs import setting
 from archlint.analysis.load.instances import greatest
-from archlint.analysis.load.topic_inflow import TopicInflow
+from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.replication.recovery import node_failover_time, response_time, time_without_failover
 from archlint.analysis.settings import configuration
 from archlint.analysis.settings.meanings import bytes_in, seconds_in, setting_for
@@ -18,7 +18,7 @@ from archlint.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Datastore, Publish, Send, System, Topic, stated
 
 if TYPE_CHECKING:
-    from archlint.analysis.load.offered_load import Load
+    from archlint.analysis.load.rates.offered_load import Load
     from archlint.analysis.settings.protocols import HasSettings
 
 

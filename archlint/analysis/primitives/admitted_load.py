@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.analysis.load.callers import calls_to
+from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.rate_limits import counted_by, is_per_instance, limiters, rate_limit
 from archlint.system.elements import Call, Caller, Client, Component, Job, Service, stated
 

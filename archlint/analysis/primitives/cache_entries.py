@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import math
 
-from archlint.analysis.load.callers import calls_to
-from archlint.analysis.load.hot_keys import hottest_entry_reads
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.connections.callers import calls_to
+from archlint.analysis.load.partitions.hot_keys import hottest_entry_reads
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.settings.configuration import size
 from archlint.analysis.settings.protocols import HasSettings

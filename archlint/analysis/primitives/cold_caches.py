@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from archlint.analysis.cascades.occupancy import Demand, FullPool, occupancy
 from archlint.analysis.evidence import of_control
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.callers import calls_to
 from archlint.analysis.load.capacity import Capacity
+from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.instances import placement, rate_of_one, scale
-from archlint.analysis.load.mitigations import limits_calls, overrun, refuses_excess, sheds_load
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.overload.mitigations import limits_calls, overrun, refuses_excess, sheds_load
 from archlint.analysis.load.rate_limits import rate_limit
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.primitives.cache_entries import reads_of
 from archlint.analysis.replication.counts import copies_of
 from archlint.analysis.replication.failover import has_two_failovers

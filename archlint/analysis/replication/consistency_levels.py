@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.formulas.quorums import majority
-from archlint.analysis.load.callers import calls_to
+from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.settings.configuration import Setting, named_setting
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.values import Unknown

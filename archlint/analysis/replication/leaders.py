@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.analysis.load.callers import calls_to, reads_from
+from archlint.analysis.load.connections.callers import calls_to, reads_from
 from archlint.analysis.replication.redundancy import Redundancy
 from archlint.analysis.values import Known, Unknown
 from archlint.records import dataclass

@@ -8,16 +8,16 @@ from functools import partial
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
 from archlint.analysis.duplicates.resending import resend_of
 from archlint.analysis.limits.slow_answers import asked_through
-from archlint.analysis.load.callers import calls_to
+from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.consumers import keeps_order
-from archlint.analysis.load.dead_letters import dead_letter_topics
-from archlint.analysis.load.hot_keys import is_cached, is_spread_by_key, partitions_of
 from archlint.analysis.load.instances import estimated_rate, zones
-from archlint.analysis.load.key_data import lacks_largest_value, record_size, size_limits
-from archlint.analysis.load.offered_load import Load, load_of
 from archlint.analysis.load.partition_keys import key_of
-from archlint.analysis.load.rising_keys import place_with_most_writes
-from archlint.analysis.load.row_locks import lane_of_any_row
+from archlint.analysis.load.partitions.hot_keys import is_cached, is_spread_by_key, partitions_of
+from archlint.analysis.load.partitions.key_data import lacks_largest_value, record_size, size_limits
+from archlint.analysis.load.partitions.rising_keys import place_with_most_writes
+from archlint.analysis.load.partitions.row_locks import lane_of_any_row
+from archlint.analysis.load.rates.offered_load import Load, load_of
+from archlint.analysis.load.topics.dead_letters import dead_letter_topics
 from archlint.analysis.machines import has_nodes, is_managed
 from archlint.analysis.operations.settable import can_be_set
 from archlint.analysis.orchestration import is_scheduled

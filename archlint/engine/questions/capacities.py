@@ -5,8 +5,8 @@ from __future__ import annotations
 import math
 from typing import TYPE_CHECKING
 
-from archlint.analysis.load.hot_keys import is_cached
 from archlint.analysis.load.instances import most_runs
+from archlint.analysis.load.partitions.hot_keys import is_cached
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.engine.questions.examples import Stake
 from archlint.engine.questions.wording import work_at

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 from typing import TYPE_CHECKING
 
-from archlint.analysis.load.lag import allowed_lag
+from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.requests.slo_scope import is_best_effort
 from archlint.analysis.requests.started_work import work_started_by

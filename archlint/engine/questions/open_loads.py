@@ -16,7 +16,7 @@ from archlint.system.schedules import schedule_of
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
-    from archlint.analysis.load.offered_load import Load
+    from archlint.analysis.load.rates.offered_load import Load
 
 LOAD_FIELDS = ("load.peak", "load.reads", "load.writes")
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from archlint.analysis.load.row_locks import locks_rows
+from archlint.analysis.load.partitions.row_locks import locks_rows
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.technology import runs, technology_of
 from archlint.engine.findings.priority import priority

@@ -5,9 +5,9 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 
-from archlint.analysis.load.known_load import KnownLoad
-from archlint.analysis.load.messages import may_be_for_batch, messages_in_batch
-from archlint.analysis.load.pace import calls_per_request
+from archlint.analysis.load.rates.known_load import KnownLoad
+from archlint.analysis.load.rates.messages import may_be_for_batch, messages_in_batch
+from archlint.analysis.load.rates.pace import calls_per_request
 from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.values import Known
 from archlint.engine.running.outcomes import Raised

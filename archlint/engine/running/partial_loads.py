@@ -12,8 +12,8 @@ import math
 from collections.abc import Callable, Iterator, Set
 from typing import TYPE_CHECKING
 
-from archlint.analysis.load.demand import RATE_LIMIT, DemandedLoad, HiddenLoad, LoadProtections, has_partitions
-from archlint.analysis.load.known_load import KnownLoad, assumed_load, calls_with_two_rates, partly_known
+from archlint.analysis.load.rates.demand import RATE_LIMIT, DemandedLoad, HiddenLoad, LoadProtections, has_partitions
+from archlint.analysis.load.rates.known_load import KnownLoad, assumed_load, calls_with_two_rates, partly_known
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import (
     FindingKey,
@@ -31,7 +31,7 @@ from archlint.system.elements import Broker, Call, Component, Consume, Element, 
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
-    from archlint.analysis.load.forwarding import Forward
+    from archlint.analysis.load.rates.forwarding import Forward
 
 SHARE_STEP = 1e-3
 """The fraction by which the assumed shares are lowered, to see how the exposure of a finding follows them."""

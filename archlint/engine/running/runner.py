@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from archlint.analysis.load.known_load import KnownLoad
+from archlint.analysis.load.rates.known_load import KnownLoad
 from archlint.analysis.memo import not_remembering, remembering
 from archlint.engine.findings.results import Fault
 from archlint.engine.running.outcomes import Outcomes

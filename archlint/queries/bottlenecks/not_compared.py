@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.growing.open_ceilings import OpenCeiling, OpenCeilings
-from archlint.analysis.load.known_load import assumed_load
+from archlint.analysis.load.rates.known_load import assumed_load
 from archlint.engine.findings.places import route_of
 from archlint.engine.questions.thresholds import condition_of
 from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings

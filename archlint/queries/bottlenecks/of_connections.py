@@ -12,7 +12,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.onset import is_over
 from archlint.analysis.limits.connection_growth import Caller, Crowded, crowded, limit_or_default, opened_at_peak
 from archlint.analysis.limits.connections import connection_limit, peak_beyond_pools, pools_at
-from archlint.analysis.load.callers import pooler_of
+from archlint.analysis.load.connections.callers import pooler_of
 from archlint.engine.findings.places import route_of
 from archlint.engine.running.outcomes import Raised
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder

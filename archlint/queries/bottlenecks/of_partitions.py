@@ -12,7 +12,7 @@ from functools import cache, partial
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.supplies import consumers_after_zone_loss
 from archlint.analysis.limits.key_ceilings import unit_uses
-from archlint.analysis.load.lanes import usage_with_hot_key
+from archlint.analysis.load.partitions.lanes import usage_with_hot_key
 from archlint.engine.running.subsumption import place_of
 from archlint.plugin import show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, keep_first

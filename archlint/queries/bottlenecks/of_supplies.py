@@ -12,7 +12,7 @@ from archlint.analysis.formulas.thresholds import at_least, exceeds, fewest
 from archlint.analysis.growing.supply_curves import SupplyCurve, supply_curves
 from archlint.analysis.load.consumers import assumed_of_pace, in_zone, least_rate_in_group, sharing
 from archlint.analysis.load.instances import zones
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.values import Known
 from archlint.engine.running.outcomes import Raised
 from archlint.engine.running.subsumption import place_of

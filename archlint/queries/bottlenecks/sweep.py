@@ -16,8 +16,8 @@ from archlint.analysis.formulas.onset import BRIEF, Use, is_over
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.growing.drivers import drivers_of, replica_steps
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
-from archlint.analysis.load.demand import DemandedLoad, HiddenLoad
-from archlint.analysis.load.known_load import with_defaults
+from archlint.analysis.load.rates.demand import DemandedLoad, HiddenLoad
+from archlint.analysis.load.rates.known_load import with_defaults
 from archlint.engine.findings.results import Fault
 from archlint.engine.loading import analysis_registry
 from archlint.engine.request import Request, settings_finder

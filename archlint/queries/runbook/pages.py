@@ -9,7 +9,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.supplies import share_used
 from archlint.analysis.limits.disks import disk_use
 from archlint.analysis.limits.growth import WITH_LOAD
-from archlint.analysis.load.known_load import is_assumed, with_defaults
+from archlint.analysis.load.rates.known_load import is_assumed, with_defaults
 from archlint.analysis.technology import known_technology
 from archlint.analysis.values import Known
 from archlint.engine.request import Request

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.load.lag import allowed_lag
+from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.operations.platforms import Platform, offers, platform_of
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import runs

@@ -12,7 +12,7 @@ from archlint.analysis.availability.lost_writes import (
     standby_of,
 )
 from archlint.analysis.formulas.thresholds import exceeds, round_down, round_up
-from archlint.analysis.load.callers import calls_to
+from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.operations.derived_data import fills_again, has_a_source
 from archlint.analysis.primitives.message_loss import holds_only_disposable, must_be_kept
 from archlint.analysis.replication.failover import provider_fails_over

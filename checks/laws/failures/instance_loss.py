@@ -9,7 +9,7 @@ from archlint.analysis.cascades.one_instance import has_several_in_one_place, wi
 from archlint.analysis.cascades.supplies import Supply
 from archlint.analysis.formulas.thresholds import NEAR, at_least
 from archlint.analysis.load.instances import instances_field
-from archlint.analysis.load.lag import allowed_lag
+from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.checks.alternatives import quoted_on_each
 from archlint.checks.replica_counts import edit_instances
 from archlint.fix import manual_step

@@ -8,7 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
 from archlint.analysis.formulas.utilisation import BUSY
 from archlint.analysis.limits.measures.topics import Inflow
-from archlint.analysis.load.callers import calls_at
+from archlint.analysis.load.connections.callers import calls_at
 from archlint.analysis.values import Known
 from archlint.checks.harms import OUTAGE
 from archlint.plugin import (
@@ -73,7 +73,7 @@ def busy_link(network: Network, analyses: Analyses) -> Iterator[Finding]:
 
 def busy_connections(network: Network, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if the network is near its limit of requests in flight, or of new connections."""
-    from archlint.analysis.load.network_use import in_flight, new_connections
+    from archlint.analysis.load.connections.network_use import in_flight, new_connections
 
     for field, usage_of, unit, resource, alternative in (
         ("capacity.concurrency", in_flight, "", "requests in flight", "reduce backend latency"),

@@ -13,8 +13,8 @@ from archlint.analysis.formulas.skew import (
     ttl_hit_ratio,
 )
 from archlint.analysis.formulas.thresholds import NEAR, Threshold, at_least, at_most, exceeds, round_up
-from archlint.analysis.load.hot_keys import NEAR_CACHE, SPLIT, follows, hottest_entry_reads
 from archlint.analysis.load.partition_keys import key_of
+from archlint.analysis.load.partitions.hot_keys import NEAR_CACHE, SPLIT, follows, hottest_entry_reads
 from archlint.analysis.load.plausibility import Believed, HottestShare, believe
 from archlint.analysis.protections.ceilings import NEAR_CACHE_LEAVES_TOO_MUCH
 from archlint.analysis.replication.counts import UNSHARDED_MODES, replication_of

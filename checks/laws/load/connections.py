@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, quotient, round_down
-from archlint.analysis.load.callers import connects_each_time, reuses_ports
+from archlint.analysis.load.connections.callers import connects_each_time, reuses_ports
 from archlint.analysis.machines import is_managed
 from archlint.analysis.technology import does
 from archlint.analysis.timing.balancers import as_balancer

@@ -7,9 +7,9 @@ from collections.abc import Iterable, Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_down
-from archlint.analysis.load.amplification import calls_to, ends_given_up_work
 from archlint.analysis.load.instances import estimated_rate, fewest, greatest
-from archlint.analysis.load.mitigations import adapts, limit_in_flight, sheds_load
+from archlint.analysis.load.overload.amplification import calls_to, ends_given_up_work
+from archlint.analysis.load.overload.mitigations import adapts, limit_in_flight, sheds_load
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import calls_to_same_targets
 from archlint.analysis.timing.retry_policy import (

@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds, round_up
 from archlint.analysis.load.instances import is_estimated
-from archlint.analysis.load.mitigations import limits_calls, overrun, refuses_excess
+from archlint.analysis.load.overload.mitigations import limits_calls, overrun, refuses_excess
+from archlint.analysis.load.overload.surge_paths import request_edges
+from archlint.analysis.load.overload.surges import STARTING, Herd, Reached, herds_of, needed_by, reached_by
 from archlint.analysis.load.rate_limits import rate_limit
-from archlint.analysis.load.surge_paths import request_edges
-from archlint.analysis.load.surges import STARTING, Herd, Reached, herds_of, needed_by, reached_by
 from archlint.analysis.timing.retry_policy import thins_out, try_limit
 from archlint.fix import manual_step
 from archlint.plugin import (

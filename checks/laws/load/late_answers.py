@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.tail import Quantiles, field_of, one_of, slow_share
 from archlint.analysis.formulas.thresholds import at_least, exceeds
-from archlint.analysis.load.mitigations import fails_on_timeout, hides_slow_answers
+from archlint.analysis.load.overload.mitigations import fails_on_timeout, hides_slow_answers
 from archlint.analysis.requests.objectives import flows_making
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.requests.units import restriction_of

@@ -15,7 +15,7 @@ from archlint.analysis.formulas.tail import (
     share_quantile,
 )
 from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
-from archlint.analysis.load.mitigations import is_hedged
+from archlint.analysis.load.overload.mitigations import is_hedged
 from archlint.analysis.requests.objectives import LATENCY_GOALS, LatencyLimit, limits_of
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.timing.critical_path import Path

@@ -8,8 +8,8 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.queueing import littles_concurrency
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, exceeds
 from archlint.analysis.formulas.utilisation import HEADROOM, Station
+from archlint.analysis.load.concurrency import default_slots, slots_of_triggers
 from archlint.analysis.load.instances import Scale, is_function, most_runs, rate_of_one, scale, servers, slots_of
-from archlint.analysis.load.slots import default_slots, slots_of_triggers
 from archlint.analysis.timing.balancers import method_before
 from archlint.analysis.timing.usual_times import slot_time_field, time_by_operations
 from archlint.checks.assumed_defaults import default_trait_if

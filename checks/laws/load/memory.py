@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, exceeds, round_up
 from archlint.analysis.load.instances import memory_limit
-from archlint.analysis.load.mitigations import sheds_load
-from archlint.analysis.load.waiting import most_waiting, places_of
+from archlint.analysis.load.overload.mitigations import sheds_load
+from archlint.analysis.load.overload.waiting import most_waiting, places_of
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.analysis.values import Derived, combine
 from archlint.checks.harms import OUTAGE

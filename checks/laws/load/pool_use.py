@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import may_be_late
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
-from archlint.analysis.load.callers import (
+from archlint.analysis.load.connections.callers import (
     connections_in_use,
     connections_of_one,
     opened_by,
@@ -161,7 +161,7 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
 
 def _pooler_findings(call: Call, pooler: Network, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if all callers together need nearly or more than the connections that the pooler opens."""
-    from archlint.analysis.load.poolers import server_pools
+    from archlint.analysis.load.connections.poolers import server_pools
 
     size = opened_by(pooler)
     pooled_calls = next(

@@ -18,9 +18,9 @@ from archlint.analysis.limits.connections import (
     peak_beyond_pools,
     pools_at,
 )
-from archlint.analysis.load.callers import of_processes
+from archlint.analysis.load.connections.callers import of_processes
 from archlint.analysis.load.instances import greatest
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import server_of
 from archlint.checks.pool_sizes import MAX_NAMED, add_pooler, fewer_connections, least_size, takes_a_pooler
 from archlint.checks.purposes import WITHIN_CONNECTION_LIMIT

@@ -9,8 +9,8 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.relief import parts_needed, share_to_answer
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, exceeds, round_up
 from archlint.analysis.formulas.utilisation import BUSY, Station
+from archlint.analysis.load.concurrency import field_of_runs, is_switched_off
 from archlint.analysis.load.instances import greatest, measured_rate, scale, servers, shared_capacities
-from archlint.analysis.load.slots import field_of_runs, is_switched_off
 from archlint.analysis.timing.balancers import method_before
 from archlint.checks.access_traits import access_traits
 from archlint.checks.harms import overload_harm

@@ -11,8 +11,7 @@ from archlint.analysis.formulas.thresholds import NEAR, Threshold, at_least, exc
 from archlint.analysis.limits.kept_data import grows_by
 from archlint.analysis.limits.partitioned_logs import is_compacted, setting
 from archlint.analysis.limits.retention import retention_of
-from archlint.analysis.load.callers import time_in_bulkhead
-from archlint.analysis.load.consumer_demand import must_handle, peak_for_consumer, rate_within_lag, rate_within_length
+from archlint.analysis.load.connections.callers import time_in_bulkhead
 from archlint.analysis.load.consumers import (
     Pace,
     active_consumers,
@@ -28,10 +27,16 @@ from archlint.analysis.load.consumers import (
     work_at_once,
 )
 from archlint.analysis.load.instances import greatest, is_function, rate_of_one
-from archlint.analysis.load.lag import allowed_lag
-from archlint.analysis.load.mitigations import limit_in_flight, sheds_load
+from archlint.analysis.load.overload.mitigations import limit_in_flight, sheds_load
 from archlint.analysis.load.plausibility import Backlog, MoreConsumers, SharedService, believe
 from archlint.analysis.load.rate_limits import limiters
+from archlint.analysis.load.topics.consumer_demand import (
+    must_handle,
+    peak_for_consumer,
+    rate_within_lag,
+    rate_within_length,
+)
+from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.operations.buffers import length_of
 from archlint.analysis.protections.ceilings import CONSUMERS_THROTTLED
 from archlint.analysis.requests.kinds import calls_of_message

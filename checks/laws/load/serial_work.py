@@ -6,7 +6,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.relief import parts_needed
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_down, round_up
 from archlint.analysis.load.instances import greatest, rate_of_one
-from archlint.analysis.load.waiting import requests_making
+from archlint.analysis.load.overload.waiting import requests_making
 from archlint.analysis.replication.writes import has_one_writer
 from archlint.checks.harms import OUTAGE, overload_harm
 from archlint.plugin import (

@@ -21,7 +21,7 @@ from archlint.analysis.load.instances import (
     scale,
     servers,
 )
-from archlint.analysis.load.mitigations import refuses_excess, sheds_load
+from archlint.analysis.load.overload.mitigations import refuses_excess, sheds_load
 from archlint.analysis.load.rate_limits import admitted_in_a_second
 from archlint.analysis.requests.objectives import LATENCY_GOALS, LatencyLimit, limits_of
 from archlint.analysis.requests.slo_scope import SloScope

@@ -14,7 +14,7 @@ from archlint.analysis.formulas.tail import (
     slow_share,
 )
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.mitigations import hides_failures, hides_slow_answers
+from archlint.analysis.load.overload.mitigations import hides_failures, hides_slow_answers
 from archlint.analysis.requests.objectives import LatencyLimit
 from archlint.analysis.requests.units import restriction_of
 from archlint.checks.laws.load.latency_budgets import looser_objective_clears

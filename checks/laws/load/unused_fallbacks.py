@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Set
 
-from archlint.analysis.load.dead_letters import dead_letter_topics
+from archlint.analysis.load.topics.dead_letters import dead_letter_topics
 from archlint.analysis.memo import once
 from archlint.plugin import Broker, Call, Component, Element, Fix, System, Topic, implied_edit
 from archlint.system.mentions import mentions

@@ -7,7 +7,7 @@ import math
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.slow_answers import flows_through, slowest_answer
-from archlint.analysis.load.callers import calls_at
+from archlint.analysis.load.connections.callers import calls_at
 from archlint.analysis.load.instances import fewest, greatest
 from archlint.analysis.primitives.unsafe_writes import is_exposed
 from archlint.analysis.protections.duplicates import RETRIES_LOST_CONNECTIONS

@@ -3,7 +3,7 @@
 `keys.py`, `serial_keys.py`, `rates.py` and `sizes.py` detect the causes in `overloads.py`.
 `severities.py` grades them, and `messages.py` and `remedies.py` write the messages and fixes.
 
-A unit's load and size come from `analysis/load/busiest_units.py` and `key_data.py`. The checks themselves
+A unit's load and size come from `analysis/load/partitions/busiest_units.py` and `key_data.py`. The checks themselves
 are in `skew.py` and in their technologies' modules. `growth.py` finds the partitions that will reach a
 limit later.
 """

@@ -8,9 +8,9 @@ from itertools import takewhile
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import Threshold, at_most
 from archlint.analysis.limits.key_ceilings import documented_lanes
-from archlint.analysis.load.busiest_units import key_share_at
-from archlint.analysis.load.hot_keys import partitions_of, with_hottest_share
-from archlint.analysis.load.lanes import lanes_of
+from archlint.analysis.load.partitions.busiest_units import key_share_at
+from archlint.analysis.load.partitions.hot_keys import partitions_of, with_hottest_share
+from archlint.analysis.load.partitions.lanes import lanes_of
 from archlint.checks.limits.partitions.keys import overload_by_key, skew_threshold
 from archlint.checks.limits.partitions.overloads import NEAR, HotPartition, SkewedKey
 from archlint.checks.limits.partitions.severities import JUST_BELOW_LARGE, severity_of

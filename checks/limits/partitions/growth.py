@@ -9,10 +9,10 @@ from archlint.analysis.formulas.thresholds import exceeds, round_up
 from archlint.analysis.limits.forecasts import Forecast, forecast_for
 from archlint.analysis.limits.growth import SOON, Growth, growth_of
 from archlint.analysis.limits.key_ceilings import DocumentedLane, lanes_of_keys
-from archlint.analysis.load.hot_keys import hot_key, partitions_of
-from archlint.analysis.load.key_data import largest_shard
-from archlint.analysis.load.lanes import Lane
 from archlint.analysis.load.partition_keys import HotKey
+from archlint.analysis.load.partitions.hot_keys import hot_key, partitions_of
+from archlint.analysis.load.partitions.key_data import largest_shard
+from archlint.analysis.load.partitions.lanes import Lane
 from archlint.analysis.technology import runs_on_one_of
 from archlint.checks.forecast_evidence import forecast_evidence
 from archlint.checks.limits.partitions.overloads import NEAR

@@ -10,7 +10,9 @@ from archlint.analysis.formulas.skew import keys_for_even_partitions
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.key_ceilings import DocumentedLane, documented_lanes
 from archlint.analysis.load.consumers import pace_in_group
-from archlint.analysis.load.hot_keys import (
+from archlint.analysis.load.overload.surges import Rise
+from archlint.analysis.load.partition_keys import HotKey, key_of
+from archlint.analysis.load.partitions.hot_keys import (
     can_have_hot_key,
     hot_key,
     is_partitioned,
@@ -19,9 +21,7 @@ from archlint.analysis.load.hot_keys import (
     most_consumers,
     partitions_of,
 )
-from archlint.analysis.load.lanes import Lane, lanes_of, share_of_fullest
-from archlint.analysis.load.partition_keys import HotKey, key_of
-from archlint.analysis.load.surges import Rise
+from archlint.analysis.load.partitions.lanes import Lane, lanes_of, share_of_fullest
 from archlint.checks.limits.partitions.overloads import (
     NEAR,
     HotPartition,

@@ -8,18 +8,18 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least
 from archlint.analysis.limits.key_ceilings import DocumentedLane
-from archlint.analysis.load.busiest_units import fewest_units
-from archlint.analysis.load.hot_keys import (
+from archlint.analysis.load.partition_keys import HotKey, key_of
+from archlint.analysis.load.partitions.busiest_units import fewest_units
+from archlint.analysis.load.partitions.hot_keys import (
     assumed_shards,
     hot_key,
     partitions_of,
     shortfall_of_cache,
     shortfalls_of_key,
 )
-from archlint.analysis.load.key_data import largest_shard
-from archlint.analysis.load.lanes import Lane
-from archlint.analysis.load.offered_load import Load
-from archlint.analysis.load.partition_keys import HotKey, key_of
+from archlint.analysis.load.partitions.key_data import largest_shard
+from archlint.analysis.load.partitions.lanes import Lane
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.protections.model import Shortfall
 from archlint.checks.access_traits import access_traits
 from archlint.checks.limits.limit_findings import bare_figure, breach_clears, figure_of, plain_finding_of, source_of

@@ -11,12 +11,12 @@ from archlint.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.analysis.limits.comparison import Breach
-    from archlint.analysis.load.busiest_units import Busiest
-    from archlint.analysis.load.key_data import KeyData
-    from archlint.analysis.load.keyless_messages import StickyRun
-    from archlint.analysis.load.lanes import Lane
+    from archlint.analysis.load.overload.surges import Rise
     from archlint.analysis.load.partition_keys import HotKey
-    from archlint.analysis.load.surges import Rise
+    from archlint.analysis.load.partitions.busiest_units import Busiest
+    from archlint.analysis.load.partitions.key_data import KeyData
+    from archlint.analysis.load.partitions.keyless_messages import StickyRun
+    from archlint.analysis.load.partitions.lanes import Lane
     from archlint.analysis.protections.model import Shortfall
 
 NEAR = 0.8

@@ -10,9 +10,9 @@ from archlint.analysis.limits.comparison import Breach, Comparison
 from archlint.analysis.limits.figures import Term
 from archlint.analysis.limits.key_ceilings import DocumentedLane, documented_lanes
 from archlint.analysis.limits.partitioned_logs import keeps_partitions
-from archlint.analysis.load.hot_keys import is_split_somehow, lacks_name_of_key, partitions_of
-from archlint.analysis.load.lanes import Lane, stated_throughput
-from archlint.analysis.load.topic_inflow import TopicInflow
+from archlint.analysis.load.partitions.hot_keys import is_split_somehow, lacks_name_of_key, partitions_of
+from archlint.analysis.load.partitions.lanes import Lane, stated_throughput
+from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.requests.links import is_dead_letter
 from archlint.checks.limits.partitions.overloads import NEAR, PassedLimit, TooFewPartitions, passed_limit
 from archlint.plugin import Component, NotApplicable, Topic, Unknown, given

@@ -10,12 +10,12 @@ from archlint.analysis.formulas.thresholds import Threshold, at_least, round_dow
 from archlint.analysis.limits.comparison import Breach
 from archlint.analysis.limits.growth import Growth, growth_of
 from archlint.analysis.limits.setting_maxima import maximum_of
-from archlint.analysis.load.busiest_units import Busiest
-from archlint.analysis.load.hot_keys import hot_key, partitions_of
-from archlint.analysis.load.key_data import largest_values, most_under_one_key
-from archlint.analysis.load.lanes import Lane
-from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.partition_keys import key_of, splits_by_range
+from archlint.analysis.load.partitions.busiest_units import Busiest
+from archlint.analysis.load.partitions.hot_keys import hot_key, partitions_of
+from archlint.analysis.load.partitions.key_data import largest_values, most_under_one_key
+from archlint.analysis.load.partitions.lanes import Lane
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import runs
 from archlint.checks.alternatives import quoted_on_each
 from archlint.checks.limits.key_repairs import HotSpot, finer_key, raise_count, repair_hot_key, spread_routing

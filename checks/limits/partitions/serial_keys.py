@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.busiest_units import busiest_unit
-from archlint.analysis.load.hot_keys import is_split_somehow
-from archlint.analysis.load.keyless_messages import sticky_runs
-from archlint.analysis.load.lag import seconds_of_allowed_lag
-from archlint.analysis.load.row_locks import may_have_many_rows, row_lane
+from archlint.analysis.load.partitions.busiest_units import busiest_unit
+from archlint.analysis.load.partitions.hot_keys import is_split_somehow
+from archlint.analysis.load.partitions.keyless_messages import sticky_runs
+from archlint.analysis.load.partitions.row_locks import may_have_many_rows, row_lane
+from archlint.analysis.load.topics.lag import seconds_of_allowed_lag
 from archlint.checks.limits.partitions.overloads import HotRow, StickyPartition
 from archlint.plugin import Component, Topic, Unknown
 

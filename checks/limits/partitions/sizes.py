@@ -9,8 +9,8 @@ from typing import Literal
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.key_data import largest_shard, largest_values
 from archlint.analysis.load.partition_keys import key_of
+from archlint.analysis.load.partitions.key_data import largest_shard, largest_values
 from archlint.analysis.settings.configuration import size
 from archlint.analysis.technology import release_of, runs_on_one_of
 from archlint.checks.limits.partitions.overloads import LargePartitions, Overload, TooLittleHeap, passed_limit

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.load.hot_keys import can_have_hot_key, is_partitioned, shortfall_of_name
-from archlint.analysis.load.keyless_messages import sticky_publishes
-from archlint.analysis.load.row_locks import locks_rows
+from archlint.analysis.load.partitions.hot_keys import can_have_hot_key, is_partitioned, shortfall_of_name
+from archlint.analysis.load.partitions.keyless_messages import sticky_publishes
+from archlint.analysis.load.partitions.row_locks import locks_rows
 from archlint.checks.limits.partitions.keys import overloads_by_hot_keys, too_few_values
 from archlint.checks.limits.partitions.messages import finding_of, finding_of_other_key
 from archlint.checks.limits.partitions.severities import severity_of

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
 from archlint.analysis.limits.slow_answers import asked_through, flows_through, routes_of, slowest_answer
-from archlint.analysis.load.callers import calls_at
+from archlint.analysis.load.connections.callers import calls_at
 from archlint.analysis.requests.kinds import may_cause
 from archlint.analysis.requests.units import is_always_made
 from archlint.analysis.technology import does, is_proxy, may_have_limits

@@ -6,8 +6,8 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_down, round_up
 from archlint.analysis.limits.kept_data import Kept, kept_by, largest_partition
 from archlint.analysis.limits.partitioned_logs import keeps_partitions
-from archlint.analysis.load.hot_keys import hot_key
 from archlint.analysis.load.instances import greatest
+from archlint.analysis.load.partitions.hot_keys import hot_key
 from archlint.analysis.technology import states_technology
 from archlint.checks.purposes import WITHIN_LIMIT
 from archlint.plugin import (

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import quotient
-from archlint.analysis.load.callers import calls_to, pooler_of
-from archlint.analysis.load.held_connections import HeldConnection, held_across_calls
+from archlint.analysis.load.connections.callers import calls_to, pooler_of
+from archlint.analysis.load.connections.held_connections import HeldConnection, held_across_calls
 from archlint.analysis.settings.configuration import time
 from archlint.analysis.technology import is_postgresql, runs_itself
 from archlint.checks.setting_advice import set_settings

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from archlint.analysis.geography.gravity import GB, Geography, commit_time, sequential_time, transfer_cost
 from archlint.analysis.geography.transfer import Transfers
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.values import Known
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load

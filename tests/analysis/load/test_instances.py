@@ -20,7 +20,7 @@ from archlint.analysis.load.instances import (
     servers,
     surge,
 )
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.values import Known, Unknown
 from archlint.manifest.loading import load
 from archlint.system.elements import Component

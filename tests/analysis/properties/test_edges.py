@@ -26,7 +26,7 @@ from archlint.analysis.formulas.skew import (
     share_of_top,
 )
 from archlint.analysis.formulas.tail import LatencyTerm, Quantiles, leaf_quantile, share_quantile, slow_share
-from archlint.analysis.load.amplification import tries_under_failure, tries_within
+from archlint.analysis.load.overload.amplification import tries_under_failure, tries_within
 from archlint.analysis.timing.retry_policy import longest_duration, longest_waits
 from archlint.compat.finite_queue import MMcK
 from archlint.compat.formulas import (

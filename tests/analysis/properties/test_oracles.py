@@ -25,9 +25,9 @@ from archlint.analysis.formulas.scalability import Usl, fit, greatest_speedup, s
 from archlint.analysis.formulas.skew import hottest_share, share_of_top
 from archlint.analysis.formulas.structure import StructureFunction
 from archlint.analysis.formulas.tail import slow_share
-from archlint.analysis.load.amplification import Amplification
 from archlint.analysis.load.capacity import Capacity
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.overload.amplification import Amplification
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.timing.retries import Retries
 from archlint.analysis.timing.retry_policy import longest_waits
 from archlint.compat.formulas import (

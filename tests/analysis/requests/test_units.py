@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from archlint.analysis.load.known_load import assumed_load
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.known_load import assumed_load
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.requests.units import may_be_for, restriction_of
 from archlint.analysis.values import Known
 from archlint.plugin import ERROR, WARNING
@@ -22,7 +22,7 @@ READERS = {
     "archlint/system/linking.py": "reports a name that does not exist",
     "archlint/system/implied_calls.py": "copies them to the calls that a manifest implies",
     "archlint/system/spellings.py": "copies them to the publish that a call spells",
-    "archlint/analysis/load/pace.py": "a publish that names its work needs no `share`, whatever the names are",
+    "archlint/analysis/load/rates/pace.py": "a publish that names its work needs no `share`, whatever the names are",
     "archlint/prometheus/calls.py": "chooses the series to measure by the names as they are written",
     "archlint/prometheus/routes.py": "chooses the series to measure by the names as they are written",
     "archlint/compat/sends.py": "keeps released members",

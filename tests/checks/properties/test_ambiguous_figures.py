@@ -2,7 +2,7 @@
 
 import pytest
 
-from archlint.analysis.load.visits import MOST_BRANCHES
+from archlint.analysis.load.rates.visits import MOST_BRANCHES
 from archlint.analysis.values import Known, Unknown
 from archlint.engine.loading import load_workspace
 from archlint.engine.registration import load_registry

@@ -6,8 +6,8 @@ import pytest
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.catching_up import brake_of
-from archlint.analysis.load.lag import seconds_of_allowed_lag
-from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.load.topics.lag import seconds_of_allowed_lag
 from archlint.analysis.primitives.unsafe_writes import uses_transaction
 from archlint.checks.laws.load.backlog import _stated_outages
 from archlint.checks.laws.load.queues import _fills_a_bulkhead

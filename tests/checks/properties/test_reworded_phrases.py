@@ -4,7 +4,7 @@ import pytest
 
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.costs import usage
-from archlint.analysis.load.lanes import Lane
+from archlint.analysis.load.partitions.lanes import Lane
 from archlint.analysis.operations import buffers
 from archlint.checks.laws.failures import planes
 from archlint.testing import lint, whole

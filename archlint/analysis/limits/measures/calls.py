@@ -16,7 +16,7 @@ from archlint.analysis.limits.figures import (
     missing_if,
 )
 from archlint.analysis.limits.slow_answers import slowest_answer
-from archlint.analysis.load.callers import calls_at, connects_each_time, mean_time, most_instances
+from archlint.analysis.load.connections.callers import calls_at, connects_each_time, mean_time, most_instances
 from archlint.analysis.values import Unknown
 from archlint.system.elements import (
     Cache,

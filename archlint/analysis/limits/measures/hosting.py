@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.analysis.limits.figures import Figure, Found, MeasureTable, Relation, Subject, Term, of_field
 from archlint.analysis.limits.measures.services import batch_time, instance_memory, longest_wait, used_memory
 from archlint.analysis.limits.slow_answers import asked_through, slowest_answer
-from archlint.analysis.load.callers import calls_to
+from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.technology import platforms_of
 from archlint.analysis.values import Known, Unknown

@@ -3,8 +3,13 @@
 from __future__ import annotations
 
 from archlint.analysis.limits.figures import Figure, Found, Subject, Term, missing_if
-from archlint.analysis.load.key_data import KeyData, has_local_index, largest_values, largest_values_of_indexes
 from archlint.analysis.load.partition_keys import key_of
+from archlint.analysis.load.partitions.key_data import (
+    KeyData,
+    has_local_index,
+    largest_values,
+    largest_values_of_indexes,
+)
 from archlint.analysis.values import Unknown
 from archlint.manifest.units import format_duration
 from archlint.system.elements import Component, given, stated

@@ -28,7 +28,7 @@ from archlint.analysis.limits.figures import (
     ratio,
 )
 from archlint.analysis.limits.measures.stores import shards_of
-from archlint.analysis.load.callers import calls_to, clients_of, most_instances, of_processes
+from archlint.analysis.load.connections.callers import calls_to, clients_of, most_instances, of_processes
 from archlint.analysis.load.instances import greatest, is_function
 from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.technology import does, mode_of, runs_on_one_of, server_of

@@ -18,7 +18,7 @@ from archlint.analysis.limits.figures import (
 )
 from archlint.analysis.limits.measures.members import connections
 from archlint.analysis.limits.slow_answers import asked_through, routes_of, slowest_answer
-from archlint.analysis.load.callers import calls_at, mean_time, most_instances
+from archlint.analysis.load.connections.callers import calls_at, mean_time, most_instances
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Cache, Client, Component, External, Network, Service, stated
 

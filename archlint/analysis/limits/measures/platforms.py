@@ -11,7 +11,7 @@ from archlint.analysis.limits.figures import Figure, Found, MeasureTable, Relati
 from archlint.analysis.limits.measures.brokers import broker_message_rate, broker_write_throughput, topics_of
 from archlint.analysis.limits.measures.services import concurrent_executions, request_rate
 from archlint.analysis.limits.measures.stores import total_size
-from archlint.analysis.load.callers import most_instances
+from archlint.analysis.load.connections.callers import most_instances
 from archlint.analysis.load.instances import greatest, instances_field
 from archlint.analysis.technology import runs
 from archlint.analysis.values import Known, Unknown

@@ -19,7 +19,7 @@ from archlint.analysis.limits.figures import (
 from archlint.analysis.limits.measures.providers import provider_request_rate
 from archlint.analysis.limits.measures.stores import store_request_rate
 from archlint.analysis.limits.slow_answers import slowest_answer
-from archlint.analysis.load.callers import most_instances, of_processes
+from archlint.analysis.load.connections.callers import most_instances, of_processes
 from archlint.analysis.load.consumers import stated_batch
 from archlint.analysis.timing.usual_times import slot_time_field
 from archlint.analysis.values import Known, Unknown

@@ -21,11 +21,17 @@ from archlint.analysis.limits.measures.key_sizes import (
     records_per_partition,
     shard_key_size,
 )
-from archlint.analysis.load.busiest_units import Busiest, Unit, busiest_unit
-from archlint.analysis.load.callers import calls_to
-from archlint.analysis.load.hot_keys import NEAR_CACHE, SPLIT, follows, hottest_entry_reads, hottest_rising_key
-from archlint.analysis.load.key_data import largest_shard
+from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.partition_keys import key_of
+from archlint.analysis.load.partitions.busiest_units import Busiest, Unit, busiest_unit
+from archlint.analysis.load.partitions.hot_keys import (
+    NEAR_CACHE,
+    SPLIT,
+    follows,
+    hottest_entry_reads,
+    hottest_rising_key,
+)
+from archlint.analysis.load.partitions.key_data import largest_shard
 from archlint.analysis.replication.counts import copies_of
 from archlint.analysis.technology import keeps_objects
 from archlint.analysis.values import Known, Unknown

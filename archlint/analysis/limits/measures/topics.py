@@ -17,9 +17,9 @@ from archlint.analysis.limits.figures import (
 )
 from archlint.analysis.limits.partitioned_logs import is_compacted
 from archlint.analysis.limits.retention import retention_of
-from archlint.analysis.load.busiest_units import Busiest, busiest_unit
 from archlint.analysis.load.instances import copies_read, greatest
-from archlint.analysis.load.topic_inflow import TopicInflow
+from archlint.analysis.load.partitions.busiest_units import Busiest, busiest_unit
+from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.requests.links import is_dead_letter
 from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.settings.meanings import switch_for

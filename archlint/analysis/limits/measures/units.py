@@ -14,12 +14,12 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.figures import Figure, Found, MeasureTable, Relation, Subject, Term, missing_if
 from archlint.analysis.limits.measures.stores import Access, at_peak
 from archlint.analysis.limits.measures.topics import as_topic
-from archlint.analysis.load.busiest_units import Busiest, busiest_unit
-from archlint.analysis.load.callers import calls_to
-from archlint.analysis.load.hot_keys import keys_of_unknown_spread
+from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.instances import replication_factor, zones
-from archlint.analysis.load.key_data import record_size
 from archlint.analysis.load.partition_keys import HotKey, keys_of
+from archlint.analysis.load.partitions.busiest_units import Busiest, busiest_unit
+from archlint.analysis.load.partitions.hot_keys import keys_of_unknown_spread
+from archlint.analysis.load.partitions.key_data import record_size
 from archlint.analysis.requests.links import is_dead_letter
 from archlint.analysis.values import Known, Unknown
 from archlint.records import NamedTuple

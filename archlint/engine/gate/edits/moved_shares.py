@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.send_counts import amounts_of, pace_of
+from archlint.analysis.load.rates.send_counts import amounts_of, pace_of
 from archlint.analysis.requests.units import restriction_of
 from archlint.engine.gate.edits.owners import owner_of
 from archlint.system.elements import Call, Caller, Send

@@ -8,7 +8,7 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.send_counts import amounts_of, comparable_totals, pace_of
+from archlint.analysis.load.rates.send_counts import amounts_of, comparable_totals, pace_of
 from archlint.engine.findings.places import route_of
 from archlint.system.elements import Send
 

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import TOLERANCE, exceeds
-from archlint.analysis.load.send_counts import comparable_totals, count_per_request
+from archlint.analysis.load.rates.send_counts import comparable_totals, count_per_request
 from archlint.analysis.technology import slug_of
 
 if TYPE_CHECKING:

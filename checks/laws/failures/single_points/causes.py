@@ -10,11 +10,11 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cuts import SinglePoint, is_wide
 from archlint.analysis.availability.domains import HOST, Domain
 from archlint.analysis.availability.downtime import Failure
-from archlint.analysis.availability.lapses import Lapse
+from archlint.analysis.availability.expiring_protections import ExpiredProtection
 from archlint.analysis.availability.losses import Instance
 from archlint.analysis.full_queues import lapse_by_full_queue
 from archlint.analysis.load.consumers import sharing
-from archlint.analysis.load.lag import AllowedLag, allowed_lag
+from archlint.analysis.load.topics.lag import AllowedLag, allowed_lag
 from archlint.analysis.lost_messages import cause_that_needs, has_one_of_several_nodes
 from archlint.analysis.memo import once
 from archlint.analysis.operations.derived_data import has_a_source
@@ -259,7 +259,7 @@ def losses_of_domains(component: Component, scope: str, analyses: Analyses) -> l
     return list(by_domain.values())
 
 
-def _queues_filled_by_domains(component: Component, analyses: Analyses) -> Iterator[Lapse]:
+def _queues_filled_by_domains(component: Component, analyses: Analyses) -> Iterator[ExpiredProtection]:
     """Yield the zones, hosts and racks whose loss fills a queue, unless another finding has that loss."""
     failures = analyses.single_failures
     if lapse_by_full_queue(component, Instance(component), analyses):
@@ -276,7 +276,7 @@ def _stops_at_once(point: SinglePoint, analyses: Analyses) -> StopsFlows:
     return StopsFlows(point, 0.0, missed_lag(point, analyses), shortfall)
 
 
-def _stops_later(lapse: Lapse, analyses: Analyses) -> StopsFlows:
+def _stops_later(lapse: ExpiredProtection, analyses: Analyses) -> StopsFlows:
     return StopsFlows(lapse.point, lapse.after, missed_lag(lapse.point, analyses), lapse.shortfall)
 
 

@@ -11,7 +11,7 @@ from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.downtime import Failure, share_of_one_node
 from archlint.analysis.availability.measurements import availability_bound
 from archlint.analysis.load.instances import must_run_alone
-from archlint.analysis.load.lag import AllowedLag
+from archlint.analysis.load.topics.lag import AllowedLag
 from archlint.analysis.other_instances import DespiteCopies
 from archlint.analysis.protections.single_points import TOO_LATE
 from archlint.analysis.replication.counts import least_instances

@@ -1,0 +1,314 @@
+"""Finds the single losses that a protection hides only at first, or only if a missing field says so.
+
+A cached answer expires and a buffer fills. So the single points are found again, without what ends before the recovery.
+"""
+
+from __future__ import annotations
+
+import heapq
+import math
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping
+from functools import cached_property
+from itertools import count
+
+from archlint.analysis.availability.cuts import SingleFailures, SinglePoint, is_wide
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.downtime import Budget, unmeasured_recovery, with_stated_recovery
+from archlint.analysis.availability.losses import Instance
+from archlint.analysis.availability.survival import reach_of
+from archlint.analysis.protections.model import Shortfall
+from archlint.analysis.protections.single_points import NO_FULL_ANSWER, RUNS_NOTHING, UNMEASURED_RECOVERY
+from archlint.analysis.replication.leaders import StoreLeader
+from archlint.analysis.replication.redundancy import shortfall_of_nodes
+from archlint.analysis.requests.covers import (
+    Cover,
+    Missing,
+    Outage,
+    cover_of_bypass,
+    cover_of_takeover,
+    covers_of,
+    runs_nothing,
+    shortfall_of,
+)
+from archlint.analysis.requests.paths import Reliance, answers_fully, providers, reliance_on, with_callers
+from archlint.manifest.units import format_duration, format_quantity
+from archlint.records import dataclass, replace
+from archlint.system.elements import Component, Dependency, Element, Outside, Publish, Send, Topic, given
+
+
+@dataclass(frozen=True, slots=True)
+class ExpiredProtection:
+    """A loss that stops flows `after` so many seconds. The recovery of its `point` is the rest of the outage."""
+
+    point: SinglePoint
+    after: float
+    shortfall: Shortfall | None
+
+
+class ExpiringProtections:
+    """Holds the protections of a run against the time that each single loss lasts."""
+
+    def __init__(self, failures: SingleFailures, time_to_fill: Callable[[Send, Topic], float | None]) -> None:
+        """Prepare the analysis.
+
+        `time_to_fill` gives the seconds in which a publish fills its buffer, or a call the queue of its fallback.
+        """
+        self._failures = failures
+        self._time_to_fill = time_to_fill
+        self._by_outage: dict[tuple[float, bool], SingleFailures] = {}
+
+    def of_instance(self, component: Component) -> ExpiredProtection | None:
+        """Return what the loss of one instance stops because a protection ends before the recovery, or None."""
+        point = self._late_instance(component)
+        return None if point is None else self._lapse(point)
+
+    def _late_instance(self, component: Component) -> SinglePoint | None:
+        if component not in self._first_ends or Instance(component) not in self._failures.losses.own[component]:
+            return None
+        recovery = self._failures.failure_of(component).recovery
+        if self._first_ends[component] >= recovery:
+            return None
+        point = self._at_the_end(recovery, of_domain=False).instance(component)
+        return point if isinstance(point, SinglePoint) else None
+
+    def of_failover(self, store: Component, seconds: float) -> ExpiredProtection | None:
+        """Return what a failover of so many seconds stops because a protection ends before it does, or None."""
+        if self._first_ends.get(store, math.inf) >= seconds:
+            return None
+        later = self._at_the_end(seconds, of_domain=False)
+        hits = later.hits(store)
+        if not hits or not later.needs_leader(store):
+            return None
+        failure = replace(self._failures.failures.of_instance_with_successor(store), recovery=seconds)
+        return self._lapse(SinglePoint(Instance(store), store, (store,), "replicas", hits, failure))
+
+    def of_domains(self, component: Component) -> Iterator[ExpiredProtection]:
+        """Yield what the loss of a zone, host or rack stops because a protection ends before the recovery.
+
+        The component is the one to change first. A domain that has a finding at another component is left out.
+        """
+        own = self._failures.losses.own[component] if component in self._first_ends else ()
+        for domain in (node for node in own if isinstance(node, Domain) and not is_wide(node)):
+            failure = self._failures.failures.of_domain(domain)
+            if failure is None or self._places.get((domain, component.system), component) is not component:
+                continue
+            recovery = with_stated_recovery(failure, [component], domain.kind).recovery
+            if self._first_ends[component] < recovery:
+                points = self._at_the_end(recovery, of_domain=True).points_at(component)
+                yield from (self._lapse(point) for point in points if point.element == domain)
+
+    def of_full_answers(self, component: Component) -> ExpiredProtection | None:
+        """Return the flows that promise full answers, and get only reduced ones after the loss of one instance."""
+        failures = self._without_reduced_answers
+        point = None if failures is None or not failures.hits(component) else failures.instance(component)
+        return self._of_reduced_answers(point) if isinstance(point, SinglePoint) else None
+
+    def of_full_answers_in_domains(self, component: Component) -> Iterator[ExpiredProtection]:
+        """Yield the same for the loss of a zone, host or rack, unless that has a finding at another component."""
+        failures = self._without_reduced_answers
+        for point in () if failures is None else failures.points_at(component):
+            domain = point.element
+            if not isinstance(domain, Domain) or is_wide(domain):
+                continue
+            place = self._places.get((domain, component.system), component)
+            if place is component and (lapse := self._of_reduced_answers(point)):
+                yield lapse
+
+    def _of_reduced_answers(self, point: SinglePoint) -> ExpiredProtection | None:
+        """Return the loss with only the flows that promise full answers, and that it does not stop altogether."""
+        stopped = {hit.flow for lost in point.components for hit in self._failures.hits(lost)}
+        hits = tuple(
+            replace(hit, budget=budget)
+            for hit in point.hits
+            if hit.flow is not None and hit.flow not in stopped and (budget := Budget.of_full_answers(hit.flow))
+        )
+        if not hits:
+            return None
+        point = replace(point, hits=hits)
+        share = format_quantity(given(point.worst.budget).availability, "fraction")
+        return ExpiredProtection(point, 0.0, NO_FULL_ANSWER.shortfall(flow=given(point.worst.flow).name, share=share))
+
+    @cached_property
+    def _without_reduced_answers(self) -> SingleFailures | None:
+        """Return the single points if only full answers count; None if no flow promises these."""
+        flows = (flow for system in self._failures.systems.values() for flow in system.flows.values())
+        if not any(map(Budget.of_full_answers, flows)):
+            return None
+        exposed: dict[Dependency, Reliance] = {}
+        for edge, covers in self._covers.items():
+            full = [cover for cover in covers if cover.step is None or answers_fully(cover.step)]
+            if len(full) < len(covers):
+                exposed[edge] = reliance_on(edge, full, Outage())
+        return self._failures.with_exposed(exposed)
+
+    def in_doubt(self, component: Component) -> tuple[list[SinglePoint], list[Missing]]:
+        """Return the component's single points that only undecided protections hide, and their missing fields."""
+        own = self._failures.losses.own[component] if self._missing else ()
+        if not any(isinstance(lost, Instance) or (isinstance(lost, Domain) and not is_wide(lost)) for lost in own):
+            return [], []
+        missing = [field for edge in _edges_above(component) for field in self._missing.get(edge, ())]
+        if not missing:
+            return [], []
+        known = {point.element for point in self._failures.points_at(component)}
+        return [point for point in self._undecided.points_at(component) if point.element not in known], missing
+
+    def shortfall_at(self, point: SinglePoint) -> Shortfall | None:
+        """Return why the protection that is nearest to a loss does not help from its start, if one is stated."""
+        failure = point.failure
+        is_measured = failure is not None and failure.summed and isinstance(point.element, Instance)
+        if failure and is_measured and (recovery := unmeasured_recovery(point.place, failure.recovery)):
+            return UNMEASURED_RECOVERY.shortfall(recovery=format_duration(recovery))
+        return shortfall_of_nodes(point.place) or self._shortfall(point, self._failures, 0.0)
+
+    def _lapse(self, point: SinglePoint) -> ExpiredProtection:
+        failure = given(point.failure)
+        later = self._at_the_end(failure.recovery, of_domain=isinstance(point.element, Domain))
+        bridged = self._bridged(point, later, failure.recovery)
+        rest = replace(failure, recovery=failure.recovery - bridged)
+        return ExpiredProtection(replace(point, failure=rest), bridged, self._shortfall(point, later, failure.recovery))
+
+    def _bridged(self, point: SinglePoint, later: SingleFailures, recovery: float) -> float:
+        """Return the seconds until no protection is left on some path from the worst hit's entry to the loss."""
+        order = count()
+        queue = [(0.0, next(order), component) for component in point.components]
+        seen: set[Component] = set()
+        while queue:
+            seconds, _, component = heapq.heappop(queue)
+            if component is point.worst.entry:
+                return seconds
+            for edge in () if component in seen else component.incoming:
+                if later.losses.providers(edge):
+                    ends = (end for end in self._times.get(edge, ()) if end < recovery)
+                    heapq.heappush(queue, (max([seconds, *ends]), next(order), edge.source))
+            seen.add(component)
+        return 0.0  # it is before the entry
+
+    def _shortfall(self, point: SinglePoint, failures: SingleFailures, seconds: float) -> Shortfall | None:
+        """Return the first shortfall in an outage of this length: of a failover, or on an edge that flows need."""
+
+        def stops(component: Component) -> bool:
+            requirements = failures.losses.requirements
+            nodes = (node for node in (component, StoreLeader(component)) if node in requirements)
+            return any(requirements.critical_elements(node, [point.element]) for node in nodes)
+
+        reach = reach_of(point.element) if isinstance(point.element, Domain) else 0
+        outage = Outage(seconds, reach, point.quoted_label, stops)
+        if isinstance(shortfall := shortfall_of(cover_of_takeover(point.place), outage), Shortfall):
+            return shortfall
+        for edge in _edges_above(*(lost for lost in point.components if lost in self._protected)):
+            if edge not in self._covers or not failures.hits(edge.source):
+                continue
+            verdicts = [shortfall_of(cover, outage) for cover in self._covers[edge]]
+            shortfalls = [verdict for verdict in verdicts if isinstance(verdict, Shortfall)]
+            if len(shortfalls) == len(verdicts) and stops(edge.targets[0]):
+                return shortfalls[0]
+        return None
+
+    @cached_property
+    def _covers(self) -> dict[Dependency, tuple[Cover, ...]]:
+        """Return the edges of requests that state a protection, each with all of them."""
+        edges = (edge for component in self._failures.losses.components for edge in component.outgoing)
+        return {edge: covers for edge in edges if not edge.is_timer and (covers := self._covers_of(edge))}
+
+    def _covers_of(self, edge: Dependency) -> tuple[Cover, ...]:
+        item = edge.item
+        if isinstance(item, Publish):
+            return (self._cover_of_buffer(item),) if item.is_buffered and not (edge.hard or item.is_relayed) else ()
+        if edge.hard and edge.kind != "backed_by" and not getattr(item, "fallbacks", None):
+            return _other_targets(edge)
+        covers = [self._until_full(cover, item) for cover in covers_of(edge)]
+        return (*_other_targets(edge), *covers) if covers or edge.hard else ()
+
+    def _until_full(self, cover: Cover, user: Element) -> Cover:
+        """Return the cover, with no more time than the call takes to fill a queue that it needs."""
+        queue = next((needed for needed in cover.needs if isinstance(needed, Topic)), None)
+        seconds = self._time_to_fill(user, queue) if queue and isinstance(user, Send) else None
+        return cover if seconds is None else replace(cover, lasts=min(cover.lasts, seconds))
+
+    def _cover_of_buffer(self, publish: Publish) -> Cover:
+        name = f"the buffer in '{publish.publisher.label}'"
+        seconds = None if publish.topic is None else self._time_to_fill(publish, publish.topic)
+        return Cover(name, missing=Missing(publish, "buffer")) if seconds is None else Cover(name, lasts=seconds)
+
+    @cached_property
+    def _times(self) -> dict[Dependency, list[float]]:
+        """Return, for each edge that has some, the seconds after which its protections end."""
+        times = ((edge, [cover.lasts for cover in covers]) for edge, covers in self._covers.items())
+        return {edge: seconds for edge, seconds in times if min(seconds) < math.inf}
+
+    @cached_property
+    def _missing(self) -> dict[Dependency, list[Missing]]:
+        """Return, for each edge that has some, the fields that its protections lack."""
+        fields = ((edge, [cover.missing for cover in covers if cover.missing]) for edge, covers in self._covers.items())
+        return {edge: missing for edge, missing in fields if missing}
+
+    @cached_property
+    def _places(self) -> Mapping[object, Component]:
+        """Return where each loss that stops flows at once is reported, by what is lost and by system."""
+        points = self._failures.points
+        return {(lost, point.place.system): point.place for point in points for lost in (point.element, *point.others)}
+
+    @cached_property
+    def _first_ends(self) -> dict[Component, float]:
+        """Return, for each component below a protection that ends, the seconds after which the first one does."""
+        ends = {edge: min(times) for edge, times in self._times.items()}
+        below = _first_edge_above(sorted(ends, key=ends.__getitem__))
+        return {component: ends[edge] for component, edge in below.items()}
+
+    @cached_property
+    def _protected(self) -> Container[Component]:
+        """Return the components below an edge that states a protection. Only for these is one searched."""
+        return _first_edge_above(self._covers)
+
+    def _at_the_end(self, recovery: float, *, of_domain: bool) -> SingleFailures:
+        """Return the single points at the end of an outage of an instance or a domain that lasts so many seconds."""
+        if (recovery, of_domain) not in self._by_outage:
+            ended = (edge for edge, times in self._times.items() if min(times) < recovery)
+            exposed = {edge: reliance_on(edge, self._covers[edge], Outage(recovery)) for edge in ended}
+            later = self._failures.with_exposed(exposed, self._outlasts_its_protections if of_domain else None)
+            self._by_outage[recovery, of_domain] = later
+        return self._by_outage[recovery, of_domain]
+
+    def _outlasts_its_protections(self, component: Component) -> bool:
+        """Return whether the loss of one instance stops flows before it has recovered, and is not minor."""
+        lapse = self.of_instance(component)
+        points = (self._failures.instance(component), None if lapse is None else lapse.point)
+        return any(isinstance(point, SinglePoint) and not point.is_minor for point in points)
+
+    @cached_property
+    def _undecided(self) -> SingleFailures:
+        """Return the single points if no protection with a missing field helps."""
+        exposed: dict[Dependency, Reliance] = {}
+        for edge in self._missing:
+            decided = [cover for cover in self._covers[edge] if cover.missing is None]
+            exposed[edge] = reliance_on(edge, decided, Outage())
+        return self._failures.with_exposed(exposed)
+
+
+def _other_targets(edge: Dependency) -> tuple[Cover, ...]:
+    """Return the targets of an `any_of` that stand in for the first, and a bypass of it that is of no use."""
+    bypass = cover_of_bypass(edge, edge.targets[0])
+    others = [_cover_of_alternative(target) for target in edge.targets[1:]]
+    return (*others, bypass) if bypass is not None and bypass.flaw else tuple(others)
+
+
+def _cover_of_alternative(target: Component) -> Cover:
+    name = f"the alternative '{target.label}'"
+    return Cover(name, (target,), flaw=RUNS_NOTHING.shortfall(name=name) if runs_nothing(target) else None)
+
+
+def _first_edge_above(edges: Iterable[Dependency]) -> dict[Component, Dependency]:
+    """Return each component that the edges lead to, also over others, with the first of them that does."""
+    first: dict[Component, Dependency] = {}
+    for edge in edges:
+        below = list(providers(edge, edge.fallbacks))
+        for component in below:
+            if component not in first and not isinstance(component, Outside):
+                first[component] = edge
+                below += (needed for onward in component.outgoing for needed in providers(onward, onward.fallbacks))
+    return first
+
+
+def _edges_above(*components: Component) -> Iterable[Dependency]:
+    """Return the edges that lead to the components, also over others, the nearest first."""
+    return (edge for caller in with_callers(components) for edge in caller.incoming)

@@ -1,0 +1,1 @@
+"""Counts the connections that callers open or hold, directly and through poolers and networks."""

@@ -1,0 +1,59 @@
+"""Finds the mode and the pools of a pooler. In session mode, each open client connection holds one to the store."""
+
+from __future__ import annotations
+
+import math
+
+from archlint.analysis.load.connections.callers import calls_at, opened_by
+from archlint.analysis.settings.configuration import named_setting
+from archlint.analysis.settings.meanings import counts_for, defaults_of, seconds_in, setting_for
+from archlint.analysis.technology import known_technology
+from archlint.system.elements import Call, Component, present, stated
+
+
+def stated_pool_mode(pooler: Component) -> str | None:
+    """Return the pool mode that the pooler states in its field or its settings, or None."""
+    # A pooler that is stated as a service has no field for the mode, only settings.
+    setting = named_setting(pooler, "pool_mode", "pgbouncer_pool_mode")
+    return stated(pooler.spec, "pool_mode") or (None if setting is None else str(setting.value).lower())
+
+
+def pool_mode(pooler: Component) -> str | None:
+    """Return the pooler's mode: as stated, else the default of its technology, else None."""
+    default = defaults_of(pooler).get("pool_mode")
+    return stated_pool_mode(pooler) or (None if default is None else str(default))
+
+
+def keeps_sessions(pooler: Component) -> bool:
+    """Return whether the pooler runs in session mode."""
+    # The default mode counts only next to other `settings`: most who state none have changed it.
+    return pool_mode(pooler) == "session" and bool(stated_pool_mode(pooler) or stated(pooler.spec, "settings"))
+
+
+def sessions_of_a_node(pooler: Component) -> int | None:
+    """Return the connections that one node of a pooler opens to the store: as stated, else by default."""
+    technology = known_technology(pooler)
+    size_keys = {key.key for key in technology.settings if key.means == "pooled-connections"} if technology else set()
+    defaults = (
+        int(default.value) for default in (technology.defaults if technology else ()) if default.key in size_keys
+    )
+    return opened_by(pooler) or next(defaults, None)
+
+
+def server_pools(pooler: Component) -> list[tuple[list[Call], int]]:
+    """Return each group of calls that share connections to a store, with the connections of one node for it.
+
+    `connections.max` is for all stores together. The size in its settings, and the default, is for each database.
+    """
+    calls = [call for call in calls_at(pooler) if call.spec.phase == "runtime"]
+    total = present(stated(pooler.spec, "connections.max"))
+    pools = [(calls, total)] if total else []
+    if (not total or counts_for("pooled-connections", pooler)) and (per_database := sessions_of_a_node(pooler)):
+        stores = dict.fromkeys(call.targets for call in calls)
+        pools += (([call for call in calls if call.targets == store], per_database) for store in stores)
+    return pools
+
+
+def wait_for_a_connection(pooler: Component) -> float:
+    """Return the seconds after which the pooler refuses a query without a connection; infinity if not stated."""
+    return seconds_in(setting_for("pooled-wait", pooler)) or math.inf

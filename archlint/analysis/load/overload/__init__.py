@@ -1,0 +1,1 @@
+"""Computes the extra load from retries, surges and slow dependencies, and finds the controls that limit it."""

@@ -1,0 +1,517 @@
+"""Computes how retries multiply the load of a failing component, and whether it recovers once the cause is gone.
+
+A = product, over the layers above the component, of min(attempts, 1 + budget), clients included: each layer tries
+again what the layer below has given up. A layer counts only where the failure reaches it (a required, synchronous
+call without a fallback, of the same flow) and where it retries such failures. Consumers of messages, jobs, and clients
+that reconnect with backoff and jitter are no layers.
+
+Sources: B. Beyer et al. (ed.), "Site Reliability Engineering", chapter 22, O'Reilly, 2016; N. Bronson et al.,
+"Metastable Failures in Distributed Systems", HotOS 2021; L. Huang et al., "Metastable Failures in the Wild", OSDI 2022.
+"""
+
+from __future__ import annotations
+
+import math
+import sys
+from bisect import bisect_left
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from archlint.analysis.formulas.graph import Graph, strongly_connected_components
+from archlint.analysis.load.capacity import Capacity
+from archlint.analysis.load.overload.breakers import can_trip
+from archlint.analysis.load.overload.mitigations import rate_while_slow
+from archlint.analysis.memo import once
+from archlint.analysis.requests.kinds import flows_allowed, flows_arriving, flows_brought, may_ask_for
+from archlint.analysis.requests.links import is_cached
+from archlint.analysis.requests.units import causes_of, restriction_of
+from archlint.analysis.technology import stays_open
+from archlint.analysis.timing.balancers import ENDLESS as ENDLESS
+from archlint.analysis.timing.balancers import tries_on_the_path
+from archlint.analysis.timing.proxies import passes_on
+from archlint.analysis.timing.retries import Retries
+from archlint.analysis.timing.retry_policy import (
+    AFTER_A_WHOLE_TRY,
+    attempts,
+    backs_off,
+    is_retried,
+    layers_below,
+    total_wait,
+    try_limit,
+)
+from archlint.analysis.values import Derived, Known, Unknown, combine, gather
+from archlint.records import NamedTuple, dataclass
+from archlint.system.elements import (
+    NONE,
+    Call,
+    Caller,
+    Client,
+    Component,
+    Flow,
+    Job,
+    Service,
+    System,
+    given,
+    present,
+    stated,
+)
+from archlint.system.implied_calls import is_way_in, ways_in
+
+if TYPE_CHECKING:
+    from archlint.manifest.models.calls import RetriesSpec, RetryLayerSpec
+
+REPORTED = AFTER_A_WHOLE_TRY | {"5xx", "reset"}
+"""The failures that a layer reports to its caller when something below it fails."""
+
+WHILE_SLOW = AFTER_A_WHOLE_TRY | {"conflict"}
+
+ERRORS = frozenset({"5xx", "reset", "any"})
+
+CHANCE = 2.0
+"""In simulations, full queues of up to so many timeouts emptied by chance.
+
+While the first retries still wait for their timeouts, less arrives than is served.
+"""
+
+MOST_TRIES = 1e9
+"""The cap on products of tries. It is as good as infinite, and keeps the arithmetic finite."""
+
+LONGEST_OUTAGE = 365 * 86_400.0
+"""Seconds. A try that would begin later adds to no overload."""
+MOST_LAYERS = 32
+"""The most layers of a storm that are named. Further layers still count."""
+
+
+def tries_under_failure(attempts: float, budget: float | None = None) -> float:
+    """Return the tries that one request causes while all fail: min(attempts, 1 + budget).
+
+    `budget` is the retry budget, as a share of first requests.
+    """
+    return attempts if budget is None else min(attempts, 1 + budget)
+
+
+def _tries_of_layer(layer: RetriesSpec | RetryLayerSpec, attempts: float, failures: frozenset[str]) -> float:
+    """Return the tries that one retry layer makes of a request; 1 if it retries none of these failures."""
+    if layer.on is not None and failures.isdisjoint(layer.on):
+        return 1.0
+    return tries_under_failure(float(attempts), present(layer.budget))
+
+
+def tries_within(attempts: float, one_try: float, pause: float, deadline: float) -> float:
+    """Return how many tries begin before the deadline, if each takes `one_try` and a `pause` follows it."""
+    if deadline == math.inf or one_try + pause <= 0:
+        return attempts
+    begun = deadline / (one_try + pause)
+    return attempts if begun >= attempts else max(1.0, float(math.ceil(begun)))
+
+
+@dataclass(frozen=True, slots=True)
+class Overload:
+    """A component under all retries of its callers, to decide whether it recovers once a fault is gone.
+
+    `load` is the first attempts per second, `tries` what retries make of each, and `capacity` what the component serves
+    per second. `longest_wait` is the longest that a request waits and is still served, and `timeout` is when its caller
+    gives up, both in seconds.
+    While every request times out, `load` x `tries` arrive. If that reaches the capacity, the queue that the fault left
+    never drains. If the wait is longer than the timeout, all that is served has been given up, so every request keeps
+    timing out. Both must hold: a shorter queue serves what is still needed, and a lower load drains the queue.
+    """
+
+    load: float
+    tries: float
+    capacity: float
+    longest_wait: float
+    timeout: float
+
+    @property
+    def demand(self) -> float:
+        """Return the requests per second, retries included, while every request times out."""
+        return self.load * self.tries
+
+    @property
+    def recovers(self) -> bool:
+        """Return whether the overload ends automatically: the demand fits, or queued requests are served in time."""
+        return self.demand < self.capacity or self.longest_wait <= self.timeout
+
+    @property
+    def is_trapped(self) -> bool:
+        """Return whether the component stays overloaded after the fault is gone.
+
+        A full queue that is only a little longer than the timeout may empty by chance. Then neither this nor `recovers`
+        is true.
+        """
+        return not self.recovers and self.longest_wait > CHANCE * self.timeout
+
+
+@dataclass(frozen=True, slots=True)
+class Storm:
+    """The retries that reach a component through one call: how many `tries` one request causes.
+
+    `layers` are the calls whose retries multiply, from the component outwards.
+    """
+
+    call: Call
+    tries: float
+    layers: tuple[Call, ...]
+
+
+class _Chain(NamedTuple):
+    """A chain of calls that ends in `call`: the tries that it makes of a request, and the bits of its `flows`."""
+
+    tries: float
+    flows: int
+    call: Call
+    outer: _Chain | None
+
+
+class Amplification:
+    """The retry amplification of every component of a workspace."""
+
+    def __init__(self, systems: Mapping[str, System], capacity: Capacity, retries: Retries) -> None:
+        self.systems = systems
+        self.capacity = capacity
+        self.retries = retries
+        self._tries_by_call: dict[tuple[Call, frozenset[str]], float] = {}
+        self._storms: dict[Call, Storm] = {}
+        self._tries_by_component: dict[Component, Derived[float]] = {}
+        self._shortest_timeouts: dict[Component, Derived[float]] = {}
+
+    def own(self, call: Call) -> float:
+        """Return the tries that this call makes of one request while its target answers too late.
+
+        Conflicts count too, because slow transactions cause them.
+        """
+        return self._tries_for_failures(call, WHILE_SLOW)
+
+    def relayed(self, call: Call) -> float:
+        """Return the tries that this call makes of one request while its target reports failures from below."""
+        return self._tries_for_failures(call, REPORTED)
+
+    def of_errors(self, call: Call) -> float:
+        """Return the tries that this call makes of one request while its target answers at once with an error."""
+        return self._tries_for_failures(call, ERRORS)
+
+    def _tries_for_failures(self, call: Call, failures: frozenset[str]) -> float:
+        """Return the tries per request after these failures: the caller's x those of lower layers and balancers."""
+        policy = present(call.spec.retries)
+        if policy is None and not call.through and not passes_on(call):
+            return 1.0
+        cached = self._tries_by_call.get((call, failures))
+        if cached is None:
+            caller_tries, *lower_tries = self._tries_per_layer(call, failures)
+            tries = (
+                (ENDLESS if caller_tries == math.inf else caller_tries)
+                * math.prod(lower_tries)
+                * tries_on_the_path(call, failures)
+            )
+            cached = self._tries_by_call[call, failures] = min(tries, MOST_TRIES) if layers_below(call) else tries
+        return cached
+
+    @once  # each layer of the storm asks
+    def factors(self, storm: Storm) -> Sequence[float]:
+        """Return the tries of each layer of a storm, from the outside inwards; infinity if nothing limits them."""
+        factors: list[float] = []
+        for call in reversed(storm.layers):
+            factors += self._factors_of_call(call, WHILE_SLOW if call is storm.call else REPORTED)
+        return factors
+
+    @once  # a call is a layer of all storms below it
+    def _factors_of_call(self, call: Call, failures: frozenset[str]) -> Sequence[float]:
+        """Return the tries of the caller, of its balancer and of the lower layers, where they are more than one."""
+        caller_tries, *lower_tries = self._tries_per_layer(call, failures)
+        balancer_tries: float = tries_on_the_path(call, failures)
+        if balancer_tries == ENDLESS:
+            balancer_tries = math.inf
+        return [tries for tries in (caller_tries, balancer_tries, *lower_tries) if tries > 1]
+
+    def _tries_per_layer(self, call: Call, failures: frozenset[str]) -> list[float]:
+        """Return the tries of the caller's retry policy, then those of each layer below it.
+
+        The result is [1] without retries, or if a circuit breaker stops them.
+        """
+        policy, count = present(call.spec.retries), attempts(call)
+        # A caller that takes work at its own pace takes nothing new while it retries.
+        if policy is None or self._sets_its_own_pace(call.caller) or reconnects_calmly(call):
+            return [1.0]
+        if not isinstance(count, Known) or can_trip(call, self.capacity) is True:
+            return [1.0]
+        caller_tries = _tries_of_layer(policy, count.value, failures)
+        caller_tries = self._tries_before_deadline(call, caller_tries) if caller_tries > 1 else caller_tries
+        lower_tries = (_tries_of_layer(layer, layer.attempts, failures) for layer in layers_below(call))
+        return [caller_tries, *lower_tries]
+
+    def _sets_its_own_pace(self, caller: Component) -> bool:
+        """Return whether the caller is a job or only consumes messages, so that no requests pile up behind it."""
+        return isinstance(caller, Job) or (isinstance(caller, Service) and self.capacity.load.only_consumes(caller))
+
+    def _tries_before_deadline(self, call: Call, tries: float) -> float:
+        """Return how many of the tries begin before the call's deadline. A time that is not stated counts as 0."""
+        cap, limit = self.retries.cap(call), try_limit(call)
+        deadline = cap.value if isinstance(cap, Known) else math.inf
+        one_try = limit.value if isinstance(limit, Known) else 0.0
+        policy = call.spec.retries
+        tries = tries_within(tries, one_try, total_wait(policy, 2), deadline)
+        if tries in (1, math.inf):
+            return tries
+        if deadline == math.inf:
+            deadline, one_try = LONGEST_OUTAGE, 0.0
+        counts = range(1, math.ceil(min(tries, sys.maxsize - 1)) + 1)
+        begun = bisect_left(counts, deadline, key=lambda count: (count - 1) * one_try + total_wait(policy, count))
+        return min(tries, max(1.0, float(begun)))
+
+    def storm(self, call: Call) -> Storm:
+        """Return the retries that reach the call's targets while they are too slow, by the worst chain of callers."""
+        storm = self._storms.get(call)
+        if storm is None:
+            storm = self._storms[call] = self._compute_storm(call)
+        return storm
+
+    def _compute_storm(self, call: Call) -> Storm:
+        call_tries, chain = self.own(call), next(self._chains_above(call, self._worst_chains), None)
+        layers = [call] if call_tries > 1 else []
+        tries = min(call_tries * (1.0 if chain is None else chain.tries), MOST_TRIES)
+        while chain is not None and len(layers) <= MOST_LAYERS:
+            if self.relayed(chain.call) > 1:
+                layers.append(chain.call)
+            chain = chain.outer
+        return Storm(call, tries, tuple(layers))
+
+    def _chains_above(self, call: Call, chains_by_component: Mapping[Component, list[_Chain]]) -> Iterator[_Chain]:
+        """Yield the chains of callers whose requests make the call and fail with it, the worst first."""
+        chains = chains_by_component.get(call.caller, ()) if call.is_hard else ()
+        return (chain for chain in chains if chain.flows & flows_allowed(call) and may_ask_for(chain.call, call))
+
+    @cached_property
+    def _worst_chains(self) -> dict[Component, list[_Chain]]:
+        """Return for each component the chains of callers that multiply most, one for each flow; the worst first.
+
+        Calls within a cycle multiply what comes from outside it only once.
+        """
+        graph: Graph[Component] = Graph()
+        calls = list(self._calls_with_or_below_retries())
+        for call in calls:
+            for target in call.targets:
+                graph.add_edge(target, call.caller)
+        # Without `in`, the worst chain reaches all.
+        chains_to_keep = None if any(map(restriction_of, calls)) else 1
+        chains: dict[Component, list[_Chain]] = {}
+        for members in strongly_connected_components(graph):
+            group_chains = {member: self._chains_into(member, chains)[:chains_to_keep] for member in members}
+            chains.update(group_chains)
+        return chains
+
+    def _calls_with_or_below_retries(self) -> Iterator[Call]:
+        """Yield the calls whose retries multiply, and all run-time calls downstream of them."""
+        queue = [call for call in self._runtime_calls() if self.relayed(call) > 1]
+        seen = dict.fromkeys(queue)
+        for call in queue:
+            yield call
+            for target in call.targets:
+                for next_call in target.calls if isinstance(target, Caller) else ():
+                    if next_call not in seen and next_call.spec.phase == "runtime":
+                        seen[next_call] = None
+                        queue.append(next_call)
+
+    def _chains_into(self, component: Component, chains_by_component: Mapping[Component, list[_Chain]]) -> list[_Chain]:
+        """Return the chains that end at the component and multiply most for some flow; the worst first."""
+        chains: list[_Chain] = []
+        for call in self._calls_to(component):
+            call_tries = self.relayed(call)
+            for outer in self._chains_above(call, chains_by_component):
+                arriving = flows_arriving(outer.flows & flows_allowed(call), call, component)
+                chains.append(_Chain(min(call_tries * outer.tries, MOST_TRIES), arriving, call, outer))
+            if call_tries > 1:
+                chains.append(_Chain(call_tries, flows_brought(call, component), call, None))
+        worst, covered = list[_Chain](), dict[Call | None, int]()
+        for chain in sorted(chains, key=lambda chain: -chain.tries):
+            last = chain.call if stated(component.spec, "operations") else None  # each call may ask for others
+            if chain.flows & ~covered.get(last, 0):
+                worst.append(chain)
+                covered[last] = covered.get(last, 0) | chain.flows
+        return worst
+
+    def _runtime_calls(self) -> Iterator[Call]:
+        """Yield all run-time calls of all systems, and the calls by which flows enter through balancers."""
+        for system in self.systems.values():
+            for call in system.calls:
+                if call.spec.phase == "runtime":
+                    yield call
+        yield from self.ways_in.values()
+
+    @cached_property
+    def ways_in(self) -> dict[Flow, Call]:
+        """Return, for each flow whose requests a balancer may retry, a call that represents these requests."""
+        flows = (flow for system in self.systems.values() for flow in system.flows.values())
+        entries = dict.fromkeys(flow.entry for flow in flows if flow.through and flow.entry is not None)
+        return {flow: call for entry in entries for flow, call in ways_in(entry).items() if self.relayed(call) > 1}
+
+    def _calls_to(self, component: Component) -> list[Call]:
+        """Return the run-time calls to the component, and those by which flows enter it through balancers."""
+        return [*calls_to(component), *filter(None, map(self.ways_in.get, component.entered_by))]
+
+    def _first_attempt_rate(self, call: Call) -> Derived[float]:
+        """Return the first attempts per second of a call; for the entry of flows, the sum of their peaks."""
+        if not is_way_in(call):
+            return self.capacity.load.of_call(call)
+        peaks = [flow.spec.peak for flow in causes_of(call).flows]
+        return Unknown("flows.*.peak") if None in peaks else Known(math.fsum(map(given, peaks)))
+
+    def tries_at(self, component: Component) -> Derived[float]:
+        """Return the requests that arrive for each first attempt while the component answers too late.
+
+        This is the mean over all callers, weighted by their rates. Load that no call brings (cache misses, flows)
+        counts once.
+        """
+        tries = self._tries_by_component.get(component)
+        if tries is None:
+            tries = self._tries_by_component[component] = self._compute_tries_at(component)
+        return tries
+
+    def _compute_tries_at(self, component: Component) -> Derived[float]:
+        storms = [self.storm(call) for call in self._calls_to(component)]
+        distinct_tries = {self._tries_let_through(storm) for storm in storms}
+        by_balancers = sum(
+            len(causes_of(self.ways_in[flow]).flows) for flow in component.entered_by if flow in self.ways_in
+        )
+        is_mixed = 0 < by_balancers < len(component.entered_by)
+        if not storms or is_mixed or is_cached(component):
+            distinct_tries.add(1.0)
+        if len(distinct_tries) == 1:
+            return Known(distinct_tries.pop(), "derived")
+        return combine(
+            _mean_tries, self.capacity.load.requests(component), gather(self._rates_and_tries(component, storms))
+        )
+
+    def _tries_let_through(self, storm: Storm) -> float:
+        """Return the storm's tries per request that pass the call's bulkhead or pool; at least the first attempt."""
+        max_rate, rate = rate_while_slow(storm.call), self._first_attempt_rate(storm.call)
+        if max_rate is None or not isinstance(rate, Known) or not rate.value:
+            return storm.tries
+        return min(storm.tries, max(1.0, max_rate / rate.value))
+
+    def shortest_timeout(self, component: Component) -> Derived[float]:
+        """Return the shortest time limit, in seconds, among the retried calls to the component."""
+        timeout = self._shortest_timeouts.get(component)
+        if timeout is None:
+            storms = [self.storm(call) for call in self._calls_to(component)]
+            limits = [try_limit(storm.call) for storm in storms if storm.tries > 1]
+            is_unknown = any(isinstance(limit, Unknown) for limit in limits)
+            timeout = Unknown("services.*.calls.*.timeout") if is_unknown else combine(min, gather(limits))
+            self._shortest_timeouts[component] = timeout
+        return timeout
+
+    def _rates_and_tries(self, component: Component, storms: list[Storm]) -> Iterator[Derived[tuple[float, float]]]:
+        """Yield for each storm its first attempts per second at the component, and its tries per request."""
+        for storm in storms:
+            rate, target_count, tries = (
+                self._first_attempt_rate(storm.call),
+                len(storm.call.targets),
+                self._tries_let_through(storm),
+            )
+            if isinstance(rate, Unknown):
+                yield Unknown("services.*.calls.*.rate")
+            else:
+                yield Known((rate.value / max(1, target_count), tries), "derived")
+
+    @cached_property
+    def storms(self) -> Mapping[Call, tuple[tuple[Component, Storm], ...]]:
+        """Return the storms with the components they reach, by the call at which each storm is reported."""
+        return self._group_storms(lambda storm: (told_at(storm),))
+
+    @cached_property
+    def storms_within(self) -> Mapping[Call, tuple[tuple[Component, Storm], ...]]:
+        """Return the storms with the components they reach, by each layer other than the reported one."""
+        return self._group_storms(_unreported_layers)
+
+    def _group_storms(
+        self, layers: Callable[[Storm], Iterable[Call]]
+    ) -> dict[Call, tuple[tuple[Component, Storm], ...]]:
+        """Return each storm with each of its targets, grouped by the calls that `layers` gives for the storm."""
+        by_layer: dict[Call, list[tuple[Component, Storm]]] = {}
+        for storm in self._all_storms:
+            for layer in layers(storm):
+                by_layer.setdefault(layer, []).extend((target, storm) for target in storm.call.targets)
+        return {layer: tuple(reached) for layer, reached in by_layer.items()}
+
+    @cached_property
+    def _all_storms(self) -> tuple[Storm, ...]:
+        multiplied = (
+            call
+            for call in self._runtime_calls()
+            if self.own(call) > 1 or any(self._chains_above(call, self._worst_chains))
+        )
+        return tuple(storm for storm in map(self.storm, multiplied) if storm.layers)
+
+    def through(self, call: Call) -> list[Storm]:
+        """Return the storms in which the call is a layer."""
+        return [storm for _, storm in (*self.storms.get(call, ()), *self.storms_within.get(call, ()))]
+
+    def most_through(self, call: Call) -> float:
+        """Return the most tries per request of any storm in which the call is a layer; 1 if there is none."""
+        return max((storm.tries for storm in self.through(call)), default=1.0)
+
+
+def reconnects_calmly(call: Call) -> bool:
+    """Return whether the call is a client's one connection, and is retried with backoff and jitter.
+
+    Its tries then replace its requests, and are spread over time.
+    """
+    client = call.caller
+    if not isinstance(client, Client) or not backs_off(call) or stated(call.spec, "retries.jitter") in (None, NONE):
+        return False
+    is_its_connection = len(client.calls) == 1 and not call.is_periodic
+    return stays_open(call) or (is_its_connection and stated(client.spec, "reconnect") is not None)
+
+
+def told_at(storm: Storm) -> Call:
+    """Return the call at which a storm is reported: the innermost retried layer without a retry budget.
+
+    A remedy does most there.
+    """
+    retried = [call for call in storm.layers if is_retried(call)] or storm.layers
+    return next((call for call in retried if not _has_retry_budget(call)), retried[0])
+
+
+def _unreported_layers(storm: Storm) -> list[Call]:
+    reported = told_at(storm)
+    return [layer for layer in storm.layers if layer is not reported]
+
+
+def _has_retry_budget(call: Call) -> bool:
+    return stated(call.spec, "retries.budget") not in (None, NONE)
+
+
+def _mean_tries(total: float, storms: list[tuple[float, float]]) -> float:
+    """Return the mean tries per request, from pairs of rate and tries. The rest of `total` counts with 1 try."""
+    by_calls = math.fsum(rate for rate, _ in storms)
+    all_requests = max(by_calls, total)
+    all_tries = math.fsum(rate * tries for rate, tries in storms)
+    return (all_tries + all_requests - by_calls) / all_requests if all_requests else 1.0
+
+
+def calls_to(component: Component) -> Iterator[Call]:
+    """Yield the run-time calls that reach a component."""
+    return (call for call in component.incoming_calls if call.spec.phase == "runtime" and component in call.targets)
+
+
+def ends_given_up_work(call: Call) -> bool:
+    """Return whether the target learns that a request was given up, from its deadline or a cancellation."""
+    return call.spec.deadline == "propagated" or call.spec.cancellation is True
+
+
+def longest_wait(component: Component, rate_of_one: float) -> float | None:
+    """Return the longest that a request waits in the queue of one instance, in seconds; None if not stated.
+
+    This is the shorter of the queue's timeout and the time to serve a full queue.
+    """
+    queue = stated(component.spec, "queue")
+    if queue == NONE:
+        return 0.0
+    if queue == "unbounded":
+        return math.inf
+    depth, limit = stated(component.spec, "queue.depth"), stated(component.spec, "queue.timeout")
+    bounds = [float(limit)] if limit is not None else []
+    if depth is not None:
+        bounds.append(depth / rate_of_one if rate_of_one else math.inf)
+    return min(bounds) if len(bounds) == 2 else None

@@ -1,0 +1,184 @@
+"""Tells what bounds the load of a call, or hides its failures. Checks ask here, and keep no list of controls.
+
+A control counts unless it was last seen to fail, and only by its figures where it states them.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Iterator
+from itertools import islice
+
+from archlint.analysis.load.connections.callers import connections_of_one
+from archlint.analysis.load.instances import greatest, rate_of_one
+from archlint.analysis.load.rate_limits import rate_limit
+from archlint.analysis.requests.kinds import may_cause
+from archlint.analysis.timing.retry_policy import attempts, backs_off, is_retried, retries_errors, try_limit
+from archlint.analysis.values import Known
+from archlint.system.elements import (
+    NONE,
+    Call,
+    Component,
+    Service,
+    given,
+    present,
+    stated,
+    works,
+)
+
+LONGEST_WAIT = 60.0
+"""The seconds after which no caller waits for an answer any more."""
+
+MOST_SLOTS = 10_000
+"""A number of requests in flight that hardly any instance reaches. A limit this high bounds nothing."""
+
+
+def sheds_load(component: Component) -> bool:
+    return works(stated(component.spec, "load_shedding"))
+
+
+def refuses_excess(component: Component) -> bool:
+    """Return whether the component rejects excess load and serves the rest: by shedding, a limit or a queue.
+
+    A rate limit above its capacity does not count, nor does a queue that is too long for any caller to wait.
+    """
+    if sheds_load(component) or stated(component.spec, "queue") == NONE:
+        return True
+    limit, replica_rate, count = rate_limit(component), rate_of_one(component), greatest(component)
+    rate = replica_rate.value if isinstance(replica_rate, Known) else math.inf
+    if limit is not None and (not isinstance(count, Known) or not limit > rate * count.value):
+        return True
+    on_full, depth = stated(component.spec, "queue.on_full"), stated(component.spec, "queue.depth")
+    if depth is None:
+        return bool(on_full == "reject")
+    is_short = depth <= LONGEST_WAIT * rate or stated(component.spec, "queue.timeout") is not None
+    return bool(depth < math.inf and is_short and on_full != "block")
+
+
+def adapts(call: Call) -> bool:
+    """Return whether the caller sends less as the target gets slower, by an adaptive concurrency limit.
+
+    A limit that never falls below the caller's slots does not count.
+    """
+    if not works(call.spec.adaptive_concurrency):
+        return False
+    least, slots = stated(call.spec, "adaptive_concurrency.min"), stated(call.caller.spec, "capacity.concurrency")
+    return least is None or bool(least < (MOST_SLOTS if slots is None else slots))
+
+
+def _concurrency_limits(call: Call) -> Iterator[float | None]:
+    """Yield the limit of the call's bulkhead and of its adaptive concurrency; None for one without a figure."""
+    if call.spec.bulkhead and works(call.spec.bulkhead):
+        bulkhead = given(call.spec.bulkhead)
+        yield None if bulkhead.max_concurrent is None else bulkhead.max_concurrent + (bulkhead.max_waiting or 0)
+    if call.spec.adaptive_concurrency and adapts(call):
+        yield given(call.spec.adaptive_concurrency).max
+
+
+def limit_in_flight(call: Call) -> float:
+    """Return how many requests of one instance may make or await the call at once; infinity without a limit."""
+    return min((float(limit) for limit in _concurrency_limits(call) if limit is not None), default=math.inf)
+
+
+def limits_calls(call: Call, below: float | None = None) -> bool:
+    """Return whether a bulkhead or adaptive limit keeps an instance's calls below `below`, or else its slots.
+
+    A limit that states no figure is assumed to fit.
+    """
+    if not call.spec.bulkhead and not call.spec.adaptive_concurrency:
+        return False
+    threshold = stated(call.caller.spec, "capacity.concurrency") if below is None else below
+    threshold = MOST_SLOTS if threshold in (None, math.inf) else threshold
+    return any(limit is None or limit < threshold for limit in _concurrency_limits(call))
+
+
+def confines_retries(call: Call) -> bool:
+    """Return whether only a few requests of an instance can retry at once, and they back off."""
+    return backs_off(call) and limits_calls(call)
+
+
+def is_shed(call: Call, gateways: int = 1) -> bool:
+    """Return whether each target rejects the tries that it cannot serve, by load shedding or a fitting rate limit.
+
+    Up to `gateways` services may come before it, if they only pass each request on once.
+    """
+    return bool(call.targets) and all(
+        isinstance(target, Service) and _sheds_or_forwards_to_shedder(target, call, gateways) for target in call.targets
+    )
+
+
+def _sheds_or_forwards_to_shedder(service: Service, call: Call, gateways: int) -> bool:
+    """Return whether the service sheds excess load, or only passes the call on to a service that does."""
+    if (sheds_load(service) or rate_limit(service) is not None) and refuses_excess(service):
+        return True
+    if not gateways:
+        return False
+    caused = (next_call for next_call in service.calls if next_call.follows_request and may_cause(call, next_call))
+    next_calls = list(islice(caused, 2))
+    return len(next_calls) == 1 and not is_retried(next_calls[0]) and is_shed(next_calls[0], gateways - 1)
+
+
+def rate_while_slow(call: Call) -> float | None:
+    """Return the tries a second that concurrency limits let through while each times out; None if unknown.
+
+    The rate is instances x limit / timeout. A pool is such a limit, and an adaptive limit is then at its `min`.
+    """
+    limits = [
+        stated(call.spec, field)
+        for field in ("bulkhead.max_concurrent", "adaptive_concurrency.min")
+        if works(stated(call.spec, field.partition(".")[0]))
+    ]
+    if (size := present(stated(call.spec, "pool.size"))) and stated(call.spec, "pool.bounded") is not False:
+        pools = sum(stated(target.spec, "shards") or 1 for target in call.targets)  # some drivers keep one for each
+        limits.append(connections_of_one(call, size) * max(1, pools))
+    limit = min((limit for limit in limits if limit is not None), default=None)
+    if limit is None or not isinstance(call.caller, Service):
+        return None
+    instances, timeout = greatest(call.caller), try_limit(call)
+    if not isinstance(instances, Known) or not isinstance(timeout, Known) or not timeout.value:
+        return None
+    return float(instances.value * limit / timeout.value)
+
+
+def overrun(calls: Iterable[Call], capacity: float) -> bool:
+    """Return whether the concurrency limits of these calls are known to let more through than `capacity`."""
+    return math.fsum(rate_while_slow(call) or 0.0 for call in calls) > capacity
+
+
+def is_hedged(call: Call) -> bool:
+    return works(call.spec.hedge)
+
+
+def fails_on_timeout(call: Call) -> bool:
+    """Return whether a request fails if the call times out: it needs the answer, and nothing replaces it."""
+    return call.spec.required and not call.has_fallback and not hides_slow_answers(call)
+
+
+def hides_slow_answers(call: Call) -> bool:
+    """Return whether a request does not have to wait for the slowest answer: by a hedge or partial results."""
+    return is_hedged(call) or call.spec.partial_results is True
+
+
+def repaired_share(call: Call, failing: float, callers: int = 3) -> float:
+    """Return the largest share of failed requests that retries repair, if a share `failing` of all tries fails.
+
+    A retry budget pays only for so many. If the call has no retries, those of all callers further up count, over at
+    most `callers` levels.
+    """
+    if retries_errors(call) and works(call.spec.retries):
+        tries, budget = attempts(call), present(given(call.spec.retries).budget)
+        repaired = 1 - math.pow(failing, tries.value - 1 if isinstance(tries, Known) else 1)
+        return repaired if budget is None else min(repaired, budget * (1 - failing) / failing)
+    least = 0.0
+    for outer in call.caller.incoming_calls if callers and not call.caller.entered_by else ():
+        if not may_cause(outer, call):
+            continue
+        least = min(least or 1.0, repaired_share(outer, failing, callers - 1))
+        if not least:
+            break
+    return least
+
+
+def hides_failures(call: Call) -> bool:
+    """Return whether a request survives a failure of the call: as optional, by a fallback or partial results."""
+    return not call.is_hard or call.spec.partial_results is True

@@ -1,0 +1,160 @@
+"""Judges what a retry storm does to the component that it reaches: nothing, much work, or a lasting overload."""
+
+from __future__ import annotations
+
+import math
+from typing import Literal
+
+from archlint.analysis.formulas.thresholds import quotient
+from archlint.analysis.formulas.utilisation import BUSY
+from archlint.analysis.load.instances import greatest, rate_of_one
+from archlint.analysis.load.overload.amplification import (
+    Amplification,
+    Overload,
+    Storm,
+    ends_given_up_work,
+    longest_wait,
+)
+from archlint.analysis.load.overload.mitigations import adapts, overrun, sheds_load
+from archlint.analysis.load.rate_limits import rate_limit
+from archlint.analysis.technology import with_capacity
+from archlint.analysis.values import Derived, Known, Unknown, combine
+from archlint.records import dataclass
+from archlint.system.elements import NONE, Cache, Component, Datastore, Service, stated
+
+MUCH = 4.0
+"""The number of tries for one request above which a storm counts as "many tries"."""
+
+Verdict = Literal["trapped", "by chance", "many tries"]
+"""The component does not recover, it recovers only by chance, or one request becomes very many."""
+
+
+@dataclass(frozen=True, slots=True)
+class Hit:
+    """A retry storm at one of its targets.
+
+    `verdict` is None if it does no harm. `missing` are the fields that could show harm.
+    """
+
+    target: Component
+    storm: Storm
+    verdict: Verdict | None
+    overload: Overload | None = None
+    missing: tuple[str, ...] = ()
+
+    @property
+    def exposure(self) -> float:
+        """Return demand / capacity if the target does not recover, and otherwise the storm's tries / MUCH."""
+        if self.overload is not None and not self.overload.recovers:
+            return quotient(self.overload.demand, self.overload.capacity)
+        return self.storm.tries / MUCH
+
+
+def judge(target: Component, storm: Storm, amplification: Amplification) -> Hit:
+    """Return how much harm a retry storm does to a target.
+
+    It does none if work that was given up ends, if the queue is short, or if all tries are served with ease.
+    """
+    if ends_given_up_work(storm.call) and _has_deadline_or_cancellation(storm, amplification):
+        return Hit(target, storm, None)
+    many_tries: Verdict | None = "many tries" if storm.tries > MUCH else None
+    derived_overload = combine(Overload, *_overload_figures(target, amplification))
+    if adapts(storm.call) and not (
+        isinstance(derived_overload, Known) and overrun([storm.call], derived_overload.value.capacity)
+    ):
+        return Hit(target, storm, None)
+    if isinstance(derived_overload, Unknown):
+        is_decisive = many_tries is None and isinstance(target, Service | Datastore | Cache)
+        return Hit(target, storm, many_tries, missing=derived_overload.fields if is_decisive else ())
+    overload = derived_overload.value
+    if overload.load >= overload.capacity:
+        return Hit(target, storm, many_tries, overload)
+    if overload.longest_wait <= overload.timeout or overload.demand <= BUSY * overload.capacity:
+        return Hit(target, storm, None, overload)
+    if overload.recovers:
+        return Hit(target, storm, many_tries, overload)
+    return Hit(target, storm, "trapped" if overload.is_trapped else "by chance", overload)
+
+
+def _has_deadline_or_cancellation(storm: Storm, amplification: Amplification) -> bool:
+    deadline = amplification.retries.deadline_of(storm.call)
+    return storm.call.spec.cancellation is True or deadline != Known(math.inf, "derived")
+
+
+def _overload_figures(target: Component, amplification: Amplification) -> tuple[Derived[float], ...]:
+    """Return the fields of an Overload: first attempts, tries of each, capacity, longest wait and timeout."""
+    load, tries = amplification.capacity.load.requests(target), amplification.tries_at(target)
+    server = with_capacity(target)
+    if server is not target:  # its other stores keep their usual load
+        store_load, load = load, amplification.capacity.load.requests(server)
+        tries = combine(
+            lambda store_tries, store_rate, server_rate: (
+                1 + (store_tries - 1) * store_rate / server_rate if server_rate else store_tries
+            ),
+            tries,
+            store_load,
+            load,
+        )
+    capacity, wait = (
+        _capacity_and_wait_of_service(target)
+        if isinstance(target, Service)
+        else _capacity_and_wait_of_store(server, amplification)
+    )
+    return load, tries, capacity, wait, amplification.shortest_timeout(target)
+
+
+def _capacity_and_wait_of_service(service: Service) -> tuple[Derived[float], Derived[float]]:
+    """Return the capacity of a service at full scale, and the longest that a request waits and is served."""
+    rate, most = rate_of_one(service), greatest(service)
+    service_time = stated(service.spec, "capacity.service_time") or 0.0
+    capacity = combine(lambda per_replica, replicas: per_replica * replicas, rate, most)
+    return capacity, combine(lambda wait: wait + service_time, queue_wait(service, rate, capacity))
+
+
+def queue_wait(service: Service, rate: Derived[float], capacity: Derived[float]) -> Derived[float]:
+    """Return the longest that a request waits in the service's queue, in seconds.
+
+    The wait is 0 if excess load is refused at once, or if the newest request is served first.
+    """
+    limit = rate_limit(service)
+    if sheds_load(service) or stated(service.spec, "queue.order") == "lifo":
+        return Known(0.0)
+    if limit is not None and isinstance(capacity, Known) and limit <= capacity.value:
+        return Known(0.0)
+    wait = longest_wait(service, rate.value if isinstance(rate, Known) else 1.0)
+    if wait is None and (depth := stated(service.spec, "queue.depth")) is not None:  # its only stated bound
+        return combine(lambda per_replica: depth / per_replica if per_replica else math.inf, rate)
+    if wait is None:
+        return Unknown("queue.depth", "queue.timeout")
+    depends_on_rate = stated(service.spec, "queue.depth") not in (None, NONE)
+    return rate if isinstance(rate, Unknown) and depends_on_rate else Known(wait)
+
+
+def _capacity_and_wait_of_store(
+    store: Component, amplification: Amplification
+) -> tuple[Derived[float], Derived[float]]:
+    """Return a store's capacity for the mix of reads and writes that arrives, and the longest wait there."""
+    if not isinstance(store, Datastore | Cache):
+        unknown = Unknown("externals.*.capacity.rate")
+        return unknown, unknown
+    load = amplification.capacity.load
+    busy = combine(
+        lambda reads, writes: reads + writes,
+        _utilisation(load.reads(store), store, "capacity.reads"),
+        _utilisation(load.writes(store), store, "capacity.writes"),
+    )
+    capacity = combine(
+        lambda total, used_share: total / used_share if used_share else math.inf, load.requests(store), busy
+    )
+    # The connections bound the wait, because each has one request.
+    max_connections = stated(store.spec, "connections.max")
+    connections = Unknown("connections.max") if max_connections is None else Known(float(max_connections))
+    return capacity, combine(lambda number, rate: number / rate, connections, capacity)
+
+
+def _utilisation(load: Derived[float], store: Component, field: str) -> Derived[float]:
+    """Return the share of the store's capacity in `field` that this load uses."""
+    capacity = stated(store.spec, field)
+    if isinstance(load, Known) and not load.value:
+        return Known(0.0)
+    return combine(lambda rate, limit: rate / limit, load, Known(capacity) if capacity else Unknown(field))

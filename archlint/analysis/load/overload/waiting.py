@@ -1,0 +1,85 @@
+"""Computes how many requests wait at the same time if the targets of their calls are slow."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable
+
+from archlint.analysis.load.connections.callers import connections_of_one
+from archlint.analysis.load.overload.mitigations import limit_in_flight
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.requests.kinds import in_sequence
+from archlint.analysis.timing.retries import Retries
+from archlint.analysis.timing.slow_targets import time_waited
+from archlint.analysis.values import Derived, Known, Unknown, combine
+from archlint.system.elements import NONE, Call, Caller, Component, stated
+
+
+def requests_waiting(calls: Iterable[Call], load: Load, retries: Retries, *, at_least: bool = False) -> Derived[float]:
+    """Return the requests of all instances that wait at once at peak, if the targets of these calls are slow.
+
+    Little's law for each stage: requests per second that make the call x the time that each waits.
+    """
+    waiting: dict[Call, float] = {}
+    missing = list[str]()
+    for call in calls:
+        rate, seconds = load.of_call_at_least(call) if at_least else load.of_call(call), time_waited(call, retries)
+        missing += [name for figure in (rate, seconds) if isinstance(figure, Unknown) for name in figure.fields]
+        if isinstance(rate, Known) and isinstance(seconds, Known):
+            waiting[call] = requests_making(call, rate.value) * seconds.value if rate.value else 0.0
+    return Unknown(*missing) if missing else Known(in_sequence(waiting), "derived")
+
+
+def most_waiting(caller: Caller, instances: Derived[int], load: Load, retries: Retries) -> Derived[float]:
+    """Return the most requests in one instance that wait at once for any single slow target."""
+    by_target: dict[object, list[Call]] = {}
+    for call in caller.calls:
+        if call.follows_request:
+            by_target.setdefault(call.targets or call.name, []).append(call)
+    waiting = [_waiting_in_one_instance(calls, instances, load, retries) for calls in by_target.values()]
+    known = [count.value for count in waiting if isinstance(count, Known)]
+    missing = [f"calls.*.{name}" for count in waiting if isinstance(count, Unknown) for name in count.fields]
+    if math.inf in known or not missing:
+        return Known(max(known, default=0.0), "derived")
+    return Unknown(*missing)
+
+
+def _waiting_in_one_instance(
+    calls: list[Call], instances: Derived[int], load: Load, retries: Retries
+) -> Derived[float]:
+    """Return the requests in one instance that wait for these calls' slow target, within the calls' limits."""
+    waiting = requests_waiting(calls, load, retries)
+    per_instance = combine(lambda total, count: total / max(1, count), waiting, instances)
+    limit = math.fsum(min(limit_in_flight(call), limit_at_pool(call, instances, load)) for call in calls)
+    return (
+        Known(min(limit, per_instance.value if isinstance(per_instance, Known) else math.inf))
+        if limit < math.inf
+        else per_instance
+    )
+
+
+def limit_at_pool(call: Call, instances: Derived[int], load: Load) -> float:
+    """Return the most requests of one instance that hold a connection or wait for one; infinity if unbounded.
+
+    They wait until `acquire_timeout`.
+    """
+    size, wait, rate = stated(call.spec, "pool.size"), stated(call.spec, "pool.acquire_timeout"), load.of_call(call)
+    if size is None or wait in (None, NONE) or isinstance(rate, Unknown) or isinstance(instances, Unknown):
+        return math.inf
+    return connections_of_one(call, size) + rate.value / max(1, instances.value) * float(wait)
+
+
+def places_of(service: Component) -> Derived[float]:
+    """Return how many requests one instance can hold: its slots plus the depth of its queue."""
+    slots, queue = stated(service.spec, "capacity.concurrency"), stated(service.spec, "queue")
+    depth = 0.0 if queue == NONE else math.inf if queue == "unbounded" else stated(service.spec, "queue.depth")
+    if depth == math.inf:
+        return Known(math.inf)
+    missing = {"capacity.concurrency": slots, "queue.depth": depth}
+    names = [name for name, value in missing.items() if value is None]
+    return Unknown(*names) if names or slots is None or depth is None else Known(float(slots) + float(depth))
+
+
+def requests_making(call: Call, rate: float) -> float:
+    """Return the requests per second that cause `rate` calls per second, as one may make the call several times."""
+    return rate / max(1.0, float(call.spec.per_request))

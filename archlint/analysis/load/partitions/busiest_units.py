@@ -1,0 +1,125 @@
+"""Finds the busiest of the units that a limit applies to, and its share of a component's load.
+
+| unit | is | gets |
+|---|---|---|
+| row | one record, document or object | the accesses of the hottest value; a date or an index adds nothing to them |
+| key | all records with one value of a key | these, and the writes of a period or of an index |
+| range | neighbouring keys, which one node serves | these, and all new values of a key that rises |
+| prefix | the objects whose names begin alike | as a range; as a shard, if `shards` counts the prefixes |
+| shard | one of a stated number of partitions | its hottest key, and an even part of all other keys |
+"""
+
+from __future__ import annotations
+
+import math
+from typing import Literal
+
+from archlint.analysis.formulas.relief import parts_needed
+from archlint.analysis.load.partition_keys import HotKey, key_of
+from archlint.analysis.load.partitions.hot_keys import hot_key, partitions_of
+from archlint.analysis.technology import keeps_objects, mode_of
+from archlint.records import dataclass
+from archlint.system.elements import Component, Topic, stated
+
+Unit = Literal["row", "key", "range", "prefix", "shard"]
+
+
+@dataclass(frozen=True, slots=True)
+class Relief:
+    """What lets the busiest unit fit: a split of its key into `parts`, or a key whose values have at most `share`.
+
+    Both need `count` units, if these are counted.
+    """
+
+    parts: int
+    share: float
+    count: int | None
+
+
+@dataclass(frozen=True, slots=True)
+class Busiest:
+    """The busiest unit, with its hot `key` if that is known. `count` is None if a hot key gets a unit of its own."""
+
+    unit: Unit
+    key: HotKey | None
+    count: int | None = None
+
+    @property
+    def of_key(self) -> float:
+        """Return the share of the hot key alone, or 0 if it is not known."""
+        return 0.0 if self.key is None else self.key.share
+
+    @property
+    def even(self) -> float:
+        return 1 / self.count if self.count else 0.0
+
+    @property
+    def least(self) -> float:
+        """Return the share that the unit surely gets: that of its key, or an even one."""
+        return max(self.of_key, self.even)
+
+    @property
+    def share(self) -> float:
+        """Return the share that the unit is expected to get: its key, and an even part of the others."""
+        if self.key is None or self.key.is_least:
+            return self.least
+        return with_other_keys(self.of_key, self.count)
+
+    @property
+    def is_by_key(self) -> bool:
+        """Return whether the key alone has more than an even share."""
+        return self.key is not None and (not self.count or self.of_key > self.even)
+
+    def relief(self, room: float, most_units: float = math.inf) -> Relief:
+        """Return the changes with which the unit gets at most the share `room`, within `most_units` if that can be."""
+        if not self.count or room <= 0:
+            return Relief(max(2, parts_needed(self.of_key, room) or 2), room, self.count)
+        count = self.count
+        parts = parts_needed(self.of_key, key_share_at(room, count))
+        if parts is None or parts > count:
+            count = max(count, math.ceil(2 / room))  # the other keys then take at most half of each unit
+            if count > most_units > 1 / room:
+                count = int(most_units)
+            parts = parts_needed(self.of_key, key_share_at(room, count))
+        return Relief(max(2, parts or 2), room - 1 / count, count)
+
+
+def with_other_keys(share: float, count: int | None) -> float:
+    """Return the share of a unit that has a key with this share, and an even part of the other keys."""
+    return share + (1 - share) / count if count else share
+
+
+def key_share_at(share: float, count: int | None) -> float:
+    """Return the share of one key at which its unit has this share. It is not positive if even keys give more."""
+    if not count:
+        return share
+    if count == 1:  # the only unit has everything, whatever the key has
+        return share if share >= 1 else 0.0
+    even = 1 / count
+    return (share - even) / (1 - even)
+
+
+def fewest_units(share: float, key_share: float) -> float:
+    """Return the count at which the unit of a key has this share. It is infinite if the key alone has as much."""
+    return (1 - key_share) / (share - key_share) if share > key_share else math.inf
+
+
+def busiest_unit(component: Component, unit: Unit, *, of_writes: bool = True) -> Busiest:
+    """Return the unit of this kind that gets the largest share of the component's writes, or of its reads."""
+    if unit == "row":
+        return Busiest(unit, None if is_keyed_by_prefix(component) else hot_key(component, of_writes=False))
+    key = hot_key(component, of_writes=of_writes)
+    # A stream on demand splits its shards until a hot key has its own.
+    splits_itself = isinstance(component, Topic) and mode_of(component) == "on-demand"
+    if unit in ("key", "range") or splits_itself:
+        return Busiest(unit, key)
+    return Busiest(unit, key, partitions_of(component) or None)
+
+
+def is_keyed_by_prefix(store: Component) -> bool:
+    """Return whether a value of the key of an object store is the prefix of many objects, and not one object."""
+    key = key_of(store)
+    if not keeps_objects(store):
+        return False
+    is_called_prefix = any(part.kind == "salt" for part in key.parts)
+    return is_called_prefix or key.rises or not key.is_in_order or (stated(store.spec, "shards") or 1) > 1

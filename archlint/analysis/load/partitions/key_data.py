@@ -1,0 +1,298 @@
+"""Finds how much data the largest value of a store's partition key holds.
+
+A stated `largest` decides. Else the share of the writes stands for the share of the data; a share of reads says
+nothing of size. The mean is a lower bound. A key with a period holds what is added in one period.
+"""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from archlint.analysis.load.connections.callers import calls_to
+from archlint.analysis.load.partition_keys import HotKey, Key, key_of, keys_of
+from archlint.analysis.load.partitions.busiest_units import Busiest, key_share_at
+from archlint.analysis.load.partitions.hot_keys import hot_value_of_writes, partitions_of
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.settings.meanings import seconds_in, setting_for
+from archlint.analysis.technology import known_technology, served_at
+from archlint.analysis.values import Known
+from archlint.records import NamedTuple
+from archlint.system.elements import Component, stated
+from archlint.time_units import DAY
+
+LONGEST_GROWTH = 365 * DAY
+"""The seconds for which a partition is followed, if neither its key nor a retention ends its growth sooner."""
+
+_FEW_WRITES = 0.05
+"""With a smaller part of writes among all accesses, `hottest` is a share of reads."""
+_AS_THE_LOAD = "the key's share of the data equals its share of the load. If not, set `largest`"
+
+
+class Inflow(NamedTuple):
+    """The bytes a second that are added to a store, the `share` of one value in them, and what that `assumes`."""
+
+    rate: float
+    share: float
+    assumes: str
+
+
+class KeyData(NamedTuple):
+    """The bytes and records under one value of a key, each None if it is not known.
+
+    `origin` says how they follow: from `largest`, from the `load` of the hottest value, as the `mean`, or from the
+    `inflow` of so many `seconds`. `share` is their part of all stored data.
+    `index_key` is the key, if it is that of an index.
+    """
+
+    origin: Literal["largest", "load", "mean", "inflow"]
+    size: float | None
+    records: float | None
+    share: float | None
+    assumes: str = ""
+    inflow: Inflow | None = None
+    seconds: float = 0.0
+    index_key: Key | None = None
+
+
+class SizeLimit(NamedTuple):
+    """The most bytes under one key; or in the shard of that key, if there are so many `shards`."""
+
+    size: float
+    shards: int | None = None
+
+
+def size_limits(store: Component) -> list[SizeLimit]:
+    """Return each limit of the store's technology on the data of its largest key."""
+    technology = known_technology(served_at(store))
+    shards = stated(store.spec, "shards") or 1
+    applies = {"partition_size": True, "shard_key_size": shards > 1, "item_collection_size": has_local_index(store)}
+    size = stated(store.spec, "size")
+    records = stated(store.spec, "records")
+    is_routed = stated(store.spec, "partition_key") is not None
+    limits = []
+    for limit in technology.limits if technology else ():
+        if applies.get(limit.measure or ""):
+            limits.append(SizeLimit(limit.amount))
+        elif limit.measure == "records_per_partition" and size and records:
+            limits.append(SizeLimit(limit.amount * size / records))
+        elif limit.id == "shard_size" and shards > 1 and is_routed:
+            limits.append(SizeLimit(limit.amount, shards))
+    return limits
+
+
+def most_under_one_key(store: Component) -> float | None:
+    """Return the bytes from which one key passes a limit, with its part of the other keys; None without a limit."""
+    total = stated(store.spec, "size")
+    alone = [limit.size for limit in size_limits(store) if limit.shards is None]
+    shared = [limit for limit in size_limits(store) if limit.shards is not None and total]
+    return min((*alone, *(total * key_share_at(limit.size / total, limit.shards) for limit in shared)), default=None)
+
+
+def has_local_index(store: Component) -> bool:
+    """Return whether the store states more indexes than global ones."""
+    indexes = stated(store.spec, "indexes.count")
+    global_indexes = stated(store.spec, "indexes.global_secondary")
+    return indexes is not None and global_indexes is not None and indexes > global_indexes
+
+
+def largest_values(store: Component, load: Load) -> list[KeyData]:
+    """Return each figure that is known of the largest value of the store's key. The highest counts."""
+    key = key_of(store)
+    figures: list[KeyData | None]
+    if key.largest is not None:
+        figures = [_stated_largest(store, key, key.largest)]
+        if key.grows != "each-period":
+            figures += [_mean(store, key), _largest_after_growth(store, key, key.largest, load)]
+    elif key.grows == "each-period":
+        figures = [_added(store, key, load) or _mean(store, key)]
+    else:
+        figures = [_by_share_of_load(store, key, load), _mean(store, key), _added(store, key, load)]
+    return [figure for figure in figures if figure is not None]
+
+
+def largest_values_of_indexes(store: Component) -> list[KeyData]:
+    """Return the largest value of each index key that states it. Such an index is a table of its own."""
+    keys = (key for key in keys_of(store).values() if key.is_of_index)
+    return [
+        KeyData("largest", key.largest / key.split.figure, None, None, index_key=key) for key in keys if key.largest
+    ]
+
+
+def data_shared_by_load(store: Component, load: Load) -> float | None:
+    """Return the bytes of which the hottest value is assumed to hold its share of the load, or None."""
+    key = key_of(store)
+    if key.largest is not None or _is_mostly_read(store, load):
+        return None
+    seconds = _time_of_growth(store, key)
+    inflow = _inflow(store, load) if seconds else None
+    added = inflow.rate * seconds if inflow and seconds else 0.0
+    stored = 0.0 if key.grows == "each-period" else stated(store.spec, "size") or 0.0
+    return max(added, stored) or None
+
+
+def lacks_largest_value(store: Component, load: Load) -> bool:
+    """Return whether the largest value of the store's key may hold more than stated figures show."""
+    key = key_of(store)
+    if key.largest is not None or key.grows == "each-write" or key.values == 1 or _most_records_of_value(store) == 1:
+        return False
+    hot = hot_value_of_writes(store)
+    if hot is None or hot.is_least:
+        return True
+    # With `hottest: 0%`, no value repeats.
+    return hot.share > 0 and (key.grows != "each-period" or _added(store, key, load) is None)
+
+
+def largest_shard(store: Component, load: Load) -> Busiest:
+    """Return the shard that holds the most, with its share of the store's data."""
+    known = [data for data in largest_values(store, load) if data.origin != "inflow" and data.share is not None]
+    largest = max(known, key=lambda data: data.share or 0.0, default=None)
+    count = partitions_of(store) or 1
+    if largest is None:
+        return Busiest("shard", None, count)
+    stated_by = {"largest": "largest", "mean": "cardinality"}.get(largest.origin, "hottest")
+    key = HotKey(largest.share or 0.0, stated_by=stated_by, parts=key_of(store).split.figure, assumes=largest.assumes)
+    return Busiest("shard", key, count)
+
+
+def record_size(store: Component) -> float | None:
+    """Return the mean bytes of a record: as stated, or `size` / `records`. None if it is not known."""
+    entry_size: float | None = stated(store.spec, "entry_size")
+    size = stated(store.spec, "size")
+    records = stated(store.spec, "records")
+    if entry_size is None and size is not None and records:
+        return float(size / records)
+    return entry_size
+
+
+def inflow_of_hottest(store: Component, load: Load) -> Inflow | None:
+    """Return what the stated growth, or else the writes, add to the store and to its hottest value; or None."""
+    key = key_of(store)
+    hot = hot_value_of_writes(store)
+    if hot is not None and hot.stated_by == "hottest" and _is_mostly_read(store, load):
+        hot = HotKey(1 / key.count) if key.count else None
+    inflow = _inflow(store, load)
+    if hot is None or inflow is None:
+        return None
+    return Inflow(inflow.rate, hot.share, inflow.assumes or hot.assumes or _AS_THE_LOAD)
+
+
+def _inflow(store: Component, load: Load) -> Inflow | None:
+    """Return the stated growth of the whole store, else what its writes add; None if neither is known."""
+    if (growth := stated(store.spec, "growth")) is not None:
+        return Inflow(float(growth), 1.0, "")
+    writes = load.access_at_least(store, "writes")
+    at_peak = sum(_bytes_added(store, load))
+    assumes = "each write adds its `payload` to the stored data"
+    if not at_peak and not any(call.writes and call.spec.payload for call in calls_to(store)):
+        at_peak = writes * (stated(store.spec, "entry_size") or 0.0)
+        assumes = "each write adds a record"
+    if not at_peak or not writes:
+        return None
+    mean = load.mean_part(store, "writes")
+    if isinstance(mean, Known):
+        return Inflow(at_peak * mean.value / writes, 1.0, f"{assumes}. If not, set `growth`")
+    return Inflow(at_peak, 1.0, f"{assumes}, and writes stay at the peak rate. If not, set `growth`")
+
+
+def retention_of(store: Component) -> float:
+    """Return the seconds after which the store deletes data, at most a year. 0 and -1 switch that off."""
+    seconds = seconds_in(setting_for("data-retention", store)) or 0.0
+    return seconds if 0 < seconds < LONGEST_GROWTH else LONGEST_GROWTH
+
+
+def _stated_largest(store: Component, key: Key, largest: float) -> KeyData:
+    total = stated(store.spec, "size")
+    size = (largest if total is None else min(largest, total)) / key.split.figure
+    share = size / total if total else None
+    records = stated(store.spec, "records")
+    return KeyData("largest", size, share * records if share and records else None, share)
+
+
+def _largest_after_growth(store: Component, key: Key, largest: float, load: Load) -> KeyData | None:
+    """Return the largest value after it has grown like an average one, if nothing ends or forecasts its growth."""
+    inflow = _inflow(store, load)
+    if inflow is None or not key.count or _time_of_growth(store, key) != LONGEST_GROWTH:
+        return None
+    even = Inflow(inflow.rate, 1 / key.count, inflow.assumes)
+    size = largest / key.split.figure + even.rate * even.share * LONGEST_GROWTH
+    return KeyData("inflow", size, None, None, _unless_periodic(key, even.assumes), even, LONGEST_GROWTH)
+
+
+def _by_share_of_load(store: Component, key: Key, load: Load) -> KeyData | None:
+    """Return the data of the hottest value if it has the same share of the data as of the load, or None."""
+    if key.hottest is None or _is_mostly_read(store, load):
+        return None
+    share = key.hottest.figure
+    if (most := _most_records_of_value(store)) is not None:
+        share = min(share, most / stated(store.spec, "records"))
+    if share <= (1 / key.values if key.values else 0.0):
+        return None
+    return _share_of_all(store, "load", share / key.split.figure, _unless_periodic(key, _AS_THE_LOAD))
+
+
+def _mean(store: Component, key: Key) -> KeyData | None:
+    if not key.count:
+        return None
+    assumes = "`cardinality` counts keys across all time periods. If not, set `growth`"
+    return _share_of_all(store, "mean", 1 / key.count, assumes if key.grows == "each-period" else "")
+
+
+def _share_of_all(store: Component, origin: Literal["load", "mean"], share: float, assumes: str) -> KeyData:
+    size = stated(store.spec, "size")
+    records = stated(store.spec, "records")
+    return KeyData(origin, size and size * share, records and records * share, share, assumes)
+
+
+def _added(store: Component, key: Key, load: Load) -> KeyData | None:
+    """Return what the hottest value gets while its partition grows, or None if that is not known."""
+    seconds = _time_of_growth(store, key)
+    inflow = None if seconds is None else inflow_of_hottest(store, load)
+    if seconds is None or inflow is None:
+        return None
+    size = inflow.rate * inflow.share * seconds
+    return KeyData("inflow", size, None, None, _unless_periodic(key, inflow.assumes), inflow, seconds)
+
+
+def _time_of_growth(store: Component, key: Key) -> float | None:
+    """Return the seconds for which one partition grows; None if that is not known, or is stated as a growth."""
+    if key.grows == "each-write":
+        return None
+    if key.grows == "each-period":
+        return key.period and min(key.period, retention_of(store))
+    if stated(store.spec, "growth") is None:
+        # Where each value of the key has one record, the writes replace these.
+        return None if _most_records_of_value(store) == 1 else retention_of(store)
+    # From a stated size and its `growth`, the limits tell when the partition is full.
+    return None if stated(store.spec, "size") is not None else retention_of(store)
+
+
+def _unless_periodic(key: Key, assumes: str) -> str:
+    """Return the assumption, and also that a time in the key's name starts no new partition."""
+    if not key.may_rise:
+        return assumes
+    unbounded = f"'{key.name}' doesn't get new values each period. If it does, set `grows`"
+    return f"{assumes}. Also assumes {unbounded}" if assumes else unbounded
+
+
+def _most_records_of_value(store: Component) -> float | None:
+    """Return the records that one value can have if each other value has one, or None if that is not known."""
+    records = stated(store.spec, "records")
+    values = key_of(store).values
+    # Fewer records than values cannot be true, and so bound nothing.
+    return float(records - values + 1) if records and values and records >= values else None
+
+
+def _is_mostly_read(store: Component, load: Load) -> bool:
+    writes = load.writes(store)
+    reads = load.access_at_least(store, "reads")
+    return isinstance(writes, Known) and writes.value < _FEW_WRITES * (reads + writes.value)
+
+
+def _bytes_added(store: Component, load: Load) -> list[float]:
+    """Return the bytes a second at peak of each write. A conditional write may insert too."""
+    added = []
+    for call in calls_to(store):
+        if call.writes and call.spec.payload:
+            rate = load.of_call_at_least(call)
+            added.append(rate.value * call.spec.payload if isinstance(rate, Known) else 0.0)
+    return added

@@ -1,0 +1,124 @@
+"""Finds the topics whose messages go on to a store or another topic, under the key that they had before."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator
+
+from archlint.analysis.load.key_names import name_of_key, without_spelling
+from archlint.analysis.load.rates.offered_load import Load, load_of
+from archlint.analysis.load.rates.propagation import Terms, solve_sums
+from archlint.analysis.memo import first_system_of, once
+from archlint.analysis.requests.units import ANY_ORIGIN, Step, Unit, causes_of, starts_of, units_of
+from archlint.analysis.values import Known
+from archlint.records import NamedTuple
+from archlint.system.elements import (
+    Cache,
+    Call,
+    Component,
+    Consume,
+    Datastore,
+    System,
+    Topic,
+    given,
+    stated,
+)
+
+
+class _Work(NamedTuple):
+    """The work of these origins at a unit."""
+
+    unit: Unit
+    origins: int
+
+
+def topics_with_key(component: Component, name: str) -> list[Topic]:
+    """Return the other topics of the run that state how a key of this name is skewed."""
+    topics = _skewed_topics(first_system_of(component.system)).get(without_spelling(name), [])
+    return [topic for topic in topics if topic is not component]
+
+
+def share_from_topic(component: Component, topic: Topic) -> float:
+    """Return the share of a store's writes, or of a topic's messages, that the messages of `topic` cause.
+
+    Return 0 if that is not known.
+    """
+    return _shares_by_component(topic).get(component, 0.0)
+
+
+@once
+def _skewed_topics(first_system: System) -> dict[str, list[Topic]]:
+    """Return the topics of the run with a share or a growth of their key, by the name of the key."""
+    by_key: dict[str, list[Topic]] = {}
+    for topic in (topic for system in first_system.workspace.values() for topic in system.topics.values()):
+        key = topic.spec.partition_key
+        name = name_of_key(key) or name_of_key(topic.spec.key)
+        if name and any(stated(key, field) for field in ("hottest", "zipf", "grows")):
+            by_key.setdefault(without_spelling(name), []).append(topic)
+    return by_key
+
+
+@once
+def _shares_by_component(topic: Topic) -> dict[Component, float]:
+    """Return each store and topic that the messages get to, with the share of its load that they cause."""
+    load = load_of(topic.system.workspace)
+    steps = units_of(topic.system).walk(starts_of([topic]), _passes_key_on)
+    reached = dict.fromkeys([Unit(topic), *(step.end for step, _ in steps)])
+    ends = [_Work(unit, ANY_ORIGIN) for unit in reached if isinstance(unit.component, Datastore | Topic)]
+    terms: Terms[_Work] = {}
+    for work in (to_visit := list(ends)):
+        if work not in terms:
+            terms[work] = [(None, 1.0)] if work.unit.component is topic else [*_parts_of(work, reached, load)]
+            to_visit += (source for source, _ in terms[work] if source is not None)
+    shares = solve_sums(terms)
+    return {end.unit.component: min(1.0, round(shares[end].value, 9)) for end in ends}
+
+
+def _passes_key_on(step: Step) -> bool:
+    """Return whether the step does its work for the message that its unit handles, and is no read."""
+    if step.link is None or step.kind != "link" or step.link.kind == "miss":
+        return False
+    return not isinstance(step.end.component, Datastore | Cache) or step.end.via == "write"
+
+
+def _parts_of(work: _Work, reached: Container[Unit], load: Load) -> Iterator[tuple[_Work, float]]:
+    """Yield the work at reached units that passes its key on to this work, each with its share of the known load."""
+    unit, origins = work
+    units = units_of(unit.component.system)
+    steps = [step for step, arriving in units.steps_into(unit).items() if arriving & origins and step.kind == "link"]
+    keyed = [step for step in steps if step.source in reached and _passes_key_on(step)]
+    users = [flow for flow in unit.component.entered_by if unit.consume is None and units.origins.of(flow) & origins]
+    # Where all work has the key, the share is 100% whatever the rates are.
+    has_other_work = bool(users) or len(keyed) < len(steps)
+    rates = {step: _rate(step, load) for step in steps} if has_other_work or len(steps) > 1 else {}
+    if not has_other_work and not any(rates.values()):
+        rates = dict.fromkeys(steps, 1.0)
+    total = sum(rates.values()) + sum(flow.spec.peak or 0.0 for flow in users)
+    if has_other_work and not units.work_at(unit) & ~origins:
+        total = max(total, _load_of(unit, load))
+    for step in filter(rates.get, keyed):
+        yield _Work(step.source, origins & step.origins), rates[step] / total
+
+
+def _load_of(unit: Unit, load: Load) -> float:
+    """Return the known writes of a store, or the requests or messages of another unit, each second."""
+    if isinstance(unit.component, Datastore | Cache):
+        return load.access_at_least(unit.component, "writes")
+    if unit.consume is not None:
+        return 0.0 if unit.consume.topic is None else load.at_least(unit.consume.topic)
+    return load.at_least(unit.component)
+
+
+@once
+def _rate(step: Step, load: Load) -> float:
+    """Return the known part of the requests a second on a step."""
+    link = given(step.link)
+    send = link.item
+    if send is None or isinstance(send, Consume):
+        of_source = load.at_least(link.source) if link.part == "total" else load.access_at_least(link.source, link.part)
+        return of_source * (link.share or 0.0) / len(link.targets)
+    rate = load.of_call_at_least(send) if isinstance(send, Call) else load.of_publish(send)
+    # Several units of the owner may make it, each by its own load.
+    loads = {via: _load_of(Unit(send.owner, via), load) for via in causes_of(send).possible}
+    is_shared = step.source.via != "timer" and any(loads.values())
+    part = loads.get(step.source.consume, 0.0) / sum(loads.values()) if is_shared else 1.0
+    return rate.value * part / len(link.targets) if isinstance(rate, Known) else 0.0

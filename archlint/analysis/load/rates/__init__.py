@@ -1,0 +1,1 @@
+"""Propagates request and message rates along calls and topics. Start with `offered_load.py`."""

@@ -1,0 +1,56 @@
+"""Solves the load of single components, from only those that send them load.
+
+The figures are those of `propagation.solve`, to the last digit. `headroom` asks for a few at each of many multiples.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+
+from archlint.analysis.formulas.graph import postorder
+from archlint.analysis.load.rates.propagation import Amount, Cut, Handled, Propagation, Solution, Traffic, sources_first
+from archlint.analysis.load.rates.traffic import TrafficMap
+from archlint.analysis.memo import LazyMapping
+from archlint.system.elements import Component
+
+
+class LoadEquations:
+    """The terms of each component's load, and the order in which they are solved. No multiple changes that order."""
+
+    def __init__(self, traffic: TrafficMap, cut: Cut, terms: Mapping[Component, Traffic] | None = None) -> None:
+        """Order the `terms`, which are collected from the map unless they are given."""
+        self._traffic = traffic
+        self._terms = terms or traffic.collect()
+        self._cut = cut
+        self._groups = list(sources_first(self._terms, cut))
+        self._group_of = {member: number for number, (members, _) in enumerate(self._groups) for member in members}
+
+    def upstream_of(self, components: Iterable[Component]) -> list[Component]:
+        """Return the components and all that send them load, each after its senders."""
+        return postorder(components, self._senders)
+
+    def solve(self, handled: Handled, rates: TrafficMap | None = None) -> Solution:
+        """Return the load of each component. It is solved when it is first asked for, with the rates stated then.
+
+        `rates` replaces the map of the equations. It may differ only in its factors on flows.
+        """
+        reread = (rates or self._traffic).reread
+        propagation = Propagation(LazyMapping(self._terms, lambda target: reread(self._terms[target])), handled)
+
+        def unsolved_senders(target: Component) -> list[Component]:
+            senders = (sender for sender in self._senders(target) if sender not in propagation.amounts)
+            return [sender for sender in senders if not self._cut(sender)]
+
+        def arriving(component: Component) -> Amount:
+            if component not in propagation.amounts:
+                groups = {self._group_of[member] for member in postorder([component], unsolved_senders)}
+                for number in sorted(groups):
+                    propagation.settle_group(*self._groups[number])
+            return propagation.arriving[component]
+
+        arrivals = LazyMapping(self._group_of, arriving)
+        return Solution(arrivals, LazyMapping(arrivals, lambda component: handled(component, arrivals[component])))
+
+    def _senders(self, target: Component) -> list[Component]:
+        """Return the components that send load to a target. A target outside the run may have no terms."""
+        return [inflow.source for inflow in self._terms[target].inflows] if target in self._terms else []

@@ -1,0 +1,295 @@
+"""Treats the known part of each load as if it were the whole load.
+
+A load that exceeds a ceiling then does so whatever the rest is. That a load fits proves nothing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from functools import cached_property
+
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.load.rates.equations import LoadEquations
+from archlint.analysis.load.rates.forwarding import Forward, find_forwards
+from archlint.analysis.load.rates.messages import may_be_for_batch
+from archlint.analysis.load.rates.offered_load import Load, states_mean, states_peak
+from archlint.analysis.load.rates.pace import calls_per_request, has_timer_and_share, is_started_by_requests
+from archlint.analysis.load.rates.propagation import Amount, Inflow, RunningSum, Solution, Traffic, solve
+from archlint.analysis.load.rates.traffic import TrafficMap
+from archlint.analysis.memo import LazyMapping
+from archlint.analysis.requests.links import Link, is_dead_letter, link_of
+from archlint.analysis.requests.units import restriction_of
+from archlint.analysis.values import Known, Unknown
+from archlint.system.elements import Call, Component, Publish, Service, System, Topic
+from archlint.system.naming import name_targets
+
+
+def open_publishes(load: Load) -> dict[Publish, float]:
+    """Return the publishes that state no frequency, each with the messages assumed for one request."""
+    publishes = (publish for system in load.systems.values() for publish in system.publishes)
+    unstated = [publish for publish in publishes if _has_unstated_frequency(publish, load)]
+    # Dead letters are exceptions: no default fits them.
+    dead_letters = set(filter(is_dead_letter, {publish.topic for publish in unstated if publish.topic}))
+    return {publish: _default_share(publish, load) for publish in unstated if publish.topic not in dead_letters}
+
+
+def _has_unstated_frequency(publish: Publish, load: Load) -> bool:
+    """Return whether a publish states no rate or share, so that a default per request is assumed."""
+    topic = publish.topic
+    service = publish.publisher
+    if topic is None or states_peak(topic) or not (isinstance(service, Service) or is_started_by_requests(service)):
+        return False
+    if not load.states_no_frequency(publish):
+        return False
+    # Messages that a worker puts back are exceptions: no default fits them.
+    is_worker = isinstance(service, Service) and load.only_consumes(service)
+    return not (is_worker and any(consume.topic is topic for consume in service.consumes))
+
+
+def _default_share(publish: Publish, load: Load) -> float:
+    """Return the messages per request to assume: the ratio of the two means if both are known, else 1."""
+    if publish.spec.mean is None or restriction_of(publish):
+        return 1.0
+    requests = load.mean_of(publish.publisher)
+    return publish.spec.mean / requests.value if isinstance(requests, Known) and requests.value else 1.0
+
+
+def calls_after_batches(systems: Mapping[str, System]) -> dict[Call, None]:
+    """Return the calls that may be made for each message, or once for a batch."""
+    consumers = (service for system in systems.values() for service in system.services.values() if service.consumes)
+    return dict.fromkeys(call for consumer in consumers for call in consumer.calls if may_be_for_batch(call))
+
+
+def calls_with_two_rates(systems: Mapping[str, System]) -> dict[Call, None]:
+    """Return the calls after a batch, and those on a timer that may also be made for requests."""
+    calls = (call for system in systems.values() for call in system.calls)
+    return calls_after_batches(systems) | dict.fromkeys(filter(has_timer_and_share, calls))
+
+
+def assumed_load(load: Load, *, for_each_message: bool = False) -> KnownLoad:
+    """Return the known load, with the defaults of publishes and with what providers forward.
+
+    A call after a batch counts once for each batch, and one with a timer only for that. With `for_each_message`, they
+    count for each message or request.
+    """
+    calls = calls_with_two_rates(load.systems) if for_each_message else ()
+    return KnownLoad(load.systems, open_publishes(load), tuple(find_forwards(load.systems)), calls, splits_evenly=True)
+
+
+def with_defaults(load: Load) -> AssumedLoad:
+    """Return the load with all defaults. Unlike in `assumed_load`, unknown parts stay so."""
+    if isinstance(load, AssumedLoad):
+        return load
+    forwards = tuple(find_forwards(load.systems))
+    return AssumedLoad(
+        load.systems, open_publishes(load), forwards, calls_with_two_rates(load.systems), splits_evenly=True
+    )
+
+
+def is_assumed(component: Component, assumed: Load, declared: Load) -> bool:
+    """Return whether defaults add to the component's declared peak load."""
+    return exceeds(assumed.at_least(component), declared.at_least(component))
+
+
+def partly_known(load: Load) -> set[Component]:
+    """Return the components whose load has a known part and an unknown rest."""
+    return {
+        component
+        for component, amount in load.solution.handled.items()
+        if any(part.value and not part.complete for part in (amount.total, amount.reads, amount.writes))
+    }
+
+
+class AssumedTraffic(TrafficMap):
+    """A traffic map with assumed shares for publishes that state none, and with what providers forward."""
+
+    def __init__(self, load: AssumedLoad, *, on_average: bool) -> None:
+        super().__init__(load.systems, on_average=on_average)
+        self._shares: dict[Call | Publish, float] = dict(load.shares.items())
+        self.splits_evenly = load.splits_evenly
+        self._forwards = load.forwards
+        self._for_each_message = load.for_each_message
+
+    def collect(self) -> dict[Component, Traffic]:
+        traffic = super().collect()
+        for forward in self._forwards:
+            forward.add_to(traffic[forward.target], on_average=self.on_average)
+        return traffic
+
+    def _add(self, item: Call | Publish, traffic: Traffic, split: float, access: str | None) -> None:
+        super()._add(item, traffic, split, access)
+        if isinstance(item, Call) and item in self._for_each_message and item.is_periodic:
+            traffic.inflows.append(Inflow(item.owner, calls_per_request(item.spec) / split, access))
+
+    def assumes(self, link: Link) -> bool:
+        if link.item is None:
+            return any(forward.link == link for forward in self._forwards)
+        return link.item in self._shares or link.item in self._for_each_message
+
+    def may_be_for_batch(self, item: Call | Publish) -> bool:
+        return item not in self._for_each_message and super().may_be_for_batch(item)
+
+    def per_request(self, item: Call | Publish) -> float | None:
+        return self._shares.get(item, super().per_request(item))
+
+    def per_message(self, item: Call | Publish) -> float | None:
+        return self._shares.get(item, super().per_message(item))
+
+
+class LowerBoundLoad(Load):
+    """A load in which calls and publishes count with their known part."""
+
+    is_lower_bound = True
+
+    def of_call(self, call: Call) -> Known[float] | Unknown:
+        return self._of_item_at_least(call)
+
+    def of_publish(self, publish: Publish) -> Known[float] | Unknown:
+        return self._of_item_at_least(publish) if publish.call is None else super().of_publish(publish)
+
+
+class KnownMeans(Load):
+    """The known part of each mean of another load, as if it were the whole mean."""
+
+    def __init__(self, load: Load) -> None:
+        super().__init__(load.systems)
+        self._load = load
+
+    def mean_of(self, component: Component) -> Known[float]:
+        return Known(self._load.mean_at_least(component), "derived")
+
+    def mean_part(self, store: Component, part: str) -> Known[float]:
+        return Known(self._load.mean_part_at_least(store, part), "derived")
+
+
+class AssumedLoad(Load):
+    """A load with defaults.
+
+    `shares` are the messages for each request of publishes that state none. `for_each_message` are the calls with two
+    rates that count for each message of a batch, or for each request. `splits_evenly` gives each flow its proportional
+    part of a share or rate that is stated for several.
+    """
+
+    def __init__(
+        self,
+        systems: Mapping[str, System],
+        shares: Mapping[Publish, float],
+        forwards: Sequence[Forward] = (),
+        for_each_message: Collection[Call] = (),
+        *,
+        splits_evenly: bool = False,
+    ) -> None:
+        super().__init__(systems)
+        self.splits_evenly = splits_evenly
+        self.for_each_message = for_each_message
+        self.forwards = forwards
+        self.shares = shares
+
+    def new_traffic(self, *, on_average: bool) -> TrafficMap:
+        return AssumedTraffic(self, on_average=on_average)
+
+    def assumptions(self, has_load: Callable[[Component], object]) -> Iterator[str]:
+        """Yield in words each default whose sender has a load."""
+        for forward in self.forwards:
+            if has_load(forward.target if forward.paced_transactions else forward.source):
+                yield f"'{forward.target.label}' receives every {forward.unit} from '{forward.source.label}'"
+        for publish, share in self.shares.items():
+            if has_load(publish.publisher):
+                messages = "1 message" if share == 1 else f"{share:.3g} messages"
+                yield f"'{publish.publisher.label}' publishes {messages} per request to '{publish.name}'"
+        yield from dict.fromkeys(self.even_splits(item for item in self.open_links if has_load(item.owner)))
+        for call in calls_after_batches(self.systems):
+            if has_load(call.caller):
+                unit = "message" if call in self.for_each_message else "batch"
+                yield f"'{call.caller.label}' calls {name_targets(call)} once per {unit}"
+        for call in self.for_each_message:
+            if call.is_periodic and has_load(call.caller):
+                yield (
+                    f"'{call.caller.label}' calls {name_targets(call)} both on a timer and for a share of its requests"
+                )
+
+    def even_splits(self, items: Iterable[Call | Publish]) -> Iterator[str]:
+        """Yield in words each share or rate before these calls and publishes that is split evenly among flows."""
+        for link in (link for item in items for link in self.open_links[item] if not self.traffic.assumes(link)):
+            yield (
+                f"traffic from '{link.source.label}' to '{link.targets[0].label}' is split proportionally across flows"
+            )
+
+
+class KnownLoad(AssumedLoad, LowerBoundLoad):
+    """A load in which the known part of each peak counts as the whole peak.
+
+    A mean stays unknown if a part of it is unknown. Otherwise it would wrongly show that consumers catch up.
+    """
+
+    def assumed_for(self, components: Iterable[Component]) -> list[Publish]:
+        """Return the publishes with an assumed share whose messages reach any of the components; busiest first."""
+        topics = (topic for topic in self._upstream(components) if isinstance(topic, Topic))
+        publishes = (publish for topic in topics for publish in topic.publishers)
+        rates = ((publish, self.of_publish(publish)) for publish in publishes if publish in self.shares)
+        known_rates = {publish: rate.value for publish, rate in rates if isinstance(rate, Known)}
+        return sorted(known_rates, key=lambda publish: (-known_rates[publish], publish.publisher.name, publish.name))
+
+    def forwarded_to(self, components: Iterable[Component]) -> list[Forward]:
+        """Return the forwards whose load reaches any of the components."""
+        upstream = set(self._upstream(components))
+        reaching = (forward for forward in self.forwards if forward.target in upstream)
+        return [forward for forward in reaching if forward.paced_transactions or self.at_least(forward.source)]
+
+    def frequent_before(self, components: Iterable[Component]) -> list[Call]:
+        """Return the calls that count with the higher of two rates, and whose load reaches any of the components."""
+        upstream = set(self._upstream(components))
+        calls = (call for call in self.for_each_message if isinstance(self.of_call(call), Known))
+        return [call for call in calls if not upstream.isdisjoint(_receivers(call))]
+
+    def open_before(self, components: Iterable[Component]) -> list[Call | Publish]:
+        """Return the calls and publishes of flows whose rate rests on a default, and reaches any of the components."""
+        upstream = set(self.peak_equations.upstream_of(components))
+        return [item for item in self.open_links if not upstream.isdisjoint(_receivers(item))]
+
+    def _upstream(self, components: Iterable[Component]) -> list[Component]:
+        """Return the components, all that send them load, and the ends of links that their flows pass by a default."""
+        upstream = self.peak_equations.upstream_of(components)
+        links = (link for item in self.open_before(upstream) for link in self.open_links[item])
+        return list(dict.fromkeys([*upstream, *(target for link in links for target in link.targets)]))
+
+    @cached_property
+    def peak_equations(self) -> LoadEquations:
+        return LoadEquations(self._map, states_peak, self.terms)
+
+    @cached_property
+    def mean_equations(self) -> LoadEquations:
+        return LoadEquations(self.new_traffic(on_average=True), states_mean)
+
+    @cached_property
+    def _solved(self) -> Solution:
+        """Return the load of every component, with the unknown rest of each known part dropped."""
+        return as_whole_solution(solve(self.terms, self._handle, states_peak))
+
+
+def _receivers(item: Call | Publish) -> list[Component]:
+    """Return the targets of a call or publish with their replicas and servers, and its networks."""
+    targets = (part for target in link_of(item).targets for part in (target, target.host, *target.read_replicas))
+    return [*targets, *getattr(item, "through", ())]
+
+
+def as_whole_solution(solved: Solution) -> Solution:
+    """Return the loads without the unknown rest of each part of which something is known."""
+    return Solution(
+        LazyMapping(solved.arriving, lambda component: as_whole(solved.arriving[component])),
+        LazyMapping(solved.handled, lambda component: as_whole(solved.handled[component])),
+    )
+
+
+def as_whole(amount: Amount) -> Amount:
+    """Return the amount without the unknown rest of each part of which something is known."""
+
+    def drop_unknown_rest(part: RunningSum) -> RunningSum:
+        return RunningSum(part.value) if part.value else part
+
+    return Amount(
+        drop_unknown_rest(amount.total),
+        drop_unknown_rest(amount.reads),
+        drop_unknown_rest(amount.writes),
+        amount.sources,
+    )

@@ -1,0 +1,47 @@
+"""Computes the work that messages cause in the services that consume them."""
+
+from __future__ import annotations
+
+import math
+
+from archlint.analysis.load.consumers import may_batch, most_handled, stated_batch
+from archlint.analysis.load.instances import copies_read
+from archlint.analysis.load.rates.propagation import Inflow
+from archlint.analysis.requests.links import RequestLinks, link_of
+from archlint.analysis.requests.units import may_be_for
+from archlint.manifest.text.tree import ABSENT, value_at
+from archlint.system.elements import Call, Consume, Publish, Topic
+
+
+def inflow_of(consume: Consume, topic: Topic, factor: float = 1.0) -> Inflow:
+    """Return the load that a topic's messages bring to a consumer: `factor` requests for each message."""
+    return Inflow(topic, factor * copies_read(consume), None, most=most_handled(consume))
+
+
+def is_counted_already(topic: Topic, item: Call | Publish, links: RequestLinks) -> bool:
+    """Return whether the topic's messages add nothing to a call or publish of their consumer.
+
+    A message that a request caused is part of that request's work, and a reply does not repeat what caused it.
+    """
+    if not links.are_in_one_cycle(topic, item.owner):
+        return False
+    if any(links.are_in_one_cycle(topic, target) for target in link_of(item).targets):
+        return True
+    if topic.spec.load is not None or any(publish.spec.rate is not None for publish in topic.publishers):
+        return False
+    return all(links.are_in_one_cycle(topic, publish.publisher) for publish in topic.publishers)
+
+
+def may_be_for_batch(call: Call) -> bool:
+    """Return whether the call may be made once for a batch of messages, because nothing says how often it is made."""
+    batching = filter(may_batch, call.caller.consumes)
+    if not any(may_be_for(call, consume) for consume in batching) or call.trigger != "request":
+        return False
+    # The spec cannot tell, because it also has the defaults of the language.
+    written = call.system.document.data
+    return all(value_at(written, (*call.path, field)) is ABSENT for field in ("share", "per_request"))
+
+
+def messages_in_batch(consume: Consume) -> float:
+    """Return the most messages that the consumer takes at once; infinity for a batch without a size."""
+    return (stated_batch(consume) or math.inf) if may_batch(consume) else 1

@@ -1,0 +1,47 @@
+"""Adds up the calls or publishes that one request makes, so that splitting or merging them changes no total."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Hashable, Iterable, Mapping
+from typing import TypeVar
+
+from archlint.analysis.load.rates.pace import stated_per_request
+from archlint.analysis.requests.units import are_apart, restriction_of
+from archlint.system.elements import Component, Send, stated
+
+_Send = TypeVar("_Send", bound=Send)
+
+
+def count_per_request(send: Send) -> float:
+    """Return `share` x `per_request`. Each counts as 1 if it is not set."""
+    count = stated_per_request(send.spec)
+    return 1.0 if count is None else count
+
+
+def amounts_of(sends: Iterable[Send]) -> dict[Send, float]:
+    """Return the count of each send: per second if it sets a `rate`, and otherwise per request or timer run."""
+    return {send: count_per_request(send) * (send.spec.rate or 1.0) for send in sends}
+
+
+def pace_of(send: Send) -> Hashable:
+    """Return a key that is equal for sends whose amounts have the same unit."""
+    return send.spec.rate is None, stated(send.spec, "every")
+
+
+def comparable_totals(old: Mapping[_Send, float], new: Mapping[_Send, float]) -> tuple[float, float]:
+    """Return the totals of two versions of the sends to one target, given the count of each send."""
+    # Dividing all work by `in` is a split. But next to a send for some work, one for other work is an addition.
+    if any(counts and not any(map(restriction_of, counts)) for counts in (old, new)):
+        return _most_per_request(old), _most_per_request(new)
+    return sum(old.values()), sum(new.values())
+
+
+def _most_per_request(counts: Mapping[_Send, float]) -> float:
+    by_owner: dict[Component, list[_Send]] = defaultdict(list)
+    for send in counts:
+        by_owner[send.owner].append(send)
+    total = 0.0
+    for sends in by_owner.values():
+        total += max(sum(counts[other] for other in sends if not are_apart(send, other)) for send in sends)
+    return total

@@ -1,0 +1,502 @@
+"""Collects the terms of each component's derived load, before they are added up."""
+
+from __future__ import annotations
+
+import math
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import cached_property
+from itertools import repeat
+
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.load.rates.messages import inflow_of, is_counted_already, may_be_for_batch, messages_in_batch
+from archlint.analysis.load.rates.pace import (
+    calls_per_request,
+    count_of_named_work,
+    gets_requests,
+    has_rate_and_share,
+    is_for_requests_alone,
+    is_off_peak,
+    is_rate_of_clients,
+    mean_of_periodic,
+    periodic_rate,
+    run_of,
+    stated_or_default_per_request,
+)
+from archlint.analysis.load.rates.propagation import MISSING, READ, WRITE, Inflow, RunningSum, Sender, Traffic
+from archlint.analysis.memo import once
+from archlint.analysis.requests.links import Link, RequestLinks, is_cached, stated_links_from
+from archlint.analysis.requests.units import NO_FLOW, Unit, access_at, causes_of, restriction_of, units_of
+from archlint.analysis.technology import does, server_of
+from archlint.analysis.values import Known, Unknown
+from archlint.records import replace
+from archlint.system.elements import (
+    Cache,
+    Call,
+    Component,
+    Consume,
+    Datastore,
+    Flow,
+    Job,
+    Publish,
+    Service,
+    System,
+    Transaction,
+    given,
+    stated,
+)
+
+
+class TrafficMap:
+    """The constant rates and the inflows of every component of a workspace: at peak, or on average over 30 days."""
+
+    splits_evenly = False
+    """Whether a share that several flows pass is assumed to be the same for each of them."""
+
+    def __init__(
+        self, systems: Mapping[str, System], *, on_average: bool = False, times: Callable[[Flow], float] = lambda _: 1.0
+    ) -> None:
+        """Prepare the map. `times` gives a factor on the rate of each flow, such as its surge."""
+        self._times = times
+        self.systems = systems
+        self.on_average = on_average
+        self.open_links: dict[Call | Publish, dict[Link, None]] = defaultdict(dict)
+        self._visits: dict[tuple[Flow, Unit], tuple[RunningSum, list[Link]]] = {}
+
+    @cached_property
+    def links(self) -> RequestLinks:
+        """Return the links of the workspace. They are the same at each load."""
+        return units_of(next(iter(self.systems.values()))).links
+
+    def _of_flow(self, flow: Flow) -> float | None:
+        """Return the flow's stated peak or mean rate, multiplied by its factor; None if not stated."""
+        rate = flow.spec.mean if self.on_average else flow.spec.peak
+        return None if rate is None else float(rate) * self._times(flow)
+
+    def collect(self) -> dict[Component, Traffic]:
+        """Return the terms of every component's load; they are empty if nothing is known to call it."""
+        traffic: dict[Component, Traffic] = defaultdict(Traffic)
+        components = [component for system in self.systems.values() for component in system.components.values()]
+        traffic.update((component, Traffic()) for component in components)
+        for component in components:
+            for link in stated_links_from(component):
+                self._add_link(link, traffic)
+        self._add_flows(traffic)
+        self._add_messages(traffic)
+        for store in [store for store in traffic if isinstance(store, Datastore | Cache)]:
+            if (server := server_of(store)) is not None:
+                _add_logical_store(store, traffic[store], traffic[server])
+        return dict(traffic)
+
+    def reread(self, traffic: Traffic) -> Traffic:
+        """Return collected terms with the rates that their senders have now, at another multiple or in a surge."""
+        rates = (None if sender is None else self._rate_of(sender) for sender in traffic.senders)
+        constant = [(rate, access) for rate, (_, access) in zip(rates, traffic.constant, strict=True)]
+        return Traffic(constant, traffic.inflows, traffic.senders)
+
+    def _rate_of(self, sender: Sender) -> float | None:
+        if isinstance(sender.element, Flow):
+            return self._of_flow(sender.element)
+        if isinstance(sender.element, Transaction):
+            return sender.element.spec.rate
+        rate = self.constant_rate(sender.element)
+        known_rate = rate.value if isinstance(rate, Known) else self.known_flows_rate(sender.element)
+        return known_rate / sender.split
+
+    def _add_link(self, link: Link, traffic: dict[Component, Traffic]) -> None:
+        """Add the load of a link to the terms of its targets."""
+        if isinstance(link.item, Call):
+            self._add_call(link.item, traffic)
+            return
+        # What messages are to their consumer depends on its other work: `_add_messages` and `for_messages` add them.
+        if link.kind == "consume":
+            return
+        for target in link.targets:
+            if isinstance(link.item, Publish):
+                self._add(link.item, traffic[target], 1, WRITE)
+            else:
+                traffic[target].inflows.append(Inflow(link.source, link.share, link.access, link.part))
+
+    def _add_call(self, call: Call, traffic: dict[Component, Traffic]) -> None:
+        """Add the load of a call to the terms of its targets and of the networks that it passes."""
+        if is_off_peak(call):
+            return
+        kinds, access = _accesses_passed_by_pooler(call), call.access
+        for target, split in self.reached(call):
+            if kinds:
+                traffic[target].inflows.extend(Inflow(call.caller, 1 / split, kind, f"{kind}s") for kind in kinds)
+            else:
+                self._add(call, traffic[target], split, access)
+        for network in call.through:
+            self._add(call, traffic[network], 1 / self.sent(call), access)
+
+    def sent(self, call: Call) -> float:
+        """Return how often one request passes the networks of the call: once, unless a subclass says otherwise."""
+        return 1.0
+
+    def reached(self, call: Call) -> list[tuple[Component, float]]:
+        """Return each component that gets the call, with the number by which the call's rate is divided there."""
+        servers: list[tuple[Component, float]] = []
+        for target in call.targets:
+            if group := self.answering(call, target):
+                split = len(call.targets) * len(group) / beyond_misses(call)
+                servers += zip(group, repeat(split))
+        return servers
+
+    def answering(self, call: Call, target: Component) -> list[Component]:
+        """Return the components that serve what the call sends to a target.
+
+        The list is empty if a flow, or the misses of a cache, already count that load.
+        """
+        if _accesses_passed_by_pooler(call):
+            return [target]
+        is_counted_by_flows = target in self._entering and is_rate_of_clients(call) and self._flows_count(target)
+        if is_counted_by_flows or not beyond_misses(call):
+            return []
+        return [call.receiver(target)] if call.publishes else list(call.served_by(target))
+
+    def _add(self, item: Call | Publish, traffic: Traffic, split: float, access: str | None) -> None:
+        """Add the load of a call or publish, divided by `split`, to the terms of one target."""
+        if isinstance(item, Call) and is_for_requests_alone(item):  # most calls, and none of the rest applies to them
+            traffic.inflows.append(Inflow(item.owner, calls_per_request(item.spec) / split, access))
+            return
+        rate = self.constant_rate(item)
+        if rate is None:
+            factor = self.factor(item)
+            traffic.inflows.append(Inflow(item.owner, None if factor is None else factor / split, access))
+        else:
+            traffic.add_constant(rate.value / split if isinstance(rate, Known) else None, access, Sender(item, split))
+        if flows_rate := self.known_flows_rate(item):
+            traffic.add_constant(flows_rate / split, access, Sender(item, split))
+        for inflow in self.for_messages(item):
+            factor = None if inflow.factor is None else inflow.factor / split
+            traffic.inflows.append(replace(inflow, factor=factor, access=access))
+
+    def known_flows_rate(self, item: Call | Publish) -> float:
+        """Return the rate that flows are known to cause for a restricted item, beyond what its other terms count."""
+        if not restriction_of(item) or periodic_rate(item) is not None:
+            return 0.0
+        by_flows = self._rate_of_own_flows(item)
+        if not by_flows or isinstance(total := self.constant_rate(item), Known):
+            return 0.0
+        factor = self.factor(item) if total is None else None
+        # A flow that names its operation sends its whole rate there, whatever the `share` of that operation is.
+        by_share = factor * self._entering_rate(item.owner) if factor else 0.0
+        return by_flows - by_share if exceeds(by_flows, by_share) else 0.0
+
+    def known_rate_of_requests(self, item: Call | Publish, requests: float) -> float:
+        """Return the least rate that so many requests to its owner cause for the item, whatever `rate` it states."""
+        if not restriction_of(item):
+            return requests * (self.factor(item) or 0.0)
+        by_share = requests * (self.factor(item) or 0.0) if causes_of(item).operations else 0.0
+        return max(by_share, self._rate_of_own_flows(item))
+
+    def _rate_of_own_flows(self, item: Call | Publish) -> float:
+        """Return the known rate that the flows cause which a restricted item is made for."""
+        causes = causes_of(item)
+        flows = dict.fromkeys((*causes.flows, *causes.entering_flows))
+        rates = ((self._of_flow(flow) or 0.0) * self.visits(flow, item).value for flow in flows)
+        return sum(rates) * (self.per_request(item) or 0.0)
+
+    def _entering_rate(self, entry: Component) -> float:
+        """Return the requests a second that an entry works on: as it states, or else those of its flows."""
+        rate = stated(entry.spec, "load.mean" if self.on_average else "load.peak")
+        if rate is None:
+            rate = sum(self._of_flow(flow) or 0.0 for flow in entry.entered_by)
+        return float(rate) * self.serving(entry)
+
+    def for_messages(self, item: Call | Publish) -> list[Inflow]:
+        """Return the load that consumed messages add to a call or publish, beyond its `factor` on its owner's load."""
+        service = item.owner
+        if not isinstance(service, Service) or not service.consumes:
+            return []
+        if restriction_of(item) and causes_of(item).consumes:
+            return self._for_named_topics(item, service)
+        # A load that the service states includes its messages.
+        states_load = stated(service.spec, "load.peak") is not None or (self.on_average and service.spec.load)
+        if not gets_requests(service):
+            if not self.may_be_for_batch(item):
+                return []
+            if states_load:
+                return [Inflow(service, 1 / max(map(messages_in_batch, service.consumes)), None)]
+        per_message = self.per_message(item)
+        if states_load or per_message is None or restriction_of(item) or self.constant_rate(item) is not None:
+            return []
+        return list(self._inflows_of_messages(item, service, per_message * self.serving(service)))
+
+    def _for_named_topics(self, item: Call | Publish, service: Service) -> list[Inflow]:
+        """Return the load of the topics that the `in` of a call or publish names, unless it has a rate of its own."""
+        has_own_mean = self.on_average and isinstance(item, Publish) and item.spec.mean is not None
+        per_message = self.per_request(item)
+        if per_message is None or has_own_mean or periodic_rate(item) is not None:
+            return []
+        return list(self._inflows_of_messages(item, service, per_message * self.serving(service)))
+
+    def _inflows_of_messages(self, item: Call | Publish, service: Service, per_message: float) -> Iterator[Inflow]:
+        named = causes_of(item).consumes if restriction_of(item) else ()
+        for consume in named or service.consumes:
+            topic = consume.topic
+            if topic is None or (not named and is_counted_already(topic, item, self.links)):
+                continue
+            batch = self.batch_of(item, consume)
+            yield inflow_of(consume, topic, per_message / batch)
+            if batch > 1:  # once for each batch is only the least
+                yield Inflow(topic, None, None)
+
+    def may_be_for_batch(self, item: Call | Publish) -> bool:
+        """Return whether it is not known if the item is made for each message, or once for a batch of them."""
+        return isinstance(item, Call) and bool(item.caller.consumes) and may_be_for_batch(item)
+
+    def per_request(self, item: Call | Publish) -> float | None:
+        """Return how often one request that may make the call or publish does so; None if unknown."""
+        count = stated_or_default_per_request(item)
+        if count is not None and isinstance(item.owner, Job):
+            return count * (item.owner.spec.replicas or 1)  # they start together
+        return count
+
+    def per_message(self, item: Call | Publish) -> float | None:
+        """Return how often one consumed message causes the call or publish; None if not stated."""
+        return count_of_named_work(item)
+
+    def _add_flows(self, traffic: dict[Component, Traffic]) -> None:
+        """Add the rate of each flow to its entry and its networks, unless their callers count for it."""
+        for entry, flows in self._entering.items():
+            if self._flows_count(entry) or not traffic[entry] or not self._callers_represent_flows(entry):
+                for flow in flows:
+                    traffic[entry].add_constant(self.arriving(flow), access_at(entry), Sender(flow))
+            for flow in flows:
+                for network in flow.through:
+                    if not traffic[network].inflows:  # else its clients count
+                        traffic[network].add_constant(self._of_flow(flow), None, Sender(flow))
+
+    def _callers_represent_flows(self, entry: Component) -> bool:
+        """Return whether the calls to an entry are the requests of its flows, which state no rate."""
+        calls = entry.incoming_calls
+        if not calls or any(map(is_rate_of_clients, calls)):
+            return True
+        if any(flow.spec.peak is not None for flow in self._entering[entry]):
+            return False  # only their mean is missing
+        # A job or a timer is other load.
+        return any(periodic_rate(call) is None for call in calls)
+
+    def arriving(self, flow: Flow) -> float | None:
+        """Return the flow's requests a second at its entry, or None if not stated."""
+        return self._of_flow(flow)
+
+    def _add_messages(self, traffic: dict[Component, Traffic]) -> None:
+        """Add the consumed messages as the load of each service that nothing calls."""
+        for system in self.systems.values():
+            for service in system.services.values():
+                if not service.consumes or traffic[service] or gets_requests(service):
+                    continue
+                for consume in service.consumes:
+                    if consume.topic is None:
+                        traffic[service].add_constant(None, None)
+                    else:
+                        traffic[service].inflows.append(inflow_of(consume, consume.topic))
+
+    @cached_property
+    def _entering(self) -> dict[Component, list[Flow]]:
+        """Return the flows that enter at each component."""
+        entering: dict[Component, list[Flow]] = defaultdict(list)
+        for system in self.systems.values():
+            for flow in system.flows.values():
+                if flow.entry is not None:
+                    entering[flow.entry].append(flow)
+        return dict(entering)
+
+    def is_entry(self, component: Component) -> bool:
+        """Return whether a flow enters the component."""
+        return component in self._entering
+
+    def _flows_count(self, component: Component) -> bool:
+        """Return whether a flow with a stated rate enters the component."""
+        return any(self._of_flow(flow) is not None for flow in self._entering.get(component, ()))
+
+    def constant_rate(self, item: Call | Publish) -> Known[float] | Unknown | None:
+        """Return the rate of a periodic or flow-specific call or publish; None if it follows its owner's load."""
+        own_rate = self.own_rate(item)
+        if own_rate is not None or not restriction_of(item):
+            return own_rate
+        if causes_of(item).are_only_messages:
+            return Known(0.0, "derived")  # `for_messages` has all of it
+        flows = self._flows_of(item)
+        if flows is None:
+            return None
+        pairs = [(self._of_flow(flow), self.visits(flow, item)) for flow in flows]
+        rates = [rate * visits.value for rate, visits in pairs if rate is not None and visits.complete]
+        factor = self.per_request(item)
+        if factor is None or len(rates) < len(flows) or not any(visits.value for _, visits in pairs):
+            return Unknown("rate" if isinstance(item, Publish) else "share")
+        return Known(sum(rates) * factor, "derived")
+
+    def own_rate(self, item: Call | Publish) -> Known[float] | Unknown | None:
+        """Return the rate that a call or publish states, or that its timer or job gives it; None if requests do."""
+        periodic = periodic_rate(item)
+        if self.on_average and isinstance(item, Publish) and item.spec.mean is not None:
+            return Known(float(item.spec.mean))
+        if self.on_average and has_rate_and_share(item):
+            periodic = None
+        if periodic is not None and self.on_average:
+            return mean_of_periodic(item, periodic)
+        run = None if periodic is None else run_of(item)
+        return periodic if run is None else Known(run.rate, "derived")
+
+    def factor(self, item: Call | Publish) -> float | None:
+        """Return the calls or messages per request of the owner; None if that or an operation's share is unknown."""
+        causes = causes_of(item) if restriction_of(item) else None
+        if causes is not None and causes.are_only_messages:
+            return 0.0
+        if self.may_be_for_batch(item) and not gets_requests(item.owner):
+            return None
+        factor = self.per_request(item)
+        if factor is None or causes is None or not causes.operations:
+            return factor
+        operations = item.owner.operations
+        shares = [operations[name].share for name in causes.operations]
+        if len(operations) == 1 and shares[0] is None:
+            return factor
+        return None if any(share is None for share in shares) else factor * sum(map(given, shares))
+
+    def _flows_of(self, item: Call | Publish) -> Sequence[Flow] | None:
+        """Return the flows that alone cause the item; empty if unknown, None if its owner's whole load causes it."""
+        if not restriction_of(item):
+            return None
+        causes = causes_of(item)
+        if causes.flows and not causes.operations:
+            return causes.flows
+        if any(flow.entry is not item.owner for flow in causes.flows):
+            return []
+        if self.factor(item) is not None or not self._only_flows_enter(item.owner):
+            return None
+        return causes.entering_flows or None
+
+    def serving(self, component: Component) -> float:
+        """Return the share of its requests that a component works on: all, unless a subclass says otherwise."""
+        return 1.0
+
+    def visits(self, flow: Flow, item: Call | Publish) -> RunningSum:
+        """Return how often one request of the flow starts work that makes the item, beyond what `for_messages` has."""
+        causes, units = causes_of(item), units_of(item.system)
+        total = RunningSum()
+        for via, origins in causes.sure.items():
+            unit = Unit(item.owner, via)
+            if via in causes.consumes or not origins & units.origins.of(flow):
+                continue
+            visits, open_links = self._visits_of_unit(flow, unit)
+            batch = self.batch_of(item, via)
+            total.add(visits, 1 / batch)
+            total.complete &= batch == 1  # once for each batch is only the least
+            if open_links:
+                self.open_links[item] |= dict.fromkeys(open_links)
+        # The request may come as a message of a publisher that the manifest does not have.
+        return total if units.reaches(flow, item.owner) or not getattr(item.owner, "consumes", None) else MISSING
+
+    def _visits_of_unit(self, flow: Flow, unit: Unit) -> tuple[RunningSum, list[Link]]:
+        if unit == Unit(given(flow.entry)):
+            return RunningSum(self.serving(unit.component)), []
+        if (flow, unit) not in self._visits:
+            from archlint.analysis.load.rates.visits import visits_per_request
+
+            self._visits[flow, unit] = visits_per_request(flow, unit, self)
+        return self._visits[flow, unit]
+
+    def assumes(self, link: Link) -> bool:
+        """Return whether a default says how much work takes the link: never, unless a subclass says otherwise."""
+        return False
+
+    def rate_of_flows(self, item: Call | Publish) -> float | None:
+        """Return the stated requests a second of all flows that make the item; None if other work makes it too."""
+        origins = causes_of(item).origins
+        rates = [
+            flow.spec.mean if self.on_average else flow.spec.peak for flow in units_of(item.system).flows_in(origins)
+        ]
+        return None if origins & NO_FLOW or None in rates else sum(map(given, rates))
+
+    def is_counted_with_request(self, item: Call | Publish, consume: Consume | None) -> bool:
+        """Return whether a message adds nothing to the item, because a request to its owner has caused it."""
+        if consume is None or consume.topic is None or restriction_of(item) or not gets_requests(item.owner):
+            return False
+        return is_counted_already(consume.topic, item, self.links)
+
+    def batch_of(self, item: Call | Publish, consume: Consume | None) -> float:
+        """Return the most messages of the consume for which the item may be made only once."""
+        return messages_in_batch(consume) if consume is not None and self.may_be_for_batch(item) else 1
+
+    def _only_flows_enter(self, component: Component) -> bool:
+        """Return whether all requests to the component come from flows that name their operation."""
+        flows = self._entering.get(component, ())
+        return (
+            bool(flows)
+            and all(flow.spec.operation is not None for flow in flows)
+            and all(map(is_rate_of_clients, component.incoming_calls))
+        )
+
+
+def _add_logical_store(store: Component, of_store: Traffic, of_server: Traffic) -> None:
+    """Add the load of a logical store to its server: as the store states it, else what arrives at the store."""
+    if stated(store.spec, "load") is not None:
+        of_server.inflows.extend(Inflow(store, 1.0, kind, f"{kind}s") for kind in (READ, WRITE))
+    else:
+        of_server.constant.extend(of_store.constant)
+        of_server.senders.extend(of_store.senders)
+        of_server.inflows.extend(of_store.inflows)
+
+
+def _accesses_passed_by_pooler(call: Call) -> tuple[str, ...]:
+    """Return (READ, WRITE) if the caller is a pooler that passes on its callers' reads and writes; else ().
+
+    This is for a pooler that is stated as a service, if all its callers state their access.
+    """
+    pooler = call.caller
+    if len(pooler.calls) > 1 or not isinstance(pooler, Service) or pooler.spec.technology is None:
+        return ()
+    if call.access is not None or not does(pooler, "pools-connections"):
+        return ()
+    if pooler.spec.load or pooler.spec.rate_limit or pooler.entered_by:
+        return ()
+    all_state_access = all(incoming.access for incoming in pooler.incoming_calls)
+    return (
+        (READ, WRITE) if all_state_access and calls_per_request(call.spec) == 1 and periodic_rate(call) is None else ()
+    )
+
+
+@once
+def beyond_misses(call: Call) -> float:
+    """Return the share of a call's rate that a cache's `backed_by` does not already count as misses.
+
+    A read with a `share`, of the store behind a cache that the same requests read, is how the caller reads what the
+    cache misses. So the store gets the larger of both rates, not their sum.
+    """
+    if call.spec.share == 1 or (store := call.target) is None or not is_cached(store):
+        return 1.0
+    if not _is_read_by_same_requests(call, call):
+        return 1.0
+    calls = call.caller.calls
+    misses = math.fsum(
+        calls_per_request(read.spec) * (1 - cache.spec.hit_ratio)
+        for read in calls
+        if isinstance(cache := read.target, Cache)
+        and cache.backed_by is store
+        and _is_read_by_same_requests(read, call)
+        if cache.spec.hit_ratio is not None and cache.spec.strategy in (None, "aside")
+    )
+    if not misses:
+        return 1.0
+    reads = (
+        read for read in calls if read.target is store and read.spec.share < 1 and _is_read_by_same_requests(read, call)
+    )
+    direct = math.fsum(calls_per_request(read.spec) for read in reads)
+    return 1 - misses / direct if exceeds(direct, misses) else 0.0
+
+
+def _is_read_by_same_requests(read: Call, call: Call) -> bool:
+    """Return whether the same requests make `read` as `call`, and it reads its target itself, not a replica."""
+    if not read.reads or read.served_by(read.targets[0]) != read.targets:
+        return False
+    return (restriction_of(read), read.spec.phase, read.spec.rate, read.spec.every) == (
+        restriction_of(call),
+        call.spec.phase,
+        call.spec.rate,
+        call.spec.every,
+    )

@@ -1,0 +1,56 @@
+"""Computes the messages and bytes that go into a topic at peak."""
+
+from __future__ import annotations
+
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.values import Known, Unknown
+from archlint.system.elements import Topic, stated
+
+_RateAndSize = tuple[Known[float] | Unknown, float | None]
+"""Messages a second, and the size of each."""
+
+_RATE = "services.*.publishes.rate"
+_SIZE = "services.*.publishes.size"
+
+
+class TopicInflow:
+    """Lower bounds of a topic's messages and bytes a second, and the fields that are missing for the rest.
+
+    Where a publisher states no size, that of the topic's largest message counts, and `certain` is False.
+    """
+
+    __slots__ = ("bytes", "certain", "lacks_bytes", "lacks_messages", "messages")
+
+    def __init__(self, load: Load, topic: Topic) -> None:
+        parts = _rates_and_sizes(topic, load)
+        largest = topic.spec.message_size
+        known = [(rate.value, largest if size is None else size) for rate, size in parts if isinstance(rate, Known)]
+        has_all_sizes = all(size is not None for _, size in parts)
+        self.messages: float = sum((rate for rate, _ in known), 0.0)
+        self.bytes: float = sum((rate * (size or 0.0) for rate, size in known), 0.0)
+        self.certain = has_all_sizes or largest is None
+        self.lacks_messages: tuple[str, ...] = (_RATE,) if len(known) < len(parts) else ()
+        self.lacks_bytes: tuple[str, ...] = self.lacks_messages
+        if not has_all_sizes and largest is None:
+            self.lacks_bytes += (_SIZE,)
+
+
+def _rates_and_sizes(topic: Topic, load: Load) -> list[_RateAndSize]:
+    """Return the rate and message size of each publisher.
+
+    Publishers without a rate get the rest of the topic's own peak, or of its mean. If there are none, the rest is from
+    publishers that the manifest does not have, and counts with the smallest size.
+    """
+    parts: list[_RateAndSize] = [(load.of_publish(publish), publish.spec.size) for publish in topic.publishers]
+    known = [(rate, size) for rate, size in parts if isinstance(rate, Known)]
+    known_rate = sum(rate.value for rate, _ in known)
+    is_whole = bool(parts) and len(known) == len(parts)
+    if is_whole and not exceeds(load.at_least(topic), known_rate):
+        return parts
+    sizes = [size for rate, size in parts if is_whole or isinstance(rate, Unknown)]
+    size = None if None in sizes else min(filter(None, sizes), default=None)
+    rest = Known(max(0.0, load.at_least(topic) - known_rate))
+    if is_whole or stated(topic.spec, "load.peak") is not None:
+        return [*known, (rest, size)]
+    return [*known, (rest, size), (Unknown("rate"), size)]
