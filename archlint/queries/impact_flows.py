@@ -26,7 +26,7 @@ from archlint.analysis.requests.started_work import is_background_work
 from archlint.analysis.requests.units import Step, starts_of, units_of
 from archlint.analysis.unhandled_messages import Unhandled, unhandled_after
 from archlint.analysis.values import Known
-from archlint.checks.counts import show_all
+from archlint.checks.findings.counts import show_all
 from archlint.plugin import show
 from archlint.queries.impact_notes import overload_text, unjudged_components
 from archlint.queries.impact_shortages import shortages

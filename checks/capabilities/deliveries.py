@@ -13,7 +13,7 @@ from archlint.analysis.limits.partitioned_logs import acks
 from archlint.analysis.technology import does
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, judge_by_technology, technology_breach
 from archlint.checks.capabilities.durable_writes import weak_acks_breach
-from archlint.checks.outbox_advice import advise_outbox
+from archlint.checks.fixes.outboxes import advise_outbox
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

@@ -31,8 +31,8 @@ from archlint.checks.capabilities.breaches import (
     technology_breach,
     with_settings_remedy,
 )
-from archlint.checks.outbox_advice import advise_instead_of_drop
-from archlint.checks.replication_advice import advise_synchronous_writes
+from archlint.checks.fixes.outboxes import advise_instead_of_drop
+from archlint.checks.fixes.replication import advise_synchronous_writes
 from archlint.plugin import (
     ERROR,
     WARNING,

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.capabilities.journeys import Journey, journey
 from archlint.analysis.capabilities.requirements import Requirement, entrances, requires_anything, stated_labels
-from archlint.checks.default_round_trips import with_default_round_trips
+from archlint.checks.findings.default_round_trips import with_default_round_trips
 from archlint.plugin import ERROR, Component, Datastore, Evidence, Finding, Related, System, check, either, show, stated
 
 MILLISECOND = 1e-3

@@ -14,7 +14,7 @@ from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.replication.counts import replication_of
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open
 from archlint.checks.capabilities.read_hops import judge_store_read
-from archlint.checks.primaries import from_primary
+from archlint.checks.fixes.primaries import from_primary
 from archlint.plugin import (
     WARNING,
     Cache,

@@ -12,7 +12,7 @@ from archlint.analysis.limits.retention import retention_of
 from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.technology import runs
 from archlint.checks.capabilities.breaches import Breach
-from archlint.checks.outbox_advice import advise_instead_of_drop
+from archlint.checks.fixes.outboxes import advise_instead_of_drop
 from archlint.plugin import (
     ERROR,
     Component,

@@ -15,7 +15,7 @@ from archlint.analysis.replication.writes import agrees_on_each_write
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, judge_by_technology, with_settings_remedy
 from archlint.checks.capabilities.durable_writes import external_write_hops, judge_failover
 from archlint.checks.capabilities.read_hops import single_node_reason
-from archlint.checks.primaries import from_primary
+from archlint.checks.fixes.primaries import from_primary
 from archlint.plugin import (
     ERROR,
     Cache,

@@ -19,9 +19,9 @@ from archlint.analysis.primitives.messages import expiry_of
 from archlint.analysis.primitives.unsafe_writes import is_harmless_target, tolerates_duplicates
 from archlint.analysis.protections.model import assumed_by
 from archlint.analysis.requests.kinds import calls_of_message
-from archlint.checks.alternatives import ID_FROM_SENDER
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, technology_breach
 from archlint.checks.capabilities.safe_writes import multi_leader_breach
+from archlint.checks.fixes.alternatives import ID_FROM_SENDER
 from archlint.plugin import (
     ERROR,
     Call,

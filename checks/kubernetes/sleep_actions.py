@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.checks.assumed_defaults import default_trait_if
+from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.plugin import ERROR, Unknown, check, either
 from archlint.production.certainty import is_certain
 from archlint.production.findings import FileFinding

@@ -10,8 +10,8 @@ from archlint.analysis.limits.ceilings import INSTANCES, NEAR, Use, growth_of_us
 from archlint.analysis.limits.forecasts import forecast_for
 from archlint.analysis.limits.growth import SOON, months_to_horizon
 from archlint.analysis.load.instances import instances_field
-from archlint.checks.forecast_evidence import forecast_evidence
-from archlint.checks.purposes import WITHIN_LIMIT
+from archlint.checks.findings.forecast_evidence import forecast_evidence
+from archlint.checks.fixes.purposes import WITHIN_LIMIT
 from archlint.plugin import (
     ERROR,
     WARNING,

@@ -9,8 +9,8 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.counters import CounterRange, counts_only_signed, range_of, returns_by_vacuum
 from archlint.analysis.limits.forecasts import Forecast, forecast_for
-from archlint.checks.forecast_evidence import forecast_evidence
-from archlint.checks.harms import OUTAGE
+from archlint.checks.findings.forecast_evidence import forecast_evidence
+from archlint.checks.findings.harms import OUTAGE
 from archlint.plugin import (
     ERROR,
     WARNING,

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.technology import LIMIT_KEYS, may_have_limits
-from archlint.checks.purposes import WITHIN_LIMIT
+from archlint.checks.fixes.purposes import WITHIN_LIMIT
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -8,8 +8,8 @@ from archlint.analysis.formulas.thresholds import Threshold, at_least, exceeds, 
 from archlint.analysis.limits.quotas import Quota, let_through, mean_requests, quota_of
 from archlint.analysis.timing.retry_policy import gets_rare, retried_on
 from archlint.analysis.values import Known
+from archlint.checks.fixes.purposes import WITHIN_LIMIT
 from archlint.checks.limits.sentences import rate_with_noun
-from archlint.checks.purposes import WITHIN_LIMIT
 from archlint.plugin import (
     ERROR,
     WARNING,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.comparison import Breach
-from archlint.checks.partition_counts import enough_partitions
+from archlint.checks.fixes.partition_counts import enough_partitions
 from archlint.plugin import Topic, given
 
 

@@ -165,7 +165,7 @@ def _first_reached_findings(
 
 def _growth_finding(breach: Breach, growth: Growth, analyses: Analyses, forecast: Forecast, horizon: float) -> Finding:
     from archlint.analysis.limits.growth import SOON
-    from archlint.checks.forecast_evidence import forecast_evidence
+    from archlint.checks.findings.forecast_evidence import forecast_evidence
     from archlint.checks.limits.limit_findings import (
         bare_figure,
         describe_consequence,
@@ -213,7 +213,7 @@ def _growth_remedy(breach: Breach, growth_factor: float, deadline: str, analyses
     """Return the advice for the figure that growth gives at the horizon."""
     from archlint.checks.limits.field_targets import with_field_target
     from archlint.checks.limits.limit_findings import advise_less_use, can_be_raised, how_to_raise
-    from archlint.checks.limits.unit_repairs import repair_of_unit
+    from archlint.checks.limits.unit_limit_fixes import repair_of_unit
 
     grown = breach._replace(measured=breach.measured.scaled(growth_factor))
     relation = breach.measured.relation

@@ -11,8 +11,8 @@ from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.replication.failover import coordinates
 from archlint.analysis.requests.slo_scope import is_critical
 from archlint.analysis.technology import behaves, is_search_index, keeps_objects, runs, server_of
-from archlint.checks.assumed_harm import assume_data_matters, traits_for
-from archlint.checks.setting_advice import in_manifest
+from archlint.checks.findings.assumed_harm import assume_data_matters, traits_for
+from archlint.checks.fixes.settings import in_manifest
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -21,7 +21,7 @@ from archlint.analysis.operations.buffers import manual_recovery
 from archlint.analysis.operations.deploys import stops_all_old, time_of_deploy
 from archlint.analysis.operations.rollout_targets import around_entry, behind_entries, crashed_by, stopped_flows, takes
 from archlint.analysis.orchestration import is_scheduled
-from archlint.checks.alternatives import quoted_on_each
+from archlint.checks.fixes.alternatives import quoted_on_each
 from archlint.checks.operations.rollout_advice import release_in_steps
 from archlint.plugin import (
     ERROR,

@@ -17,8 +17,8 @@ from archlint.analysis.operations.buffers import (
     queue_of,
 )
 from archlint.analysis.primitives.message_loss import is_disposable
-from archlint.checks.assumed_harm import assume_outage_matters
-from archlint.checks.outbox_advice import advise_outbox
+from archlint.checks.findings.assumed_harm import assume_outage_matters
+from archlint.checks.fixes.outboxes import advise_outbox
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

@@ -10,10 +10,10 @@ from archlint.analysis.operations.probes import balancers_of, probes_of
 from archlint.analysis.orchestration import EVERY_HOST, is_called, is_scheduled
 from archlint.analysis.requests.paths import only_provider
 from archlint.analysis.settings.meanings import switch_for
-from archlint.checks.assumed_harm import assume_outage_matters
+from archlint.checks.findings.assumed_harm import assume_outage_matters
+from archlint.checks.fixes.schedulers import lock_for_rolling_deploys
+from archlint.checks.fixes.settings import in_manifest
 from archlint.checks.operations.probe_fields import field_of_probe
-from archlint.checks.scheduler_advice import lock_for_rolling_deploys
-from archlint.checks.setting_advice import in_manifest
 from archlint.plugin import (
     INFO,
     NONE,

@@ -9,8 +9,8 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.backups import backup_of, keeps_versions
 from archlint.analysis.operations.derived_data import has_a_source
 from archlint.analysis.settings.meanings import setting_for, switch_for
-from archlint.checks.assumed_harm import assume_data_matters
-from archlint.checks.setting_advice import set_settings
+from archlint.checks.findings.assumed_harm import assume_data_matters
+from archlint.checks.fixes.settings import set_settings
 from archlint.phrases import listed_names
 from archlint.plugin import (
     INFO,

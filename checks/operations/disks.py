@@ -10,8 +10,8 @@ from archlint.analysis.limits.disks import disk_of, disk_use, is_enlarged, share
 from archlint.analysis.limits.forecasts import Forecast, forecast_for
 from archlint.analysis.settings.meanings import bytes_in, setting_for
 from archlint.analysis.technology import runs
-from archlint.checks.forecast_evidence import forecast_evidence
-from archlint.checks.harms import OUTAGE
+from archlint.checks.findings.forecast_evidence import forecast_evidence
+from archlint.checks.findings.harms import OUTAGE
 from archlint.plugin import (
     ERROR,
     INFO,

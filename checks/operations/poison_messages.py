@@ -12,9 +12,9 @@ from archlint.analysis.primitives.deliveries import deliveries_of, has_a_policy,
 from archlint.analysis.settings.meanings import setting_for
 from archlint.analysis.technology import behaves, dead_letters_at, mode_of, runs
 from archlint.analysis.timing.retries import time_of_deliveries
-from archlint.checks import dead_letter_advice
-from archlint.checks.alternatives import listed_changes
-from archlint.checks.assumed_harm import assume_messages_matter
+from archlint.checks.findings.assumed_harm import assume_messages_matter
+from archlint.checks.fixes import dead_letter_queues
+from archlint.checks.fixes.alternatives import listed_changes
 from archlint.phrases import counted
 from archlint.plugin import (
     ERROR,
@@ -195,7 +195,7 @@ def _topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
         message=f"'{topic.name}' has no dead-letter queue, so a message that always fails is {fate}",
         summary=f"'{topic.name.rpartition('/')[2]}' has no dead-letter queue",
         also_assumes=assume_messages_matter(topic),
-        remedy=dead_letter_advice.for_topic(topic),
+        remedy=dead_letter_queues.for_topic(topic),
         rule="no-dead-letters",
         traits=(Trait.PRACTICE,),
         cause="queue without dead letters",
@@ -333,7 +333,7 @@ def _skipped_records_finding(consume: Consume) -> Finding:
             "outage, the skipped records are never processed, and nothing tracks which ones they were"
         ),
         summary=f"'{name}' drops failed records",
-        remedy=dead_letter_advice.for_consumer(consume, limits_deliveries=False),
+        remedy=dead_letter_queues.for_consumer(consume, limits_deliveries=False),
         rule="skipped-records",
         cause="drops records",
         harm=4,
@@ -408,15 +408,15 @@ def _poison_message_finding(consume: Consume, analyses: Analyses, *, crashes: bo
         if is_isolated
         else f"a poison message can stall '{consumer.label}'"
     )
-    remedy = _LIMIT_DELIVERIES if _has_dead_letters(consume) else dead_letter_advice.for_consumer(consume)
+    remedy = _LIMIT_DELIVERIES if _has_dead_letters(consume) else dead_letter_queues.for_consumer(consume)
     if topic is not None and _broker_gives_up(consume, topic, analyses):
         message = (
             f"If '{consumer.label}' can't process a message from '{consume.name}', that message is "
             f"{_fate_of_failed_message(topic)} after the last attempt{users_text}"
         )
         summary = f"'{consumer.label}' has no dead-letter queue"
-        if not dead_letter_advice.without_a_queue(topic):
-            remedy = dead_letter_advice.for_consumer(consume, limits_deliveries=False)
+        if not dead_letter_queues.without_a_queue(topic):
+            remedy = dead_letter_queues.for_consumer(consume, limits_deliveries=False)
     elif _polls_a_stream(consume):
         message = f"'{consumer.label}' retries a bad stream record until the record expires, blocking the whole shard"
         summary = f"one bad record stalls '{consumer.label}'"
@@ -535,7 +535,7 @@ def poison_message_blocks(consume: Consume, analyses: Analyses) -> Iterator[Find
 
 def _shorter_block_remedy(consume: Consume, deliveries: int, lease: float, allowed: float) -> Remedy:
     """Return the advice that makes all deliveries of a bad message fit into the `allowed` seconds."""
-    for fewer in range(min(deliveries, dead_letter_advice.DELIVERIES), 2, -1):
+    for fewer in range(min(deliveries, dead_letter_queues.DELIVERIES), 2, -1):
         if not exceeds(time_of_deliveries(consume, fewer, lease), allowed):
             return (
                 "Set `max_deliveries` to "

@@ -23,8 +23,8 @@ from archlint.analysis.operations.probes import (
     starved_probe,
 )
 from archlint.analysis.orchestration import is_scheduled
+from archlint.checks.fixes.settings import in_manifest
 from archlint.checks.operations.probe_fields import field_of_probe, name_probe
-from archlint.checks.setting_advice import in_manifest
 from archlint.fix import quoted_item
 from archlint.phrases import counted
 from archlint.plugin import (

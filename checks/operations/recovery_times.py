@@ -18,7 +18,7 @@ from archlint.analysis.operations.recovery_times import (
 from archlint.analysis.replication.failover import fails_over_within_region
 from archlint.analysis.replication.recovery import time_without_failover
 from archlint.analysis.replication.redundancy import redundancy
-from archlint.checks.redundancy_advice import advise_failover
+from archlint.checks.fixes.redundancy import advise_failover
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

@@ -11,8 +11,8 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.operations.rollout_targets import around_entry, behind_entries, crashed_by, flows_failing_with
 from archlint.analysis.requests.graph import shared_graph
+from archlint.checks.fixes.purposes import NOT_ALL_AT_ONCE
 from archlint.checks.operations.rollout_advice import release_in_steps
-from archlint.checks.purposes import NOT_ALL_AT_ONCE
 from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.shared_disks import Neighbour, alert_of, crowded_by, neighbours_of
-from archlint.checks.assumed_harm import assume_data_matters
+from archlint.checks.findings.assumed_harm import assume_data_matters
 from archlint.plugin import (
     WARNING,
     Broker,

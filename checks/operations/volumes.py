@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.derived_data import fills_again, has_a_source
 from archlint.analysis.replication.counts import has_one_copy
-from archlint.checks.assumed_harm import assume_data_matters, traits_for
+from archlint.checks.findings.assumed_harm import assume_data_matters, traits_for
 from archlint.plugin import (
     INFO,
     WARNING,

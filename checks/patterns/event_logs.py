@@ -8,8 +8,8 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.partitioned_logs import is_compacted
 from archlint.analysis.limits.retention import retention_of
 from archlint.analysis.operations.backups import backup_of, is_saved_otherwise
-from archlint.checks.assumed_harm import assume_data_matters
-from archlint.checks.counts import edit_count
+from archlint.checks.findings.assumed_harm import assume_data_matters
+from archlint.checks.findings.counts import edit_count
 from archlint.checks.patterns.parts import find_component
 from archlint.fix import manual_step
 from archlint.plugin import (

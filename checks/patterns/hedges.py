@@ -7,7 +7,7 @@ from typing import Any
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.capabilities.places import unknown_at
 from archlint.analysis.primitives.unsafe_writes import causes_only_unsafe_writes, is_harmless_target
-from archlint.checks.alternatives import ID_FROM_SENDER
+from archlint.checks.fixes.alternatives import ID_FROM_SENDER
 from archlint.plugin import (
     ERROR,
     WARNING,

@@ -13,7 +13,7 @@ from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.settings.configuration import time
 from archlint.analysis.technology import runs
 from archlint.analysis.timing.retry_policy import retries_errors
-from archlint.checks.counts import show_all
+from archlint.checks.findings.counts import show_all
 from archlint.plugin import (
     ERROR,
     INFO,

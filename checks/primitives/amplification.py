@@ -20,7 +20,7 @@ from archlint.analysis.memo import once
 from archlint.analysis.operations.settable import can_be_set
 from archlint.analysis.timing.balancers import assumed_of, balancer_of, most_behind, tries_on_the_path
 from archlint.analysis.timing.retry_policy import LONG_WAIT, attempts, backs_off, is_retried, retries_errors
-from archlint.checks.assumed_defaults import default_trait_if
+from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.primitives.retries import (
     is_patient,
     is_retried_at_run_time,

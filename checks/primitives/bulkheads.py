@@ -12,7 +12,7 @@ from archlint.analysis.load.overload.breakers import can_trip
 from archlint.analysis.load.overload.mitigations import limits_calls
 from archlint.analysis.load.overload.waiting import requests_making
 from archlint.analysis.timing.slow_targets import time_waited
-from archlint.checks.counts import show_all
+from archlint.checks.findings.counts import show_all
 from archlint.plugin import (
     ERROR,
     WARNING,

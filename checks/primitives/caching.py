@@ -21,8 +21,8 @@ from archlint.analysis.primitives.cold_caches import (
     serving_misses,
 )
 from archlint.analysis.primitives.joint_writes import keeps_objects
+from archlint.checks.primitives.cold_cache_fixes import cold_cache_remedy
 from archlint.checks.primitives.cold_pools import full_pools
-from archlint.checks.primitives.cold_remedies import cold_cache_remedy
 from archlint.plugin import (
     ERROR,
     INFO,

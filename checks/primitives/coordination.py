@@ -12,9 +12,9 @@ from archlint.analysis.primitives.commits import commits_at_once
 from archlint.analysis.primitives.messages import is_spread_at_random, sequences_of
 from archlint.analysis.settings.configuration import time
 from archlint.analysis.technology import behaves, is_relational, runs
-from archlint.checks.alternatives import quoted_on_each, with_alternative
-from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.default_round_trips import with_default_round_trips
+from archlint.checks.findings.assumed_defaults import default_trait_if
+from archlint.checks.findings.default_round_trips import with_default_round_trips
+from archlint.checks.fixes.alternatives import quoted_on_each, with_alternative
 from archlint.plugin import (
     ERROR,
     NONE,

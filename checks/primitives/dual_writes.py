@@ -27,12 +27,12 @@ from archlint.analysis.requests.units import request_makes
 from archlint.analysis.settings.configuration import flag
 from archlint.analysis.technology import behaves, reached_by
 from archlint.analysis.timing.library_defaults import LibraryDefault, worker_default
-from archlint.checks.alternatives import ID_FROM_SENDER
-from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.assumed_harm import assume_data_matters, assume_messages_matter, traits_for
-from archlint.checks.outbox_advice import change_log_of, place_of_outbox
+from archlint.checks.findings.assumed_defaults import default_trait_if
+from archlint.checks.findings.assumed_harm import assume_data_matters, assume_messages_matter, traits_for
+from archlint.checks.fixes.alternatives import ID_FROM_SENDER
+from archlint.checks.fixes.outboxes import change_log_of, place_of_outbox
+from archlint.checks.fixes.wal_limits import limit_new_slot
 from archlint.checks.primitives.leases import advise_lease_for_late_commit
-from archlint.checks.wal_limits import limit_new_slot
 from archlint.fix import manual_step
 from archlint.phrases import listed_names
 from archlint.plugin import (

@@ -1,7 +1,7 @@
 """Work that can happen twice and must have its effect once.
 
-Each check takes three steps: `analysis/duplicates/` detects, `duplicate_grades.py` gives the severity, and
-`duplicate_words.py` the message and the Fix.
+Each check takes three steps: `analysis/duplicates/` detects, `duplicate_severities.py` gives the severity, and
+`duplicate_messages.py` the message and the Fix.
 """
 
 from __future__ import annotations
@@ -14,9 +14,9 @@ from archlint.analysis.duplicates.detection import (
     may_change_something,
 )
 from archlint.analysis.duplicates.relays import WritesBehind, writes_behind_relay
-from archlint.checks.grading import grade
-from archlint.checks.primitives.duplicate_grades import SEVERITIES, states_no_write
-from archlint.checks.primitives.duplicate_words import describe
+from archlint.checks.findings.severity_tables import grade
+from archlint.checks.primitives.duplicate_messages import describe
+from archlint.checks.primitives.duplicate_severities import SEVERITIES, states_no_write
 from archlint.plugin import ERROR, INFO, WARNING, Call, Consume, Finding, Iterator, Related, Rise, Severity, check
 from archlint.records import replace
 

@@ -15,9 +15,9 @@ from archlint.analysis.primitives.repeats import consumes_behind
 from archlint.analysis.primitives.unsafe_writes import has_only_safe_effects
 from archlint.analysis.requests.kinds import calls_of_message, consumes_causing
 from archlint.analysis.timing.retries import time_of_deliveries
-from archlint.checks.alternatives import ID_FROM_SENDER
-from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.citations import cite_limit
+from archlint.checks.findings.assumed_defaults import default_trait_if
+from archlint.checks.findings.citations import cite_limit
+from archlint.checks.fixes.alternatives import ID_FROM_SENDER
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
     WARNING,

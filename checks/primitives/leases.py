@@ -22,10 +22,10 @@ from archlint.analysis.technology import behaves, does, runs, technology_of
 from archlint.analysis.timing.library_defaults import default_visibility_timeout
 from archlint.analysis.timing.retry_policy import try_limit
 from archlint.analysis.timing.usual_times import time_in_calls
-from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.citations import cite_limit
+from archlint.checks.findings.assumed_defaults import default_trait_if
+from archlint.checks.findings.citations import cite_limit
+from archlint.checks.fixes.settings import CLIENT_SCOPES, set_settings
 from archlint.checks.primitives.intervals import show_every
-from archlint.checks.setting_advice import CLIENT_SCOPES, set_settings
 from archlint.fix import Fix, as_fix
 from archlint.plugin import (
     ERROR,

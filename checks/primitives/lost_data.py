@@ -12,9 +12,9 @@ from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.primitives.cache_entries import memory_of, ttl_of, working_set_of, writes_to
 from archlint.analysis.replication.failover import provider_fails_over, spreads_itself
 from archlint.analysis.technology import does, runs, runs_itself, technology_of
-from archlint.checks.assumed_harm import assume_data_matters, traits_for
+from archlint.checks.findings.assumed_harm import assume_data_matters, traits_for
+from archlint.checks.fixes.redundancy import advise_synchronous_replicas
 from archlint.checks.primitives.intervals import show_every
-from archlint.checks.redundancy_advice import advise_synchronous_replicas
 from archlint.plugin import (
     ERROR,
     NONE,

@@ -13,8 +13,8 @@ from archlint.analysis.lost_messages import (
     is_in_memory,
 )
 from archlint.analysis.primitives.joint_writes import writes_with
-from archlint.checks.dead_letter_advice import without_a_queue
-from archlint.checks.outbox_advice import advise_failing, can_use_outbox
+from archlint.checks.fixes.dead_letter_queues import without_a_queue
+from archlint.checks.fixes.outboxes import advise_failing, can_use_outbox
 from archlint.fix import Fix, as_fix, manual_step
 from archlint.plugin import (
     WARNING,

@@ -18,9 +18,9 @@ from archlint.analysis.replication.writes import (
 )
 from archlint.analysis.settings.configuration import flag, named_setting, time
 from archlint.analysis.technology import behind_pooler, is_search_index, reached_by, runs
-from archlint.checks.primaries import from_primary, to_primary
+from archlint.checks.fixes.primaries import from_primary, to_primary
+from archlint.checks.fixes.settings import set_settings
 from archlint.checks.primitives.intervals import show_every
-from archlint.checks.setting_advice import set_settings
 from archlint.plugin import (
     ERROR,
     WARNING,

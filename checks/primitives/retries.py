@@ -31,8 +31,8 @@ from archlint.analysis.timing.retry_policy import (
     waits,
 )
 from archlint.analysis.timing.slow_targets import rounds
-from archlint.checks.harms import NARROW
-from archlint.checks.timeouts import BACKOFF, calls_that_wait_for, timeout_advice
+from archlint.checks.findings.harms import NARROW
+from archlint.checks.fixes.timeouts import BACKOFF, calls_that_wait_for, timeout_advice
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -9,7 +9,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.replication.failover import coordinates
 from archlint.analysis.technology import does, runs, technology_of
-from archlint.checks.citations import cite_limit
+from archlint.checks.findings.citations import cite_limit
 from archlint.plugin import (
     ERROR,
     WARNING,

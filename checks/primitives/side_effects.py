@@ -10,8 +10,8 @@ from archlint.analysis.primitives.idempotency import shortfall_of_idempotency
 from archlint.analysis.protections.model import Protection, Shortfall, assumed_by
 from archlint.analysis.requests.kinds import made_together
 from archlint.analysis.technology import behind_pooler
-from archlint.checks.alternatives import ID_FROM_SENDER
-from archlint.checks.assumed_harm import assume_duplicate_matters
+from archlint.checks.findings.assumed_harm import assume_duplicate_matters
+from archlint.checks.fixes.alternatives import ID_FROM_SENDER
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -19,11 +19,11 @@ from archlint.analysis.technology import stays_open, technology_of
 from archlint.analysis.timing.library_defaults import client_retries
 from archlint.analysis.timing.proxies import longest_wait
 from archlint.analysis.timing.retry_policy import request_limit, retries_timeouts
-from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.bulkhead_sizes import limit_waiting
-from archlint.checks.citations import cite_limit
-from archlint.checks.outbox_advice import advise_outbox
-from archlint.checks.timeouts import timeout_advice
+from archlint.checks.findings.assumed_defaults import default_trait_if
+from archlint.checks.findings.citations import cite_limit
+from archlint.checks.fixes.bulkhead_sizes import limit_waiting
+from archlint.checks.fixes.outboxes import advise_outbox
+from archlint.checks.fixes.timeouts import timeout_advice
 from archlint.fix import joined
 from archlint.plugin import (
     ERROR,

@@ -6,8 +6,8 @@ from itertools import islice
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cycles import Cycle, further_cycles
-from archlint.checks.alternatives import listed_changes, quoted_on_each
-from archlint.checks.later_calls import answer_is_needed
+from archlint.checks.fixes.alternatives import listed_changes, quoted_on_each
+from archlint.checks.fixes.async_calls import answer_is_needed
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

@@ -18,7 +18,7 @@ from archlint.analysis.primitives.message_loss import holds_only_disposable, mus
 from archlint.analysis.replication.failover import provider_fails_over
 from archlint.analysis.replication.members import replication_mode
 from archlint.analysis.technology import behaves
-from archlint.checks.replication_advice import advise_synchronous_writes
+from archlint.checks.fixes.replication import advise_synchronous_writes
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -10,8 +10,8 @@ from archlint.analysis.cascades.supplies import Supply
 from archlint.analysis.formulas.thresholds import NEAR, at_least
 from archlint.analysis.load.instances import instances_field
 from archlint.analysis.load.topics.lag import allowed_lag
-from archlint.checks.alternatives import quoted_on_each
-from archlint.checks.replica_counts import edit_instances
+from archlint.checks.fixes.alternatives import quoted_on_each
+from archlint.checks.fixes.replica_counts import edit_instances
 from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,

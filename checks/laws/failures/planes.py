@@ -6,7 +6,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.planes import Crossing, is_control, recovery_of
 from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.replication.failover import coordinates
-from archlint.checks.alternatives import quoted_on_each
+from archlint.checks.fixes.alternatives import quoted_on_each
 from archlint.phrases import listed, listed_names
 from archlint.plugin import (
     INFO,

@@ -18,7 +18,7 @@ from archlint.checks.laws.failures.single_points.phrases import (
     traits_of_reach,
     words_of_spending,
 )
-from archlint.checks.laws.failures.single_points.place_remedies import placement_field, spread_members
+from archlint.checks.laws.failures.single_points.placement_fixes import placement_field, spread_members
 from archlint.checks.laws.failures.single_points.severities import severity_of
 from archlint.plugin import (
     ERROR,

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.requests.units import request_makes
+from archlint.checks.laws.failures.dependency_fixes import work_without
 from archlint.checks.laws.failures.single_points.phrases import NAMED
-from archlint.checks.laws.failures.ways_around import work_without
 from archlint.phrases import listed, listed_names, upper_first
 from archlint.plugin import INFO, WARNING, Call, Component, Evidence, Finding, Flow, Related, either, stated
 from archlint.system.elements import Dependency

@@ -8,9 +8,9 @@ from archlint.analysis.ownership import calls_of_teams
 from archlint.analysis.replication.partitions import STRONG
 from archlint.analysis.replication.strong_writes import StrongWrite, StrongWrites
 from archlint.analysis.replication.writes import waits_for_copies
-from archlint.checks.alternatives import quoted_on_each
-from archlint.checks.default_round_trips import with_default_round_trips
-from archlint.checks.later_calls import answer_is_needed
+from archlint.checks.findings.default_round_trips import with_default_round_trips
+from archlint.checks.fixes.alternatives import quoted_on_each
+from archlint.checks.fixes.async_calls import answer_is_needed
 from archlint.plugin import (
     ERROR,
     WARNING,

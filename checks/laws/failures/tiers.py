@@ -8,7 +8,7 @@ from archlint.analysis.requests.links import caches_in_front_of
 from archlint.analysis.requests.paths import only_provider
 from archlint.analysis.requests.tiers import blocks_start
 from archlint.analysis.requests.units import restriction_of
-from archlint.checks.alternatives import quoted_on_each
+from archlint.checks.fixes.alternatives import quoted_on_each
 from archlint.phrases import listed_names
 from archlint.plugin import (
     WARNING,

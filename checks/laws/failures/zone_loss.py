@@ -9,7 +9,7 @@ from archlint.analysis.cascades.zone_capacity import ZoneLoss
 from archlint.analysis.evidence import of_control
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, exceeds
 from archlint.analysis.load.instances import measured_rate, placement, possible_zones, scale
-from archlint.checks.replica_counts import edit_instances
+from archlint.checks.fixes.replica_counts import edit_instances
 from archlint.plugin import (
     INFO,
     WARNING,

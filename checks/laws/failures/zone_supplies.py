@@ -9,8 +9,8 @@ from archlint.analysis.cascades.supplies import Supply, supplies
 from archlint.analysis.formulas.thresholds import NEAR, at_least
 from archlint.analysis.load.consumers import assumed_of_pace, sharing
 from archlint.analysis.load.instances import possible_zones
+from archlint.checks.fixes.replica_counts import count_that_leaves, edit_instances, run_consumers
 from archlint.checks.laws.load.connections import Ports
-from archlint.checks.replica_counts import count_that_leaves, edit_instances, run_consumers
 from archlint.plugin import (
     WARNING,
     Call,

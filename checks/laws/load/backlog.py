@@ -23,8 +23,8 @@ from archlint.analysis.requests.units import is_for_each_message
 from archlint.analysis.technology import reached_by, served_at
 from archlint.analysis.values import unless_undecided
 from archlint.analysis.work_outages import arrival_rate, catch_up_after_outage, consumer_outage, tolerated_downtime
-from archlint.checks.alternatives import with_step_in_each
-from archlint.checks.replica_counts import add_consumers
+from archlint.checks.fixes.alternatives import with_step_in_each
+from archlint.checks.fixes.replica_counts import add_consumers
 from archlint.fix import in_lower_case
 from archlint.plugin import (
     INFO,

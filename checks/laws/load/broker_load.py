@@ -10,7 +10,7 @@ from archlint.analysis.formulas.utilisation import BUSY
 from archlint.analysis.limits.measures.topics import Inflow
 from archlint.analysis.load.connections.callers import calls_at
 from archlint.analysis.values import Known
-from archlint.checks.harms import OUTAGE
+from archlint.checks.findings.harms import OUTAGE
 from archlint.plugin import (
     ERROR,
     WARNING,

@@ -23,9 +23,9 @@ from archlint.analysis.timing.retry_policy import (
     try_limit,
 )
 from archlint.analysis.timing.slow_targets import TooLong, Work, rounds, time_held
-from archlint.checks.alternatives import passed_deadline
-from archlint.checks.harms import NARROW
-from archlint.checks.timeouts import timeout_advice
+from archlint.checks.findings.harms import NARROW
+from archlint.checks.fixes.alternatives import passed_deadline
+from archlint.checks.fixes.timeouts import timeout_advice
 from archlint.plugin import (
     ERROR,
     INFO,

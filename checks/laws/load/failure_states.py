@@ -12,10 +12,10 @@ from archlint.analysis.limits.slow_answers import slowest_answer
 from archlint.analysis.load.instances import estimated_rate, greatest, instances_field, is_estimated
 from archlint.analysis.operations.deploys import ROLLING
 from archlint.analysis.orchestration import is_scheduled
-from archlint.checks.alternatives import quoted_on_each
+from archlint.checks.fixes.alternatives import quoted_on_each
+from archlint.checks.fixes.replica_counts import scale_to
+from archlint.checks.fixes.timeouts import with_margin
 from archlint.checks.laws.load.unused_fallbacks import is_only_fallback_of, removal_of
-from archlint.checks.replica_counts import scale_to
-from archlint.checks.timeouts import with_margin
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
     ERROR,

@@ -9,7 +9,7 @@ from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
 from archlint.analysis.geography.round_trips import Request, promises_a_latency, requests_of, trips_of
 from archlint.analysis.geography.transfer import Moved, Transfer, replicated_by
 from archlint.analysis.requests.objectives import LATENCY_GOALS
-from archlint.checks.default_round_trips import with_default_round_trips
+from archlint.checks.findings.default_round_trips import with_default_round_trips
 from archlint.plugin import (
     ERROR,
     INFO,

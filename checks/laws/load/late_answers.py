@@ -15,7 +15,7 @@ from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.timing.retry_policy import first_to_give_up, retries_timeouts, try_limit
 from archlint.analysis.timing.slow_targets import tries_of_slow
 from archlint.analysis.values import Known
-from archlint.checks.timeouts import timeout_advice, with_margin
+from archlint.checks.fixes.timeouts import timeout_advice, with_margin
 from archlint.plugin import (
     WARNING,
     Call,

@@ -20,8 +20,8 @@ from archlint.analysis.requests.objectives import LATENCY_GOALS, LatencyLimit, l
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.timing.critical_path import Path
 from archlint.analysis.timing.proxies import sidecars
-from archlint.checks.default_round_trips import with_default_round_trips
-from archlint.checks.later_calls import answer_is_needed
+from archlint.checks.findings.default_round_trips import with_default_round_trips
+from archlint.checks.fixes.async_calls import answer_is_needed
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

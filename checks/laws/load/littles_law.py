@@ -12,9 +12,9 @@ from archlint.analysis.load.concurrency import default_slots, slots_of_triggers
 from archlint.analysis.load.instances import Scale, is_function, most_runs, rate_of_one, scale, servers, slots_of
 from archlint.analysis.timing.balancers import method_before
 from archlint.analysis.timing.usual_times import slot_time_field, time_by_operations
-from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.harms import overload_harm
-from archlint.checks.replica_counts import run_replicas
+from archlint.checks.findings.assumed_defaults import default_trait_if
+from archlint.checks.findings.harms import overload_harm
+from archlint.checks.fixes.replica_counts import run_replicas
 from archlint.plugin import (
     ERROR,
     WARNING,

@@ -12,7 +12,7 @@ from archlint.analysis.load.overload.mitigations import sheds_load
 from archlint.analysis.load.overload.waiting import most_waiting, places_of
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.analysis.values import Derived, combine
-from archlint.checks.harms import OUTAGE
+from archlint.checks.findings.harms import OUTAGE
 from archlint.plugin import (
     ERROR,
     WARNING,

@@ -12,8 +12,9 @@ from archlint.analysis.formulas.utilisation import BUSY, Station
 from archlint.analysis.load.concurrency import field_of_runs, is_switched_off
 from archlint.analysis.load.instances import greatest, measured_rate, scale, servers, shared_capacities
 from archlint.analysis.timing.balancers import method_before
-from archlint.checks.access_traits import access_traits
-from archlint.checks.harms import overload_harm
+from archlint.checks.findings.access_traits import access_traits
+from archlint.checks.findings.harms import overload_harm
+from archlint.checks.fixes.replica_counts import replica_count_field, run_replicas
 from archlint.checks.laws.load.broker_load import (
     busy_broker,
     busy_connections,
@@ -21,7 +22,6 @@ from archlint.checks.laws.load.broker_load import (
     serves_nothing,
     states_capacity,
 )
-from archlint.checks.replica_counts import replica_count_field, run_replicas
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
     ERROR,

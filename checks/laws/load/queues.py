@@ -41,9 +41,9 @@ from archlint.analysis.operations.buffers import length_of
 from archlint.analysis.protections.ceilings import CONSUMERS_THROTTLED
 from archlint.analysis.requests.kinds import calls_of_message
 from archlint.analysis.technology import runs
-from archlint.checks.replica_counts import add_consumers, count_that_leaves, run_consumers, scale_to
-from archlint.checks.setting_advice import quote_settings
-from archlint.checks.split_keys import with_shortfalls
+from archlint.checks.fixes.replica_counts import add_consumers, count_that_leaves, run_consumers, scale_to
+from archlint.checks.fixes.settings import quote_settings
+from archlint.checks.fixes.split_keys import with_shortfalls
 from archlint.fix import manual_step
 from archlint.phrases import upper_first
 from archlint.plugin import (

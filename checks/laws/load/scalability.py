@@ -19,8 +19,8 @@ from archlint.analysis.load.scaling import (
     shares_state,
 )
 from archlint.analysis.values import first_known, unless_undecided
-from archlint.checks.counts import edit_count
-from archlint.checks.harms import OUTAGE, overload_harm
+from archlint.checks.findings.counts import edit_count
+from archlint.checks.findings.harms import OUTAGE, overload_harm
 from archlint.plugin import (
     ERROR,
     WARNING,

@@ -8,7 +8,7 @@ from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, ro
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.overload.waiting import requests_making
 from archlint.analysis.replication.writes import has_one_writer
-from archlint.checks.harms import OUTAGE, overload_harm
+from archlint.checks.findings.harms import OUTAGE, overload_harm
 from archlint.plugin import (
     ERROR,
     WARNING,

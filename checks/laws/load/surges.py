@@ -26,9 +26,9 @@ from archlint.analysis.load.rate_limits import admitted_in_a_second
 from archlint.analysis.requests.objectives import LATENCY_GOALS, LatencyLimit, limits_of
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.timing.balancers import method_before
-from archlint.checks.alternatives import SHED_LOAD, listed_changes
+from archlint.checks.fixes.alternatives import SHED_LOAD, listed_changes
+from archlint.checks.fixes.replica_counts import edit_instances, replica_count_field, scale_to
 from archlint.checks.laws.load.broker_load import bytes_through
-from archlint.checks.replica_counts import edit_instances, replica_count_field, scale_to
 from archlint.plugin import (
     ERROR,
     INFO,

@@ -16,9 +16,9 @@ from archlint.analysis.technology import behaves
 from archlint.analysis.timing.balancers import Balancer, Failure, as_balancer, assumed_of, balancer_of
 from archlint.analysis.timing.proxies import passes_on
 from archlint.analysis.timing.slow_targets import time_waited
-from archlint.checks.alternatives import ID_FROM_SENDER
-from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.timeouts import timeout_advice
+from archlint.checks.findings.assumed_defaults import default_trait_if
+from archlint.checks.fixes.alternatives import ID_FROM_SENDER
+from archlint.checks.fixes.timeouts import timeout_advice
 from archlint.phrases import listed, upper_first
 from archlint.plugin import (
     ERROR,

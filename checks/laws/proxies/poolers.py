@@ -7,9 +7,9 @@ from archlint.analysis.limits.connections import lasting_pools
 from archlint.analysis.load.connections.callers import calls_at, is_pooler, opened_by
 from archlint.analysis.load.connections.poolers import keeps_sessions, pool_mode, sessions_of_a_node, stated_pool_mode
 from archlint.analysis.load.instances import greatest, serving_nodes
-from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.pool_sizes import lower_pools, smaller_pools
-from archlint.checks.purposes import WITHIN_CONNECTION_LIMIT
+from archlint.checks.findings.assumed_defaults import default_trait_if
+from archlint.checks.fixes.pool_sizes import lower_pools, smaller_pools
+from archlint.checks.fixes.purposes import WITHIN_CONNECTION_LIMIT
 from archlint.fix import capitalised, manual_step
 from archlint.plugin import (
     ERROR,

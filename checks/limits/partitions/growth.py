@@ -14,7 +14,7 @@ from archlint.analysis.load.partitions.hot_keys import hot_key, partitions_of
 from archlint.analysis.load.partitions.key_data import largest_shard
 from archlint.analysis.load.partitions.lanes import Lane
 from archlint.analysis.technology import runs_on_one_of
-from archlint.checks.forecast_evidence import forecast_evidence
+from archlint.checks.findings.forecast_evidence import forecast_evidence
 from archlint.checks.limits.partitions.overloads import NEAR
 from archlint.checks.limits.partitions.sizes import ELASTICSEARCH, OPENSEARCH, recommended_shard_size
 from archlint.fix import manual_step

@@ -21,9 +21,10 @@ from archlint.analysis.load.partitions.key_data import largest_shard
 from archlint.analysis.load.partitions.lanes import Lane
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.protections.model import Shortfall
-from archlint.checks.access_traits import access_traits
+from archlint.checks.findings.access_traits import access_traits
+from archlint.checks.fixes.split_keys import asking_for_split, with_shortfalls
 from archlint.checks.limits.limit_findings import bare_figure, breach_clears, figure_of, plain_finding_of, source_of
-from archlint.checks.limits.partitions import remedies
+from archlint.checks.limits.partitions import fixes
 from archlint.checks.limits.partitions.clearing_shares import cooler_key_clears
 from archlint.checks.limits.partitions.keys import FEW
 from archlint.checks.limits.partitions.overloads import (
@@ -48,7 +49,6 @@ from archlint.checks.limits.partitions.rates import (
     tightest_in_surge,
 )
 from archlint.checks.limits.sentences import rate_with_noun
-from archlint.checks.split_keys import asking_for_split, with_shortfalls
 from archlint.phrases import upper_first
 from archlint.plugin import (
     WARNING,
@@ -202,7 +202,7 @@ def _hot_partition_finding(overload: HotPartition, severity: Severity, analyses:
         assumes=lane.assumes,
         also_assumes=_key_assumption(overload.key),
         source=_limit_citation(lane),
-        remedy=remedies.for_hot_partition(overload, analyses),
+        remedy=fixes.for_hot_partition(overload, analyses),
     )
 
 
@@ -227,7 +227,7 @@ def _hot_row_finding(overload: HotRow, load: Load) -> Finding:
         ),
         formula="writes x hottest key share, compared with 1 / lock hold time",
         assumes=lane.assumes,
-        remedy=remedies.for_hot_row(overload, load),
+        remedy=fixes.for_hot_row(overload, load),
         key="row",
     )
 
@@ -254,7 +254,7 @@ def _sticky_partition_finding(overload: StickyPartition) -> Finding:
         ),
         formula="batch.size / size x (1 / consumer rate - 1 / rate)",
         assumes=f"'{producer}' uses the Java producer's default partitioner",
-        remedy=remedies.for_sticky_partition(overload),
+        remedy=fixes.for_sticky_partition(overload),
         key="sticky",
     )
 
@@ -345,7 +345,7 @@ def _skewed_key_finding(overload: SkewedKey, severity: Severity, analyses: Analy
         clears=cooler_key_clears(overload, severity, analyses),
         assumes=assumed_shards(overload.component),
         also_assumes=_key_assumption(overload.key),
-        remedy=remedies.for_skewed_key(overload, analyses.load),
+        remedy=fixes.for_skewed_key(overload, analyses.load),
         harm=2,
     )
 
@@ -354,7 +354,7 @@ def _too_few_values_finding(overload: TooFewValues, load: Load) -> Finding:
     component = overload.component
     field = "partitions" if isinstance(component, Topic) else "shards"
     parts = field if stated(component.spec, field) else "node groups"
-    values = remedies.values_needed(overload)
+    values = fixes.values_needed(overload)
     clears = (Clear("partition_key.cardinality", values, str(values), WARNING),)
     return Finding(
         at=component,
@@ -374,7 +374,7 @@ def _too_few_values_finding(overload: TooFewValues, load: Load) -> Finding:
         ),
         formula="4 P ln P",
         clears=() if overload.has_known_limit else clears,
-        remedy=remedies.for_too_few_values(overload, load),
+        remedy=fixes.for_too_few_values(overload, load),
     )
 
 
@@ -404,7 +404,7 @@ def _too_few_partitions_finding(overload: TooFewPartitions, analyses: Analyses) 
         ),
         formula="sum of rate x size / partitions",
         clears=_clears_of_partitions(overload, analyses),
-        remedy=remedies.for_too_few_partitions(overload, analyses),
+        remedy=fixes.for_too_few_partitions(overload, analyses),
         explains=analyses.measures.limit_names(topic, THROUGHPUT) or (THROUGHPUT,),
     )
 
@@ -417,7 +417,7 @@ def _clears_of_partitions(overload: TooFewPartitions, analyses: Analyses) -> tup
     needed = surged.load / lane.limit
     # The Fix leaves headroom. Under a documented limit, this finding already ends where the load fits.
     if not isinstance(lane, DocumentedLane):
-        needed = max(needed, remedies.partitions_needed(lane).value)
+        needed = max(needed, fixes.partitions_needed(lane).value)
     fewest = at_least(needed)
     return (Clear("partitions", fewest.value, fewest.text, WARNING),)
 
@@ -450,7 +450,7 @@ def _flooded_shards_finding(overload: TooFewPartitions) -> Finding:
         exposure=overload.exposure,
         evidence=_evidence_of_lane(overload),
         formula="partition load >= load / partitions",
-        remedy=remedies.for_flooded_shards(overload),
+        remedy=fixes.for_flooded_shards(overload),
     )
 
 
@@ -465,13 +465,11 @@ def _exceeded_limit_finding(overload: PassedLimit, analyses: Analyses) -> Findin
     match breach.bound.limit.measure:
         case "shards_per_node":
             summary = f"'{name}' has too many shards ({show(overload.gets)} per node)"
-            return replace(finding, summary=summary, remedy=remedies.for_too_many_shards(overload), key="count")
+            return replace(finding, summary=summary, remedy=fixes.for_too_many_shards(overload), key="count")
         case "partition_size" | "records_per_partition":
             limit = bare_figure(breach, overload.takes)
             summary = f"'{name}' has partitions of {figure_of(breach, overload.gets)} (limit {limit})"
-            return replace(
-                finding, summary=summary, remedy=remedies.for_large_partitions(overload, analyses.load), key=""
-            )
+            return replace(finding, summary=summary, remedy=fixes.for_large_partitions(overload, analyses.load), key="")
     return _adapt_for_exceeded_rate(finding, overload, analyses)
 
 
@@ -482,7 +480,7 @@ def _adapt_for_exceeded_rate(finding: Finding, overload: PassedLimit, analyses: 
     part = _describe_full_part(overload)
     summary = f"{part} exceeds its rate limit ({used} > {limit})"
     message = finding.message
-    remedy = remedies.for_passed_rate(overload, analyses)
+    remedy = fixes.for_passed_rate(overload, analyses)
     if rise := overload.rise:
         message = f"During a {rise.name} to {show(rise.factor)}x the load, {message[:1].lower()}{message[1:]}"
         summary = f"{part} exceeds its {limit} rate limit in a {rise.name}"
@@ -532,7 +530,7 @@ def _too_many_records_finding(overload: LargePartitions, severity: Severity, loa
         ),
         formula="records / partition keys",
         clears=(_fewest_partitions_clear(overload, "partition_key.cardinality", severity),),
-        remedy=remedies.for_large_partitions(overload, load),
+        remedy=fixes.for_large_partitions(overload, load),
         explains=_ADVICE_ON_PARTITIONS,
     )
 
@@ -555,7 +553,7 @@ def _too_many_documents_finding(overload: LargePartitions, severity: Severity) -
         ),
         formula="documents / shards",
         clears=(_fewest_partitions_clear(overload, "shards", severity),),
-        remedy=remedies.for_large_shards(overload),
+        remedy=fixes.for_large_shards(overload),
         key="documents",
     )
 
@@ -588,7 +586,7 @@ def _large_shards_finding(overload: LargePartitions, severity: Severity, load: L
         ),
         formula="data / shards",
         clears=tuple(_smaller_shards_clears(overload, severity, load)),
-        remedy=remedies.for_large_shards(overload),
+        remedy=fixes.for_large_shards(overload),
         key="size",
     )
 
@@ -616,7 +614,7 @@ def _largest_shard_finding(overload: LargePartitions) -> Finding:
         ),
         formula="data x (largest key share + remaining share / shards)",
         assumes=key.assumes,
-        remedy=remedies.for_large_shards(overload),
+        remedy=fixes.for_large_shards(overload),
         key="size",
     )
 
@@ -639,7 +637,7 @@ def _too_little_heap_finding(overload: TooLittleHeap) -> Finding:
             Evidence("shards per GiB", overload.per_gibibyte),
         ),
         formula="shards per node / heap",
-        remedy=remedies.for_too_many_shards(overload),
+        remedy=fixes.for_too_many_shards(overload),
         key="heap",
     )
 

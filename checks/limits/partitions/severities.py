@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.checks.grading import Grade, always, grade
+from archlint.checks.findings.severity_tables import Grade, always, grade
 from archlint.checks.limits.partitions.overloads import HotPartition, HotRow, Overload, SkewedKey, TooFewValues
 from archlint.plugin import ERROR, INFO, WARNING, Severity
 

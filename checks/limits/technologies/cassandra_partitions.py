@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.technology import runs_on_one_of
+from archlint.checks.limits.partitions.fixes import for_large_partitions
 from archlint.checks.limits.partitions.messages import finding_of
-from archlint.checks.limits.partitions.remedies import for_large_partitions
 from archlint.checks.limits.partitions.severities import severity_of
 from archlint.checks.limits.partitions.sizes import beyond_documented_size, large_partitions
 from archlint.plugin import ERROR, Component, Datastore, Finding, check

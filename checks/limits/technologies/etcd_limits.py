@@ -12,7 +12,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.settings.configuration import size
 from archlint.analysis.technology import runs_on_one_of
 from archlint.analysis.values import Unknown
-from archlint.checks.setting_advice import set_settings
+from archlint.checks.fixes.settings import set_settings
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

@@ -23,10 +23,10 @@ from archlint.analysis.timing.retry_policy import (
     retries_timeouts,
 )
 from archlint.analysis.timing.slow_targets import SlowTargets, time_held
-from archlint.checks.alternatives import quoted_on_each, with_alternative
-from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.later_calls import answer_is_needed
-from archlint.checks.timeouts import EXECUTION, UPSTREAM, NewTimeouts, healthy_calls_must_fit, timeout_advice
+from archlint.checks.findings.assumed_defaults import default_trait_if
+from archlint.checks.fixes.alternatives import quoted_on_each, with_alternative
+from archlint.checks.fixes.async_calls import answer_is_needed
+from archlint.checks.fixes.timeouts import EXECUTION, UPSTREAM, NewTimeouts, healthy_calls_must_fit, timeout_advice
 from archlint.fix import capitalised, manual_step
 from archlint.plugin import (
     ERROR,

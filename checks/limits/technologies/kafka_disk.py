@@ -9,7 +9,7 @@ from archlint.analysis.limits.partitioned_logs import keeps_partitions
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.load.partitions.hot_keys import hot_key
 from archlint.analysis.technology import states_technology
-from archlint.checks.purposes import WITHIN_LIMIT
+from archlint.checks.fixes.purposes import WITHIN_LIMIT
 from archlint.plugin import (
     ERROR,
     WARNING,

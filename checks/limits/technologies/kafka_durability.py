@@ -16,9 +16,9 @@ from archlint.analysis.limits.partitioned_logs import (
     waits_for_in_sync,
 )
 from archlint.analysis.technology import mode_of, release_of, states_technology
-from archlint.checks.assumed_harm import assume_messages_matter, traits_for
+from archlint.checks.findings.assumed_harm import assume_messages_matter, traits_for
+from archlint.checks.fixes.settings import set_settings
 from archlint.checks.limits.technologies.kafka_replication import advise_three_copies
-from archlint.checks.setting_advice import set_settings
 from archlint.plugin import (
     WARNING,
     Broker,

@@ -6,8 +6,8 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.measures.topics import consumers_in_group, groups_of, has_other_work
 from archlint.analysis.limits.partitioned_logs import keeps_partitions
 from archlint.analysis.technology import runs, states_technology
-from archlint.checks.counts import edit_count
-from archlint.checks.replica_counts import more_partitions
+from archlint.checks.findings.counts import edit_count
+from archlint.checks.fixes.replica_counts import more_partitions
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,

@@ -18,7 +18,7 @@ from archlint.analysis.limits.partitioned_logs import (
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.replication.counts import possible_node_count
 from archlint.analysis.technology import states_technology
-from archlint.checks.replica_counts import edit_instances
+from archlint.checks.fixes.replica_counts import edit_instances
 from archlint.plugin import (
     ERROR,
     WARNING,

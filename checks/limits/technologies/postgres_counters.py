@@ -22,7 +22,7 @@ from archlint.analysis.limits.counters import (
 )
 from archlint.analysis.limits.forecasts import forecast_for
 from archlint.analysis.technology import is_postgresql
-from archlint.checks.forecast_evidence import forecast_evidence
+from archlint.checks.findings.forecast_evidence import forecast_evidence
 from archlint.checks.limits.counters import NEAR, Times, finding_of
 from archlint.plugin import (
     ERROR,

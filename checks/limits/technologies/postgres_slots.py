@@ -9,7 +9,7 @@ from archlint.analysis.formulas.thresholds import at_most, exceeds
 from archlint.analysis.limits.measures.members import change_readers
 from archlint.analysis.settings.configuration import size, time
 from archlint.analysis.technology import does, is_postgresql
-from archlint.checks.wal_limits import KEPT, KEPT_SINCE, free_disk_bytes, is_too_old_for_limit, set_wal_limit
+from archlint.checks.fixes.wal_limits import KEPT, KEPT_SINCE, free_disk_bytes, is_too_old_for_limit, set_wal_limit
 from archlint.fix import manual_step
 from archlint.phrases import listed_names
 from archlint.plugin import (

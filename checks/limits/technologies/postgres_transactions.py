@@ -10,7 +10,7 @@ from archlint.analysis.load.connections.callers import calls_to, pooler_of
 from archlint.analysis.load.connections.held_connections import HeldConnection, held_across_calls
 from archlint.analysis.settings.configuration import time
 from archlint.analysis.technology import is_postgresql, runs_itself
-from archlint.checks.setting_advice import set_settings
+from archlint.checks.fixes.settings import set_settings
 from archlint.plugin import WARNING, Call, Datastore, Evidence, Finding, NotApplicable, Related, Unknown, check, show
 from archlint.system.naming import name_targets
 

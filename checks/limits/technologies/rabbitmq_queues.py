@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.partitioned_logs import runs_version
 from archlint.analysis.technology import runs, technology_of
-from archlint.checks.setting_advice import set_settings, setting_field
+from archlint.checks.fixes.settings import set_settings, setting_field
 from archlint.plugin import (
     WARNING,
     Broker,

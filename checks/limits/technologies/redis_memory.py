@@ -12,9 +12,9 @@ from archlint.analysis.primitives.message_loss import holds_only_disposable
 from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.settings.configuration import Setting, named_setting, size
 from archlint.analysis.technology import runs_itself, runs_on_one_of, technology_of
-from archlint.checks.alternatives import as_manual_step
-from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.setting_advice import set_settings
+from archlint.checks.findings.assumed_defaults import default_trait_if
+from archlint.checks.fixes.alternatives import as_manual_step
+from archlint.checks.fixes.settings import set_settings
 from archlint.fix import manual_step
 from archlint.plugin import (
     NONE,

@@ -15,10 +15,10 @@ from archlint.analysis.limits.crash_loss import (
     scopes_without_copy,
 )
 from archlint.analysis.settings.configuration import named_setting
-from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.assumed_harm import assume_data_matters, traits_for
+from archlint.checks.findings.assumed_defaults import default_trait_if
+from archlint.checks.findings.assumed_harm import assume_data_matters, traits_for
+from archlint.checks.fixes.settings import set_settings
 from archlint.checks.limits.technologies.redis_memory import is_redis
-from archlint.checks.setting_advice import set_settings
 from archlint.plugin import (
     ERROR,
     WARNING,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from archlint.analysis.limits.comparison import Breach
-from archlint.checks.assumed_defaults import default_trait_if
+from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.limits.limit_findings import (
     SEND_A_REFERENCE,
     advise_larger_plan,

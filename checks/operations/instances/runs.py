@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from archlint.analysis.analyses import Analyses
-from archlint.checks.assumed_harm import assume_outage_matters
+from archlint.checks.findings.assumed_harm import assume_outage_matters
 from archlint.plugin import (
     INFO,
     NONE,

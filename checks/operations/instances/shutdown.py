@@ -7,8 +7,8 @@ import math
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.orchestration import is_called, is_scheduled
-from archlint.checks.assumed_harm import assume_outage_matters
-from archlint.checks.setting_advice import in_manifest
+from archlint.checks.findings.assumed_harm import assume_outage_matters
+from archlint.checks.fixes.settings import in_manifest
 from archlint.plugin import (
     INFO,
     NONE,

@@ -6,7 +6,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import behaves, runs
-from archlint.checks.assumed_harm import assume_outage_matters
+from archlint.checks.findings.assumed_harm import assume_outage_matters
 from archlint.plugin import (
     WARNING,
     Component,

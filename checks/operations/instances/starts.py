@@ -9,9 +9,9 @@ from archlint.analysis.operations.derived_data import has_a_source
 from archlint.analysis.orchestration import is_scheduled
 from archlint.analysis.settings.configuration import flag, setting
 from archlint.analysis.timing.proxies import standbys
-from archlint.checks.assumed_harm import assume_data_matters
-from archlint.checks.scheduler_advice import advise_leader_lock, serves_requests
-from archlint.checks.setting_advice import in_manifest
+from archlint.checks.findings.assumed_harm import assume_data_matters
+from archlint.checks.fixes.schedulers import advise_leader_lock, serves_requests
+from archlint.checks.fixes.settings import in_manifest
 from archlint.fix import manual_step, named_edit
 from archlint.plugin import (
     INFO,

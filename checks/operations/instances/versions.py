@@ -16,7 +16,7 @@ from archlint.analysis.operations.support import (
 )
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import behaves, known_technology, release_of, running, slug_of, technology_of
-from archlint.checks.assumed_harm import assume_outage_matters
+from archlint.checks.findings.assumed_harm import assume_outage_matters
 from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.checks.primitives.duplicate_grades import SEVERITIES
+from archlint.checks.primitives.duplicate_severities import SEVERITIES
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.documentation import page_of
 from archlint.knowledge.catalogue import Catalogue

@@ -28,7 +28,7 @@ EXCEPTIONS = {
     ("archlint/queries/obligations/safeguards.py", "access"): "means `operations.access`, another field",
     ("archlint/queries/obligations/blocks.py", "bulkhead"): "lists the controls that must be proven",
     ("checks/laws/failures/zone_loss.py", "load_shedding"): "asks which requests are shed, and for the test of that",
-    ("checks/laws/load/slots.py", "bulkhead"): "advises its size",
+    ("checks/laws/load/concurrency.py", "bulkhead"): "advises its size",
     ("checks/manifest/contradictions.py", "factor"): "compares it with `nodes`",
     ("checks/manifest/contradictions.py", "reserve"): "compares it with `max`",
     ("checks/manifest/contradictions.py", "per_try_timeout"): "compares it with `timeout`",

@@ -1,5 +1,5 @@
 """Reports single points of failure in three steps.
 
-`causes.py` detects them, and `severities.py` grades them. `messages.py`, `remedies.py` and
-`place_remedies.py` write the messages and fixes.
+`causes.py` detects them, and `severities.py` grades them. `messages.py`, `fixes.py` and
+`placement_fixes.py` write the messages and fixes.
 """

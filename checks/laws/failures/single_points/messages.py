@@ -19,9 +19,11 @@ from archlint.analysis.replication.elections import assumed_voters, voters_assum
 from archlint.analysis.replication.members import is_classic_by_default
 from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.requests.covers import cover_of_failover
-from archlint.checks.alternatives import accept_risk, with_alternative
-from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.grading import Grade
+from archlint.checks.findings.assumed_defaults import default_trait_if
+from archlint.checks.findings.severity_tables import Grade
+from archlint.checks.fixes.alternatives import accept_risk, with_alternative
+from archlint.checks.fixes.redundancy import count_field
+from archlint.checks.laws.failures.dependency_fixes import work_without
 from archlint.checks.laws.failures.single_points.causes import (
     BlocksStarts,
     DelaysWork,
@@ -37,6 +39,7 @@ from archlint.checks.laws.failures.single_points.causes import (
     weakness_of,
     with_own_hits,
 )
+from archlint.checks.laws.failures.single_points.fixes import Advice, remedy_for_copies, remedy_for_instance
 from archlint.checks.laws.failures.single_points.phrases import (
     FORMULA,
     NAMED,
@@ -49,8 +52,7 @@ from archlint.checks.laws.failures.single_points.phrases import (
     traits_of_reach,
     words_of_spending,
 )
-from archlint.checks.laws.failures.single_points.place_remedies import GATEWAY_IN_EACH_ZONE, remedy_for_zone
-from archlint.checks.laws.failures.single_points.remedies import Advice, remedy_for_copies, remedy_for_instance
+from archlint.checks.laws.failures.single_points.placement_fixes import GATEWAY_IN_EACH_ZONE, remedy_for_zone
 from archlint.checks.laws.failures.single_points.severities import (
     NO_OBJECTIVE,
     Guess,
@@ -58,8 +60,6 @@ from archlint.checks.laws.failures.single_points.severities import (
     guess_behind,
     surely_exceeds_budget,
 )
-from archlint.checks.laws.failures.ways_around import work_without
-from archlint.checks.redundancy_advice import count_field
 from archlint.fix import in_lower_case, manual_step
 from archlint.phrases import listed, listed_names, upper_first
 from archlint.plugin import (

@@ -12,7 +12,7 @@ from archlint.analysis.other_instances import DespiteCopies
 from archlint.analysis.protections.single_points import MESSAGES_EXPIRE, QUEUE_DROPS
 from archlint.analysis.replication.redundancy import keeps_traffic_at_lost_node
 from archlint.analysis.requests.objectives import BEYOND_ONE_PROVIDER
-from archlint.checks.grading import Grade, always, grade
+from archlint.checks.findings.severity_tables import Grade, always, grade
 from archlint.checks.laws.failures.single_points.causes import (
     BlocksStarts,
     DelaysWork,

@@ -6,7 +6,7 @@ from archlint.analysis.formulas.thresholds import round_down
 from archlint.analysis.limits.disks import share_of_a_node
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import is_postgresql, release_of
-from archlint.checks.setting_advice import set_settings
+from archlint.checks.fixes.settings import set_settings
 from archlint.plugin import Component, Datastore, Fix, Remedy, stated
 
 KEPT = "max_slot_wal_keep_size"

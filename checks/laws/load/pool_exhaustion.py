@@ -16,8 +16,8 @@ from archlint.analysis.load.connections.callers import (
 )
 from archlint.analysis.load.instances import serving_nodes
 from archlint.analysis.values import lower_bound_sum
-from archlint.checks.harms import overload_harm
-from archlint.checks.pool_sizes import edit_pooler_size
+from archlint.checks.findings.harms import overload_harm
+from archlint.checks.fixes.pool_sizes import edit_pooler_size
 from archlint.plugin import (
     ERROR,
     WARNING,

@@ -14,7 +14,7 @@ from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.analysis.technology import MODEL_TIMEOUT, asks_a_model, may_have_limits
 from archlint.analysis.timing.retry_policy import has_deadline, longest_try, request_limit, total_wait, try_limit
 from archlint.analysis.timing.slow_targets import Work, rounds, tries_of_slow
-from archlint.checks.alternatives import listed_changes, with_edits_of
+from archlint.checks.fixes.alternatives import listed_changes, with_edits_of
 from archlint.fix import joined
 from archlint.plugin import Call, Caller, Component, Fix, Known, Remedy, edit, stated
 from archlint.records import dataclass

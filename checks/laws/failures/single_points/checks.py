@@ -19,7 +19,7 @@ from archlint.checks.laws.failures.single_points.messages import (
     finding_of_domain,
     finding_of_unused_gateway,
 )
-from archlint.checks.laws.failures.single_points.place_remedies import remedy_for_domain, remedy_for_zone
+from archlint.checks.laws.failures.single_points.placement_fixes import remedy_for_domain, remedy_for_zone
 from archlint.checks.laws.failures.single_points.severities import grade_of, is_reported, severity_of
 from archlint.plugin import (
     ERROR,

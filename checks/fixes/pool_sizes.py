@@ -21,7 +21,7 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.settings.meanings import settings_for
 from archlint.analysis.technology import behaves, does, known_technology
 from archlint.analysis.values import Known
-from archlint.checks.alternatives import with_edits_of
+from archlint.checks.fixes.alternatives import with_edits_of
 from archlint.fix import joined, manual_step, named_edit, quoted_item
 from archlint.plugin import (
     WARNING,

@@ -16,8 +16,8 @@ from archlint.analysis.load.partitions.key_data import inflow_of_hottest, retent
 from archlint.analysis.load.partitions.rising_keys import may_be_hashed, unproven_part
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import behaves, keeps_objects, known_technology
-from archlint.checks.setting_advice import quote_settings
-from archlint.checks.split_keys import finer_key_than, quoted_name, replace_key
+from archlint.checks.fixes.settings import quote_settings
+from archlint.checks.fixes.split_keys import finer_key_than, quoted_name, replace_key
 from archlint.fix import in_lower_case
 from archlint.plugin import Cache, Component, Remedy, Topic, edit, either, given, implied_edit, quoted_edit, stated
 from archlint.records import dataclass

@@ -7,10 +7,10 @@ import math
 from archlint.analysis.formulas.thresholds import NEAR
 from archlint.analysis.limits.comparison import Breach
 from archlint.analysis.limits.measures.topics import as_topic, count_groups, polling_consumes
-from archlint.checks.limits.key_repairs import HotSpot, repair_hot_key
-from archlint.checks.limits.size_repairs import repair_large_key
-from archlint.checks.setting_advice import set_settings
-from archlint.checks.split_keys import copies_of_entry, split_of_entry
+from archlint.checks.fixes.settings import set_settings
+from archlint.checks.fixes.split_keys import copies_of_entry, split_of_entry
+from archlint.checks.limits.hot_key_fixes import HotSpot, repair_hot_key
+from archlint.checks.limits.partition_size_fixes import repair_large_key
 from archlint.plugin import Remedy, Topic, either, given
 
 _ONE_READER = "Read the stream from a single service that forwards messages to the others"

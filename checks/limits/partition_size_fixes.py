@@ -16,7 +16,7 @@ from archlint.analysis.load.partitions.key_data import (
 )
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import behaves
-from archlint.checks.split_keys import finer_key_than, quoted_name, replace_key
+from archlint.checks.fixes.split_keys import finer_key_than, quoted_name, replace_key
 from archlint.plugin import Component, Remedy, edit, either, given, quoted_edit, show, stated
 
 _MOST_SUFFIXES = 100

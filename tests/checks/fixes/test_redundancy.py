@@ -17,7 +17,7 @@ from archlint.files.discovery import Source
 from archlint.knowledge.parsing import rows_of
 from archlint.testing import TODAY, lint
 
-TECHNOLOGIES = Path(__file__).parents[2] / "archlint" / "knowledge" / "technologies"
+TECHNOLOGIES = Path(__file__).parents[3] / "archlint" / "knowledge" / "technologies"
 CODES = ("LAW120", "LAW121", "LAW152")
 
 UNVERIFIED = """

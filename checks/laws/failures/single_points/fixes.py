@@ -23,8 +23,7 @@ from archlint.analysis.replication.topology import (
     topology_of,
 )
 from archlint.analysis.technology import behaves, mode_of
-from archlint.checks.laws.failures.single_points.causes import Weakness, weakness_of
-from archlint.checks.redundancy_advice import (
+from archlint.checks.fixes.redundancy import (
     advise_failover,
     advise_redundancy,
     advise_without_replication,
@@ -33,13 +32,14 @@ from archlint.checks.redundancy_advice import (
     needs_failover,
     with_fields,
 )
-from archlint.checks.redundant_setups import (
+from archlint.checks.fixes.redundant_setups import (
     AUTOMATIC_FAILOVER,
     has_in_sync_minimum,
 )
-from archlint.checks.replication_advice import advise_synchronous_writes
-from archlint.checks.setting_advice import set_settings
-from archlint.checks.zone_lists import zones_to_state
+from archlint.checks.fixes.replication import advise_synchronous_writes
+from archlint.checks.fixes.settings import set_settings
+from archlint.checks.fixes.zone_lists import zones_to_state
+from archlint.checks.laws.failures.single_points.causes import Weakness, weakness_of
 from archlint.plugin import (
     NONE,
     Component,

@@ -11,9 +11,9 @@ from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.overload.breakers import FEW
 from archlint.analysis.primitives.cold_caches import calls_of_misses, left_for_reads
 from archlint.analysis.timing.usual_times import usual_time
-from archlint.checks.alternatives import quoted_on_each, with_edits_of
-from archlint.checks.bulkhead_sizes import places_for_bursts
-from archlint.checks.replica_counts import edit_instances
+from archlint.checks.fixes.alternatives import quoted_on_each, with_edits_of
+from archlint.checks.fixes.bulkhead_sizes import places_for_bursts
+from archlint.checks.fixes.replica_counts import edit_instances
 from archlint.fix import manual_step, quoted_item
 from archlint.phrases import listed, listed_names
 from archlint.plugin import Cache, Component, External, Known, Remedy, Service, edit, either, show, stated

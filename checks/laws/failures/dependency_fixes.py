@@ -9,7 +9,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.name_servers import looks_like_dns
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import keeps_objects, runs
-from archlint.checks.alternatives import quoted_on_each
+from archlint.checks.fixes.alternatives import quoted_on_each
 from archlint.fix import joined, manual_step
 from archlint.phrases import listed_names
 from archlint.plugin import Call, Component, External, Flow, Remedy, edit, stated

@@ -22,8 +22,8 @@ from archlint.analysis.load.connections.callers import of_processes
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import server_of
-from archlint.checks.pool_sizes import MAX_NAMED, add_pooler, fewer_connections, least_size, takes_a_pooler
-from archlint.checks.purposes import WITHIN_CONNECTION_LIMIT
+from archlint.checks.fixes.pool_sizes import MAX_NAMED, add_pooler, fewer_connections, least_size, takes_a_pooler
+from archlint.checks.fixes.purposes import WITHIN_CONNECTION_LIMIT
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -292,7 +292,7 @@ def _connection_remedy(server: Component, pools: list[Pool], limit: ConnectionLi
 
 
 def _raise_limit(server: Component, limit: ConnectionLimit, connections: int, analyses: Analyses) -> Remedy:
-    from archlint.checks.connection_limits import raise_connection_limit
+    from archlint.checks.fixes.connection_limits import raise_connection_limit
 
     return raise_connection_limit(server, limit, connections / max(1, limit.parts), analyses)
 

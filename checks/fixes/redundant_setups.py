@@ -8,7 +8,7 @@ from archlint.analysis.replication.documented_setups import Setup, documented_se
 from archlint.analysis.replication.failover import coordinates
 from archlint.analysis.replication.topology import Topology, is_unverified, topology_of
 from archlint.analysis.technology import behaves, runs_itself, states_technology
-from archlint.checks.replication_advice import needs_two_standbys, wait_for_either_standby
+from archlint.checks.fixes.replication import needs_two_standbys, wait_for_either_standby
 from archlint.plugin import Broker, Component, Network, Service, stated
 
 AUTOMATIC_FAILOVER = "failover: {automatic: true}"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from archlint.checks.alternatives import listed_changes
+from archlint.checks.fixes.alternatives import listed_changes
 from archlint.plugin import Component, Element, Fix, Remedy, edit, quoted_edit
 
 CLIENT_SCOPES = ("producer", "consumer", "subscriber", "receiver")

@@ -1,4 +1,4 @@
-"""Writes the advice for a full partition. `checks/limits/key_repairs.py` has the repairs of a key."""
+"""Writes the advice for a full partition. `checks/limits/hot_key_fixes.py` has the repairs of a key."""
 
 from __future__ import annotations
 
@@ -17,9 +17,14 @@ from archlint.analysis.load.partitions.key_data import largest_values, most_unde
 from archlint.analysis.load.partitions.lanes import Lane
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import runs
-from archlint.checks.alternatives import quoted_on_each
-from archlint.checks.limits.key_repairs import HotSpot, finer_key, raise_count, repair_hot_key, spread_routing
+from archlint.checks.fixes.alternatives import quoted_on_each
+from archlint.checks.fixes.partition_counts import MAX_KEY_FILL, enough_partitions, most_partitions, share_that_fits
+from archlint.checks.fixes.replica_counts import add_consumers
+from archlint.checks.fixes.settings import set_settings
+from archlint.checks.fixes.split_keys import advise_more_values
+from archlint.checks.limits.hot_key_fixes import HotSpot, finer_key, raise_count, repair_hot_key, spread_routing
 from archlint.checks.limits.limit_findings import key_of_setting
+from archlint.checks.limits.partition_size_fixes import repair_large_key
 from archlint.checks.limits.partitions.overloads import (
     NEAR,
     HotPartition,
@@ -33,12 +38,7 @@ from archlint.checks.limits.partitions.overloads import (
     TooFewValues,
 )
 from archlint.checks.limits.partitions.rates import BOUGHT, OF_ONE_QUEUE
-from archlint.checks.limits.size_repairs import repair_large_key
-from archlint.checks.limits.unit_repairs import hot_spot_of, repair_of_unit
-from archlint.checks.partition_counts import MAX_KEY_FILL, enough_partitions, most_partitions, share_that_fits
-from archlint.checks.replica_counts import add_consumers
-from archlint.checks.setting_advice import set_settings
-from archlint.checks.split_keys import advise_more_values
+from archlint.checks.limits.unit_limit_fixes import hot_spot_of, repair_of_unit
 from archlint.fix import as_fix, in_lower_case, manual_step
 from archlint.plugin import NONE, Cache, Component, Fix, Remedy, Topic, edit, either, given, quoted_edit, stated
 from archlint.records import replace

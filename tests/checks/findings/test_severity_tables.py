@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.checks.grading import Grade, always, grade
+from archlint.checks.findings.severity_tables import Grade, always, grade
 from archlint.checks.laws.failures.single_points import severities as single_points
 from archlint.checks.limits.partitions import severities as partitions
 from archlint.engine.registration import load_registry

@@ -20,10 +20,10 @@ from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.timing.retry_policy import try_limit, waits
 from archlint.analysis.timing.slow_targets import rounds, time_held, time_waited, tries_of_slow
 from archlint.analysis.values import stated as value_of
-from archlint.checks.bulkhead_sizes import fewest_at_peak, limit_waiting
-from archlint.checks.counts import show_all
-from archlint.checks.outbox_advice import advise_outbox
-from archlint.checks.timeouts import healthy_calls_must_fit, timeout_advice
+from archlint.checks.findings.counts import show_all
+from archlint.checks.fixes.bulkhead_sizes import fewest_at_peak, limit_waiting
+from archlint.checks.fixes.outboxes import advise_outbox
+from archlint.checks.fixes.timeouts import healthy_calls_must_fit, timeout_advice
 from archlint.fix import joined
 from archlint.plugin import (
     ERROR,

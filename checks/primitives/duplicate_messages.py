@@ -43,11 +43,11 @@ from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import keeps_objects
 from archlint.analysis.timing.retries import key_of
-from archlint.checks.alternatives import ID_FROM_SENDER, quoted_on_each, with_alternative
-from archlint.checks.assumed_defaults import default_trait_if
-from archlint.checks.assumed_harm import assume_duplicate_matters
+from archlint.checks.findings.assumed_defaults import default_trait_if
+from archlint.checks.findings.assumed_harm import assume_duplicate_matters
+from archlint.checks.fixes.alternatives import ID_FROM_SENDER, quoted_on_each, with_alternative
+from archlint.checks.fixes.schedulers import advise_leader_lock, serves_requests
 from archlint.checks.primitives.intervals import show_every
-from archlint.checks.scheduler_advice import advise_leader_lock, serves_requests
 from archlint.fix import joined
 from archlint.phrases import listed, listed_names
 from archlint.plugin import (

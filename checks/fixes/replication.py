@@ -9,8 +9,8 @@ from archlint.analysis.machines import is_managed
 from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.replication.topology import Topology, topology_of
 from archlint.analysis.technology import behaves, runs, states_technology
-from archlint.checks.replica_counts import edit_instances
-from archlint.checks.zone_lists import zones_to_state
+from archlint.checks.fixes.replica_counts import edit_instances
+from archlint.checks.fixes.zone_lists import zones_to_state
 from archlint.fix import joined, manual_step
 from archlint.plugin import Component, Datastore, Known, Remedy, edit, implied_edit, quoted_edit, stated
 

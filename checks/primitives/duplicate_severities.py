@@ -20,7 +20,7 @@ from archlint.analysis.duplicates.harm import Harm
 from archlint.analysis.duplicates.redelivery import acknowledges_late, reads_twice
 from archlint.analysis.primitives.unsafe_writes import only_reads
 from archlint.analysis.protections.duplicates import GUARD_IS_NOT_STATED, LOCK_IS_LOST
-from archlint.checks.grading import Grade, always
+from archlint.checks.findings.severity_tables import Grade, always
 from archlint.plugin import ERROR, INFO, WARNING
 
 

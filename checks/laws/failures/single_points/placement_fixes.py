@@ -17,10 +17,14 @@ from archlint.analysis.replication.topology import (
 )
 from archlint.analysis.requests.standbys import failover_controllers
 from archlint.analysis.technology import behaves, states_technology
-from archlint.checks.alternatives import accept_risk, as_manual_step, quoted_on_each, with_alternative, with_edits_of
-from archlint.checks.laws.failures.single_points.causes import has_one_instance
-from archlint.checks.laws.failures.single_points.remedies import Advice, remedy_for_instance
-from archlint.checks.redundancy_advice import (
+from archlint.checks.fixes.alternatives import (
+    accept_risk,
+    as_manual_step,
+    quoted_on_each,
+    with_alternative,
+    with_edits_of,
+)
+from archlint.checks.fixes.redundancy import (
     advise_cluster,
     advise_redundancy,
     advise_without_replication,
@@ -30,11 +34,13 @@ from archlint.checks.redundancy_advice import (
     least_count_field,
     needs_failover,
 )
-from archlint.checks.redundant_setups import (
+from archlint.checks.fixes.redundant_setups import (
     AUTOMATIC_FAILOVER,
     setup_of,
 )
-from archlint.checks.zone_lists import names_in_brackets, zones_to_state
+from archlint.checks.fixes.zone_lists import names_in_brackets, zones_to_state
+from archlint.checks.laws.failures.single_points.causes import has_one_instance
+from archlint.checks.laws.failures.single_points.fixes import Advice, remedy_for_instance
 from archlint.fix import as_fix, joined, manual_step
 from archlint.phrases import listed_names
 from archlint.plugin import (

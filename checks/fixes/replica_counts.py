@@ -9,7 +9,7 @@ from archlint.analysis.load.consumers import consumers, parallelism
 from archlint.analysis.load.instances import fullest_zone, greatest, instances_field, is_function, most_runs, placement
 from archlint.analysis.technology import is_log
 from archlint.analysis.values import Known
-from archlint.checks.counts import edit_count
+from archlint.checks.findings.counts import edit_count
 from archlint.fix import joined, named_edit
 from archlint.plugin import Component, Consume, Fix, Remedy, edit, given, implied_edit, show, stated
 
@@ -88,7 +88,7 @@ def add_consumers(consume: Consume, needed: int, analyses: Analyses) -> Remedy:
 
 def more_partitions(topic: Component, needed: int, analyses: Analyses) -> Remedy:
     """Return "`partitions` on 'orders' to N", where N is at least `needed` and meets the topic's other limits."""
-    from archlint.checks.partition_counts import enough_partitions
+    from archlint.checks.fixes.partition_counts import enough_partitions
 
     count = enough_partitions(topic, needed, analyses)
     return f"`partitions` on '{topic.short_label}' to " + edit("partitions", count, topic)

@@ -17,20 +17,20 @@ from archlint.analysis.replication.topology import (
 )
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import behaves, known_technology, runs
-from archlint.checks.alternatives import accept_risk, listed_changes, quoted_on_each, with_alternative
-from archlint.checks.redundant_setups import (
+from archlint.checks.fixes.alternatives import accept_risk, listed_changes, quoted_on_each, with_alternative
+from archlint.checks.fixes.redundant_setups import (
     ASYNCHRONOUS_PAIR,
     AUTOMATIC_FAILOVER,
     setup_of,
 )
-from archlint.checks.replication_advice import (
+from archlint.checks.fixes.replication import (
     advise_synchronous_writes,
     cannot_wait_for_a_replica,
     needs_two_standbys,
     wait_for_either_standby,
 )
-from archlint.checks.setting_advice import quote_settings
-from archlint.checks.zone_lists import in_new_zones, names_in_brackets, zones_to_state
+from archlint.checks.fixes.settings import quote_settings
+from archlint.checks.fixes.zone_lists import in_new_zones, names_in_brackets, zones_to_state
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
     NONE,

@@ -9,11 +9,11 @@ from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.machines import can_stop_a_node, is_managed
 from archlint.analysis.replication.counts import keeps_data
 from archlint.analysis.replication.failover import provider_fails_over
-from archlint.checks.alternatives import accept_risk, quoted_on_each
+from archlint.checks.fixes.alternatives import accept_risk, quoted_on_each
+from archlint.checks.fixes.redundant_setups import AUTOMATIC_FAILOVER
 from archlint.checks.laws.failures.single_points.causes import is_run_here
-from archlint.checks.laws.failures.single_points.place_remedies import MAX_NAMED_IN_REMEDY
+from archlint.checks.laws.failures.single_points.placement_fixes import MAX_NAMED_IN_REMEDY
 from archlint.checks.laws.failures.single_points.severities import exceeds_budget
-from archlint.checks.redundant_setups import AUTOMATIC_FAILOVER
 from archlint.fix import manual_step
 from archlint.phrases import listed_names
 from archlint.plugin import (

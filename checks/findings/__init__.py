@@ -1,0 +1,1 @@
+"""Builds the parts of a finding that several check families share: severity, harm, assumptions and evidence."""
