@@ -59,6 +59,8 @@ class Condition(NamedTuple):
 
     def holds(self, setting: Setting) -> bool | None:
         """Return whether the condition holds for a setting; None if the setting leaves out what would decide."""
+        if not any(self):
+            return True  # most facts are unconditional
         return _all_of([verdict for _, verdict in self._verdicts(setting)])
 
     def undecided(self, setting: Setting) -> tuple[str, ...]:

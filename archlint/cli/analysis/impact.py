@@ -73,12 +73,7 @@ def command(
         )
     request = request_of(context)
     workspace = open_workspace(context, request)
-    from archlint.queries.impact import impact_and_states
-    from archlint.queries.ranking import ranking
     from archlint.queries.severities import impact_severity, ranking_severity
-    from archlint.queries.trials import OverrideTrials
-    from archlint.report.analysis.impact_text import impact_text
-    from archlint.report.analysis.ranking_text import ranking_text
 
     analyses = workspace.analyses
     failed_names = of or down or slow or zone or region
@@ -86,10 +81,17 @@ def command(
     if format == "svg" and (failed_names is None or flow is not None):
         raise UsageError("--format svg shows a single failure; choose one with --down, --slow, --zone or --region")
     if failed_names is None or flow is not None:
+        from archlint.queries.ranking import ranking
+        from archlint.report.analysis.ranking_text import ranking_text
+
         with progress("computing"):
             ranked = replace(ranking(analyses, flow), assumptions=workspace.assumptions)
         put_answer(context, "ranking", ranked, ranking_text)
         return answer_exit_code(context, workspace.mistakes, ranking_severity(ranked))
+    from archlint.queries.impact import impact_and_states
+    from archlint.queries.trials import OverrideTrials
+    from archlint.report.analysis.impact_text import impact_text
+
     kind = "zone" if zone else "region" if region else None
     loss = _loss_of_names(analyses, [name.strip() for name in failed_names.split(",")], kind, slow=slow is not None)
     with progress("computing"):

@@ -17,6 +17,7 @@ from archlint.engine.registry.selection import (
     selected,
     selector_problem,
     selector_weight,
+    validate_selectors,
 )
 from archlint.engine.running.profiles import PROFILES
 from archlint.files.errors import UsageError
@@ -56,10 +57,14 @@ class Settings:
     options: Mapping[str, Options] = field(default_factory=dict)
     severities: Mapping[tuple[str, str], Severity] = field(default_factory=dict)
     left_out: frozenset[tuple[str, str]] = frozenset()
+    codes: frozenset[str] = field(default=frozenset(), compare=False)
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "codes", frozenset(check.code for check in self.checks))
 
     def selects(self, code: str, rule: str) -> bool:
         """Return whether the check runs and this rule of it is not left out."""
-        return (code, rule) not in self.left_out and any(check.code == code for check in self.checks)
+        return (code, rule) not in self.left_out and code in self.codes
 
 
 SettingsOf = Callable[[str], Settings]
@@ -85,7 +90,7 @@ class SettingsFinder:
         """Create the finder. `settings_from` pairs a file with the manifest whose settings it gets."""
         if command_line.profile is not None and command_line.profile not in PROFILES:
             raise UsageError(f"unknown profile `{command_line.profile}`; expected one of {', '.join(PROFILES)}")
-        selected(registry, [command_line.layer])  # refuses what matches no check, even where there is no manifest
+        validate_selectors(command_line.layer.selectors, registry)  # even if there is no manifest
         self._registry = registry
         self.command_line = command_line
         self._configurations = configurations

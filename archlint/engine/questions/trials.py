@@ -135,8 +135,9 @@ class AnswerTrials:
     def _findings_with(self, candidate: CandidateAnswer, answers: Iterable[CandidateAnswer]) -> Iterator[Raised]:
         """Return the new findings that these answers give, of the candidate's checks and of those that warn sooner."""
         copy = self._link(_with_answers(self._document_of(candidate.file), answers))
-        own = self._checks(candidate)
-        checks = [check for check in self._settings_of(candidate.file).checks if check in own or may_warn_sooner(check)]
+        own_codes = {check.code for check in self._checks(candidate)}
+        selected = self._settings_of(candidate.file).checks
+        checks = [check for check in selected if check.code in own_codes or may_warn_sooner(check)]
         outcomes = run_named_checks(copy, checks, self._settings_of)
         return filter(self._is_new, (*outcomes.raised, *outcomes.subsumed))
 

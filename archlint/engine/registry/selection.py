@@ -38,6 +38,13 @@ def split_selectors(values: Iterable[str]) -> tuple[str, ...]:
     return tuple(part for value in values for part in (piece.strip() for piece in value.split(",")) if part)
 
 
+def validate_selectors(selectors: Iterable[str], registry: Registry) -> None:
+    """Raise UsageError, with a suggestion, for the first selector that matches no check."""
+    for selector in selectors:
+        if problem := selector_problem(selector, registry):
+            raise UsageError(problem)
+
+
 def selected(registry: Registry, layers: Iterable[Layer]) -> tuple[Check, ...]:
     """Return the checks that the layers select. The layers are given lowest first.
 
@@ -45,10 +52,7 @@ def selected(registry: Registry, layers: Iterable[Layer]) -> tuple[Check, ...]:
     """
     layers = tuple(layers)
     selectors = [selector for layer in layers for selector in layer.selectors]
-    for selector in selectors:
-        problem = selector_problem(selector, registry)
-        if problem:
-            raise UsageError(problem)
+    validate_selectors(selectors, registry)
     keeps_defaults = all(layer.select is None for layer in layers)
     if keeps_defaults and not selectors:
         return tuple(check for check in registry.checks if check.default)

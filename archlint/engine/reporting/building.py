@@ -72,8 +72,9 @@ class Checked:
 
     def codes_of(self, name: str) -> frozenset[str]:
         """Return the codes of the checks that are selected for the named file."""
-        checks = self.checks if self.settings_of is None else self.settings_of(name).checks
-        return frozenset(check.code for check in checks)
+        if self.settings_of is None:
+            return frozenset(check.code for check in self.checks)
+        return self.settings_of(name).codes
 
     def problems(self, loaded: Loaded) -> Iterator[Problem]:
         """Yield the problems from reading the file, then the problems from linking it."""

@@ -7,7 +7,6 @@ from archlint.analysis.load.partitions.hot_keys import can_have_hot_key, is_part
 from archlint.analysis.load.partitions.keyless_messages import sticky_publishes
 from archlint.analysis.load.partitions.row_locks import locks_rows
 from archlint.checks.limits.partitions.keys import overloads_by_hot_keys, too_few_values
-from archlint.checks.limits.partitions.messages import finding_of, finding_of_other_key
 from archlint.checks.limits.partitions.severities import severity_of
 from archlint.plugin import ERROR, INFO, WARNING, Component, Finding, Iterator, Rise, Trait, check, stated
 
@@ -124,8 +123,12 @@ def hot_partition(component: Component, analyses: Analyses) -> Iterator[Finding]
             capacity: {reads: 16k/s, writes: 16k/s}
     """
     if shortfall := shortfall_of_name(component):
+        from archlint.checks.limits.partitions.messages import finding_of_other_key
+
         yield finding_of_other_key(component, shortfall)
     for overload in overloads_by_hot_keys(component, analyses):
+        from archlint.checks.limits.partitions.messages import finding_of
+
         yield finding_of(overload, severity_of(overload), analyses)
 
 
@@ -187,4 +190,6 @@ def partition_key_cardinality_too_low(component: Component, analyses: Analyses) 
           orders: {shards: 32, partition_key: {name: customer, cardinality: 2M}}
     """
     if overload := too_few_values(component, analyses):
+        from archlint.checks.limits.partitions.messages import finding_of
+
         yield finding_of(overload, severity_of(overload), analyses)

@@ -234,9 +234,10 @@ def kafka_partition_throughput(topic: Topic, analyses: Analyses) -> Iterator[Fin
     if not keeps_partitions(topic, analyses) and not _states_throughput(topic):
         raise NotApplicable
     # Every run imports this module, and few need what computes.
-    from archlint.checks.limits.partitions.messages import finding_of
     from archlint.checks.limits.partitions.rates import too_few_partitions
-    from archlint.checks.limits.partitions.severities import severity_of
 
     if overload := too_few_partitions(topic, analyses):
+        from archlint.checks.limits.partitions.messages import finding_of
+        from archlint.checks.limits.partitions.severities import severity_of
+
         yield finding_of(overload, severity_of(overload), analyses)
