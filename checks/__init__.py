@@ -1,5 +1,7 @@
 """The built-in checks, with one module per law or topic. `make schemas` lists them in `index.py`.
 
+Each folder is a check family, except `fixes/` and `findings/`, which hold the code that families share.
+
 - A check has four possible outcomes for an element: fired, clear, not evaluated and not applicable. "Not evaluated" is
   only for a result that depends on a missing value. If the known parts of a sum already exceed the limit, the check
   fires.
@@ -14,8 +16,8 @@
 - A finding that depends on a default or an estimate sets `assumes`, and is at most a warning. For a technology's
   default, it also has the `ASSUMED_DEFAULT` trait.
 - A finding points to the field that its first fix changes.
-- A missing test breaks nothing, so it doesn't inherit the harm of the failure it would reveal. `harms.py`
-  grades overload.
+- A missing test breaks nothing, so it doesn't inherit the harm of the failure it would reveal.
+  `findings/harms.py` grades overload.
 - If more load can never clear a check's findings, give it `Trait.GROWS_WITH_LOAD`. The tables in
   `fixtures/sweeps/` test that adding a field never hides a finding, and that every limit is compared.
 - A capability rule (`capabilities/`) marks each hop as broken, kept or unknown. A technology's guarantees

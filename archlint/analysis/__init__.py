@@ -6,9 +6,7 @@ Checks access every analysis through `Analyses`. docs/reference/figures.md defin
 - `requests/`: what flows depend on, what goes down with a component, and which SLOs apply to it.
   `links.py` has the links that load, duplicates and keys travel along.
 - `timing/`: timeouts, retries, deadlines and latency.
-- `load/`: traffic, instances and overload. `mitigations.py` finds what caps a load. `partition_keys.py`
-  builds a key, `busiest_units.py` computes the load on its hottest unit, and `key_data.py` the data
-  stored under its largest value.
+- `load/`: request rates, capacity, connections, hot partitions and overload.
 - `growing/`: load as a function of the load multiplier.
 - `replication/`: a datastore's nodes, shards, replicas and voters. `recovery.py` computes how long an
   outage lasts.

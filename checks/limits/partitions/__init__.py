@@ -4,6 +4,6 @@
 `severities.py` grades them, and `messages.py` and `fixes.py` write the messages and fixes.
 
 A unit's load and size come from `analysis/load/partitions/busiest_units.py` and `key_data.py`. The checks themselves
-are in `skew.py` and in their technologies' modules. `growth.py` finds the partitions that will reach a
-limit later.
+are in `skew.py`, `throughput_limits.py` and their technologies' modules. `growth.py` finds the partitions that will
+reach a limit later.
 """
