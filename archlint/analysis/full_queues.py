@@ -55,9 +55,8 @@ def lapse_by_full_queue(component: Component, lost: Instance | Domain, analyses:
             critical = analyses.promises.matters(overflow.topic)
             point = SinglePoint(lost, component, (component,), "replicas", hits, rest, critical=critical)
             lasts = format_duration(overflow.after)
-            return ExpiredProtection(
-                point, overflow.after, overflow.gap.shortfall(topic=overflow.topic.label, lasts=lasts)
-            )
+            shortfall = overflow.gap.shortfall(topic=overflow.topic.label, lasts=lasts)
+            return ExpiredProtection(point, overflow.after, shortfall)
     return None
 
 

@@ -28,10 +28,10 @@ def near_misses(search: Search, cost: float) -> Iterator[tuple[ScoredPlan, list[
         misses = list(misses_without_analysis(plan))
         if plan.choice in search.refused or not _are_narrow(misses):
             continue
-        figures = search.judge.figures(plan)
+        figures = search.scorer.figures(plan)
         misses += misses_from_analysis(plan, figures)
         is_near = misses and _are_narrow(misses) and figures.usd <= MAX_COST_SHARE * cost
-        if is_near and search.judge.key_finding(plan) is None:
+        if is_near and search.scorer.key_finding(plan) is None:
             yield ScoredPlan(plan, figures), list({miss.constraint: miss for miss in misses}.values())
 
 
@@ -59,7 +59,7 @@ def _downtime_to_measure(search: Search, candidate: ScoredPlan) -> str:
 
     It is about the part that causes most downtime, if that alone can close the gap, else about the whole system.
     """
-    analyses = search.judge.analyses(candidate.plan)
+    analyses = search.scorer.analyses(candidate.plan)
     flows = (analyses.availability.of(flow) for system in analyses.systems.values() for flow in system.flows.values())
     worst = min(flows, key=lambda flow: flow.at("usual").low)
     excess = ((objective_of(search.asked) or 0) - candidate.figures.availability) * YEAR

@@ -220,15 +220,15 @@ PRACTICES = (
 )
 
 
-def to_build(plan: Plan, sections: Fields, judge: Scorer) -> list[ToBuild]:
+def to_build(plan: Plan, sections: Fields, scorer: Scorer) -> list[ToBuild]:
     """Return the practices that the plan's manifest states. Those that a requirement depends on come first."""
     manifest = unmarked(sections)
-    holding = _capabilities_that_hold(judge.analyses_of(manifest)) if plan.asked.requires else set()
+    holding = _capabilities_that_hold(scorer.analyses_of(manifest)) if plan.asked.requires else set()
     items = []
     for practice in PRACTICES:
         if paths := list(_paths_of(practice, manifest)):
             without = _without(practice, paths, manifest)
-            availability, breaks = _misses(plan, judge, without, holding) if practice.without else (None, ())
+            availability, breaks = _misses(plan, scorer, without, holding) if practice.without else (None, ())
             routes = tuple(format_route(path, manifest) for path in paths)
             items.append(ToBuild(practice.name, _instruction(practice, paths, manifest), routes, availability, breaks))
     return sorted(items, key=lambda item: item.availability_without is None and not item.breaks)
@@ -264,12 +264,12 @@ def _without(practice: Practice, paths: list[Path], manifest: Fields) -> Fields:
     return tree.data
 
 
-def _misses(plan: Plan, judge: Scorer, manifest: Fields, holding: set[str]) -> tuple[float | None, tuple[str, ...]]:
+def _misses(plan: Plan, scorer: Scorer, manifest: Fields, holding: set[str]) -> tuple[float | None, tuple[str, ...]]:
     """Return a manifest's availability if it misses the objective, and which of the `holding` capabilities it loses."""
     objective = objective_of(plan.asked)
     if objective is None and not holding:
         return None, ()
-    analyses = judge.analyses_of(manifest)
+    analyses = scorer.analyses_of(manifest)
     availability = lowest_availability(analyses.availability)
     is_missed = objective is not None and exceeds(1 - availability, 1 - objective)
     lost = holding - _capabilities_that_hold(analyses) if holding else set()

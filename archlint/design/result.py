@@ -200,12 +200,12 @@ def _answer_with_design(
     search: Search, best: ScoredPlan, report: Report, alternatives: int, request: Request
 ) -> Design:
     """Return the answer for the chosen design, with its verdicts, costs, assumptions and alternatives."""
-    plan, analyses = best.plan, search.judge.analyses(best.plan)
+    plan, analyses = best.plan, search.scorer.analyses(best.plan)
     sections = manifest_of(plan)
     bill = bill_of(analyses.costs.of(*analyses.systems.values()), ())
     weakest = bottleneck(analyses, request)
     unpriced = (*(f"{gap.name} ({gap.reason})" for gap in bill.gaps), *unpriced_of(plan))
-    key = _busiest_key(plan, sections, search.judge)
+    key = _busiest_key(plan, sections, search.scorer)
     verdicts = (*verdicts_of(plan, best.figures, report, analyses, weakest, is_priced=not unpriced), *key_verdicts(key))
     others = (
         [other for other in search.alternatives(alternatives + 1) if other.plan is not plan][:alternatives]
@@ -240,12 +240,12 @@ def _answer_with_design(
         ),
         not_tried=tuple(not_tried(search.asked, search.load, search.offers)),
         busiest_key=key,
-        build=tuple(to_build(plan, sections, search.judge)),
+        build=tuple(to_build(plan, sections, search.scorer)),
     )
 
 
-def _busiest_key(plan: Plan, sections: Fields, judge: Scorer) -> BusiestKey:
-    most, above = KeyTrials(sections, judge.analyses_of).limit()
+def _busiest_key(plan: Plan, sections: Fields, scorer: Scorer) -> BusiestKey:
+    most, above = KeyTrials(sections, scorer.analyses_of).limit()
     paths = tuple(format_route(path, sections) for path in paths_of_share(sections))
     return BusiestKey(plan.load.key, plan.asked.busiest_key, most, above, paths)
 

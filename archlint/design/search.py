@@ -36,10 +36,10 @@ class ScoredPlan:
 class Search:
     """The designs for one set of requirements."""
 
-    def __init__(self, requirements: Requirements, judge: Scorer) -> None:
+    def __init__(self, requirements: Requirements, scorer: Scorer) -> None:
         self.asked = requirements
-        self.judge = judge
-        self.offers = judge.offers.of(requirements.provider)
+        self.scorer = scorer
+        self.offers = scorer.offers.of(requirements.provider)
         self.load = workload_of(requirements, self.offers)
         self._choices = {choice: why_unfit(choice, self.load) for choice in choices(requirements, self.load)}
         self.unfit = {choice: reason for choice, reason in self._choices.items() if reason}
@@ -68,7 +68,7 @@ class Search:
 
     def again(self, requirements: Requirements) -> Search:
         """Return a search for other requirements of the same system. Choices that the check refused stay refused."""
-        search = Search(requirements, self.judge)
+        search = Search(requirements, self.scorer)
         search.refused = self.refused
         return search
 
@@ -78,9 +78,9 @@ class Search:
             return Miss("check", self.refused[plan.choice])
         if miss := next(misses_without_analysis(plan), None):
             return miss
-        if finding := self.judge.key_finding(plan):
+        if finding := self.scorer.key_finding(plan):
             return Miss("busiest_key", f"the busiest key overloads '{finding.part}' ({finding.code})")
-        return next(misses_from_analysis(plan, self.judge.figures(plan)), None)
+        return next(misses_from_analysis(plan, self.scorer.figures(plan)), None)
 
     def cheapest(self) -> ScoredPlan | None:
         """Return the cheapest plan that meets all requirements, with its figures, or None."""
@@ -89,8 +89,8 @@ class Search:
             # The cost of a plan before its analysis is a lower bound, so no later plan can be cheaper.
             if best is not None and plan.usd >= best.figures.usd:
                 break
-            if not self.miss(plan) and (best is None or self.judge.figures(plan).usd < best.figures.usd - 1e-6):
-                best = ScoredPlan(plan, self.judge.figures(plan))
+            if not self.miss(plan) and (best is None or self.scorer.figures(plan).usd < best.figures.usd - 1e-6):
+                best = ScoredPlan(plan, self.scorer.figures(plan))
         return best
 
     def first(self, figure: Callable[[Plan], float]) -> Plan | None:
@@ -111,7 +111,7 @@ class Search:
             ):
                 break
             if not any(_beats(candidate, plan) for candidate in valid) and not self.miss(plan):
-                valid.append(ScoredPlan(plan, self.judge.figures(plan)))
+                valid.append(ScoredPlan(plan, self.scorer.figures(plan)))
                 best = list(front([*best, valid[-1]], lambda candidate: candidate.figures.measures))
         best.sort(key=lambda candidate: candidate.figures.measures)
         kinds = [_store_and_region_count(candidate.plan) for candidate in best]
@@ -175,7 +175,7 @@ class Search:
             return f"at least {money(plan.usd)}/month{staff_cost_remark(plan)}"
         if miss := self.miss(plan):
             return miss.said
-        extra_cost = self.judge.figures(plan).usd - best.figures.usd
+        extra_cost = self.scorer.figures(plan).usd - best.figures.usd
         return f"{money(extra_cost)}/month more" if extra_cost >= 1 else "costs about the same"
 
 

@@ -229,9 +229,8 @@ def _parse_bracket(text: str, opened: int) -> tuple[FieldPathStep, int]:
             raise FieldPathError("expected a name after `[`; quote names with special characters", position + 1)
         name, position = match[0], match.end()
         if _DIGITS.fullmatch(name):
-            return FieldPathStep(index=_parse_index(name, opened + 2), bracketed=True), _skip_closing_bracket(
-                text, position
-            )
+            step = FieldPathStep(index=_parse_index(name, opened + 2), bracketed=True)
+            return step, _skip_closing_bracket(text, position)
     twin = _TWIN.match(text, position)
     if twin is None:
         return FieldPathStep(name, bracketed=True, quoted=quoted), _skip_closing_bracket(text, position)

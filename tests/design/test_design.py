@@ -44,7 +44,7 @@ def design_in(name: str) -> Design:
 
 
 @cache
-def judge() -> Scorer:
+def scorer() -> Scorer:
     return Scorer(TODAY, Offers())
 
 
@@ -171,7 +171,7 @@ def test_a_looser_constraint_never_costs_more(constraint: str) -> None:
     base = asked_in("peak: 800/s\ndata: 200GB\nobjective: 99.9%\nrpo: 0s\n")
     costs = []
     for value in LOOSER[constraint]:
-        found = Search(replace(base, **{constraint: value}), judge()).cheapest()
+        found = Search(replace(base, **{constraint: value}), scorer()).cheapest()
         costs.append(float("inf") if found is None else found.figures.usd)
     assert costs == sorted(costs, reverse=True)
     assert costs[-1] < float("inf")
@@ -231,7 +231,7 @@ def test_requirements_that_are_not_right(text: str, said: str) -> None:
     ],
 )
 def test_the_choice_of_an_architect(text: str, store: str, other: str) -> None:
-    found = Search(asked_in(f"{{{text}}}"), judge()).cheapest()
+    found = Search(asked_in(f"{{{text}}}"), scorer()).cheapest()
     assert found is not None
     assert found.plan.choice.store.technology == store
     assert other in dict(found.plan.choice.named()).values()
@@ -275,14 +275,14 @@ def test_each_capability_has_a_design(capability: str) -> None:
 @pytest.mark.parametrize("name", ["payments", "chat", "iot"])
 def test_no_design_costs_less_than_the_bound_that_prunes_it(name: str, start: int) -> None:
     asked = asked_in((ROOT / "fixtures" / "requirements" / f"{name}.requirements.yaml").read_text("utf-8"))
-    plans = list(Search(asked, judge()).plans)[start::8]
+    plans = list(Search(asked, scorer()).plans)[start::8]
     assert plans
-    assert all(plan.usd <= judge().figures(plan).usd for plan in plans)
+    assert all(plan.usd <= scorer().figures(plan).usd for plan in plans)
 
 
 def test_events_cost_no_more_without_a_demand_on_their_reads() -> None:
     strict = asked_in("peak: 40k/s\ndomain: iot\nregions: [eu-west-1]\nrequires: [LinearizableWrite]\n")
-    tight, loose = (Search(one, judge()).cheapest() for one in (strict, replace(strict, requires=())))
+    tight, loose = (Search(one, scorer()).cheapest() for one in (strict, replace(strict, requires=())))
     assert loose.figures.usd <= tight.figures.usd
 
 
@@ -294,7 +294,7 @@ def test_events_cost_no_more_without_a_demand_on_their_reads() -> None:
     ],
 )
 def test_reads_go_to_replicas_before_the_store_is_split(text: str) -> None:
-    plan = Search(asked_in(f"{{{text}, objective: 99.95%, regions: [eu-west-1]}}"), judge()).cheapest().plan
+    plan = Search(asked_in(f"{{{text}, objective: 99.95%, regions: [eu-west-1]}}"), scorer()).cheapest().plan
     assert (plan.store.shards, plan.choice.from_replicas) == (1, True)
 
 
@@ -330,6 +330,6 @@ def test_what_only_code_shows_gets_its_parts_and_stays_open() -> None:
 @pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("text", ["peak: 500/s, domain: saas", "peak: 40k/s, domain: feed, objective: 99.9%"])
 def test_pruning_loses_no_design_of_the_front(text: str) -> None:
-    search = Search(asked_in(f"{{{text}}}"), judge())
-    every = [judge().figures(plan).measures for plan in search.plans if not search.miss(plan)]
+    search = Search(asked_in(f"{{{text}}}"), scorer())
+    every = [scorer().figures(plan).measures for plan in search.plans if not search.miss(plan)]
     assert {one.figures.measures for one in search.alternatives(1000)} == set(front(every, lambda one: one))

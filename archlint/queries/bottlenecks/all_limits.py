@@ -30,10 +30,8 @@ def all_limits(
     known: list[Key] = []
     components = [part for system in sweep.today.systems.values() for part in system.components.values()]
     for component in components:
-        place, component_limits = (
-            place_of(component),
-            limits_of_supplies(component, sweep, builder, zone_loss=zone_loss),
-        )
+        place = place_of(component)
+        component_limits = limits_of_supplies(component, sweep, builder, zone_loss=zone_loss)
         # Slots are searched again, because their finding may replace that of the capacity.
         known += ((CODES[name], where, "") for where, name, _ in component_limits if name in CODES and name != "slots")
         if limit := limit_of_connections(component, sweep, builder):

@@ -110,9 +110,8 @@ def _gate_lines(review: Review, fail_on: str) -> Iterator[Html]:
     """Yield the verdict of `archlint check`, and what it could not check."""
     report = review.report
     has_failed = exit_codes.exit_code(report, fail_on) != exit_codes.CLEAN
-    yield tag(
-        "p", with_code(f"`archlint check` — {verdict_line(report, fail_on)}"), class_="bad" if has_failed else None
-    )
+    verdict = with_code(f"`archlint check` — {verdict_line(report, fail_on)}")
+    yield tag("p", verdict, class_="bad" if has_failed else None)
     if text := not_checked_line(report):
         yield tag("p", with_code(text))
 

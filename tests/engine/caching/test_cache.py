@@ -14,8 +14,7 @@ from archlint.engine import session
 from archlint.engine.caching import run
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
-from archlint.files import disk_cache as store
-from archlint.files import keys
+from archlint.files import disk_cache, keys
 from archlint.files.discovery import Source
 from archlint.report import RenderOptions, render
 
@@ -217,7 +216,7 @@ def test_a_relative_place_does_not_count(monkeypatch, tmp_path):
     monkeypatch.setenv("XDG_CACHE_HOME", ".cache")
     monkeypatch.setenv("HOME", str(tmp_path))
     monkeypatch.setattr(sys, "platform", "darwin")
-    assert store.cache_folder() == tmp_path / "Library" / "Caches" / "archlint"
+    assert disk_cache.cache_folder() == tmp_path / "Library" / "Caches" / "archlint"
 
 
 def test_it_is_bounded_and_removes_only_its_own_files(judged, folder, monkeypatch):
@@ -225,7 +224,7 @@ def test_it_is_bounded_and_removes_only_its_own_files(judged, folder, monkeypatc
     (folder / "notes.txt").write_text("mine")
     (unfinished := folder / f"{'0' * 64}.{'0' * 16}").write_text("of a run that was killed")
     os.utime(unfinished, (0, 0))
-    monkeypatch.setattr(store, "MOST_BYTES", 30_000)
+    monkeypatch.setattr(disk_cache, "MOST_BYTES", 30_000)
     judged(profile="strict")
     assert 0 < sum(entry.stat().st_size for entry in folder.iterdir()) <= 30_000
     assert (folder / "notes.txt").exists()
