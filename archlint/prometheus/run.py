@@ -13,7 +13,7 @@ from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.manifest.formatting import format_quantity
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.public_names import PublicNames, declared_names
-from archlint.prometheus.alerts import warn_of_requests_without_alerts
+from archlint.prometheus.alert_settings import warn_of_requests_without_alerts
 from archlint.prometheus.calls import CallFigures
 from archlint.prometheus.client import Client
 from archlint.prometheus.components import draft_observed

@@ -67,7 +67,7 @@ def _record_in_manifest(file: str, results: list[Result], is_applied: bool, say:
     """Show the diff that records these results in one manifest, and write it if `is_applied`."""
     from difflib import unified_diff
 
-    from archlint.editing.recording import recorded
+    from archlint.editing.experiment_results import recorded
     from archlint.files.discovery import read_source
     from archlint.manifest.loading import load
     from archlint.manifest.text.credentials import without_credentials

@@ -11,7 +11,7 @@ from archlint.report.findings.excerpt import Sources, excerpt, extend_to_value
 from archlint.report.findings.fix_choices import CHOOSE_ONE, Choice, choices_of, shared_advice
 from archlint.report.findings.folding import changed_values, place_of
 from archlint.report.findings.notes import grounds
-from archlint.report.findings.short_list import repeat_lines
+from archlint.report.findings.one_line_findings import repeat_lines
 from archlint.report.style import paint, visible, wrapped
 
 if TYPE_CHECKING:

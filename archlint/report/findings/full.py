@@ -11,7 +11,7 @@ from archlint.report.findings.block import INDENT, advice_lines, finding_lines, 
 from archlint.report.findings.excerpt import Sources
 from archlint.report.findings.folding import Fold, fold_worst_first, place_of, separate_repeats
 from archlint.report.findings.notes import clearing_values
-from archlint.report.findings.short_list import repeat_lines
+from archlint.report.findings.one_line_findings import repeat_lines
 from archlint.report.footer import footer
 from archlint.report.inventory import rule_lines
 from archlint.report.style import display_width, visible, wrapped, wrapped_line

@@ -20,8 +20,8 @@ from archlint.report.findings.excerpt import Sources
 from archlint.report.findings.fix_choices import choices_of
 from archlint.report.findings.folding import one_fix_resolves, separate_repeats
 from archlint.report.findings.notes import grounds
+from archlint.report.findings.one_line_findings import MOST_LISTED, UNKNOWN_TECHNOLOGY, short_lines
 from archlint.report.findings.ranking import rank_findings, split_manifest_errors, worst_of_each_check
-from archlint.report.findings.short_list import MOST_LISTED, UNKNOWN_TECHNOLOGY, short_lines
 from archlint.report.findings.text_header_footer import first_lines, last_lines
 from archlint.report.footer import footer
 from archlint.report.style import paint, wrapped
