@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.analysis.machines import is_managed
 from archlint.analysis.memo import once
 from archlint.analysis.replication.counts import least_instances
-from archlint.analysis.replication.members import voters_of
+from archlint.analysis.replication.members import count_of, voters_of
 from archlint.analysis.technology import behaves, mode_of, release_of, runs
 from archlint.analysis.values import Known
 from archlint.system.elements import Broker, Component, present, stated
@@ -20,22 +20,25 @@ _FIRST_KAFKA_WITHOUT_ZOOKEEPER = (4,)
 @once
 def assumed_voters(cluster: Component) -> int | None:
     """Return how many nodes are assumed to vote; None if the voters are declared, run elsewhere or don't exist."""
-    if not _elects_on_own_nodes(cluster) or voters_of(cluster) is not None or _may_have_unseen_voters(cluster):
+    if not _elects_on_own_nodes(cluster) or _declared_voters(cluster) is not None or _may_have_unseen_voters(cluster):
         return None
     nodes = least_instances(cluster)
     if not isinstance(nodes, Known) or nodes.value < 2:
         return None
-    return next((count for count in _TYPICAL_VOTERS if count <= nodes.value), nodes.value)
+    candidates = nodes.value - _declared_non_voters(cluster)
+    if candidates < 1:
+        return None
+    return next((count for count in _TYPICAL_VOTERS if count <= candidates), candidates)
 
 
 def voters_on_nodes(cluster: Component, nodes: int) -> int:
     """Return the declared or assumed voters that share the cluster's zones, or 0 if they may run elsewhere."""
     if not _elects_on_own_nodes(cluster):
         return 0
-    declared = voters_of(cluster)
+    declared = _declared_voters(cluster)
     if declared is None:
         return assumed_voters(cluster) or 0
-    return declared.count if declared.count <= nodes else 0
+    return declared if declared <= nodes else 0
 
 
 def voters_assumption(cluster: Component) -> str:
@@ -44,10 +47,23 @@ def voters_assumption(cluster: Component) -> str:
     if count is None:
         return ""
     field = "voters" if isinstance(cluster, Broker) else "replication.voters"
-    return (
-        f"{count} nodes of '{cluster.label}' are its only voters. "
-        f"If not, set `{field}`, or `failover.controller` if they run elsewhere"
-    )
+    override = f"If not, set `{field}`, or `failover.controller` if they run elsewhere"
+    if count == 1:
+        return f"'{cluster.label}' has no voters except one of its nodes. {override}"
+    return f"{count} nodes of '{cluster.label}' are its only voters. {override}"
+
+
+def _declared_voters(cluster: Component) -> int | None:
+    voters = voters_of(cluster)
+    # A list of members that don't vote says nothing about the other nodes.
+    if voters is None or (voters.field == "replication.members" and voters.count == 0):
+        return None
+    return voters.count
+
+
+def _declared_non_voters(cluster: Component) -> int:
+    members = present(stated(cluster.spec, "replication.members")) or ()
+    return count_of(member for member in members if member.votes is False)
 
 
 def _elects_on_own_nodes(cluster: Component) -> bool:

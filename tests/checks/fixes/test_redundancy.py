@@ -186,6 +186,16 @@ def test_declared_facts_replace_the_assumed_voters(fields, topic, is_assumed):
     assert ("`voters`" in finding.assumes) == is_assumed
 
 
+@pytest.mark.parametrize(
+    ("nodes", "non_voters", "is_reported"),
+    [(2, 1, True), (4, 2, True), (5, 2, False), (2, 2, False)],  # 1, 2 and 3 voters, and all voters elsewhere
+)
+def test_nodes_not_listed_as_non_voters_are_assumed_to_vote(nodes, non_voters, is_reported):
+    fields = f"nodes: {nodes}, replication: {{members: [{{count: {non_voters}, votes: false}}]}}"
+    findings = findings_of(shop("kafka", fields, "{replication_factor: 2}"))
+    assert [finding.code for finding in findings] == (["LAW120"] if is_reported else [])
+
+
 @pytest.mark.parametrize(("technology", "is_asked"), [("sqlite", False), ("postgresql", True)])
 def test_an_embedded_database_is_not_asked_about_nodes(technology, is_asked, archlint, tmp_path):
     (tmp_path / "archlint.yaml").write_text(shop(technology, "size: 1GB"))
