@@ -157,11 +157,15 @@ HAS_EDITS: dict[tuple[Path, bool], dict[tuple[str, str], bool]] = {}
 
 
 def fixes_with_a_figure(fixture: Fixture) -> Iterator[tuple[tuple[str, str], bool]]:
-    """Yield the check and the sentence of each alternative that has a figure, and whether it has edits."""
+    """Yield the check and the sentence of each alternative that has a figure, and whether it has edits.
+
+    Precautions are left out. Their figures aren't advised values, and the names in them would count one Fix many times.
+    """
     for finding in fixture.report.unsuppressed:
         for alternative in finding.alternatives:
-            if needs_edits(fixture, finding) and FIGURE.search(alternative.sentence):
-                yield (finding.code, alternative.sentence), bool(alternative.edits)
+            sentence = replace(alternative, precautions=()).sentence
+            if needs_edits(fixture, finding) and FIGURE.search(sentence):
+                yield (finding.code, sentence), bool(alternative.edits)
 
 
 def results_of(folder: Path, *, slow: bool) -> Results:
