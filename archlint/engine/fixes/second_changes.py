@@ -91,8 +91,20 @@ def _purpose(risk: ReportedFinding) -> str:
 
 def _way_out(risk: ReportedFinding, applied: Sequence[AdvisedValue]) -> ReportedAlternative | None:
     """Return the risk's first alternative that reverts none of the applied values."""
-    changed = set(map(_what_it_sets, applied))
-    return next((way for way in risk.alternatives if changed.isdisjoint(map(_what_it_sets, way.values))), None)
+    for way in risk.alternatives:
+        if not any(_reverts(value, earlier) for value in way.values for earlier in applied):
+            return way
+    return None
+
+
+def _reverts(value: AdvisedValue, earlier: AdvisedValue) -> bool:
+    """Return whether the value undoes the earlier one. A minimum within a new maximum doesn't."""
+    if _what_it_sets(value) != _what_it_sets(earlier):
+        return False
+    are_bounds = value.path.endswith(".replicas.min") and earlier.path.endswith(".replicas.max")
+    if are_bounds and value.value.isdecimal() and earlier.value.isdecimal():
+        return int(value.value) > int(earlier.value)
+    return True
 
 
 def _what_it_sets(value: AdvisedValue) -> str:
