@@ -116,6 +116,15 @@ def _holds_many_shards(store: Component) -> bool:
     return by_majority or behaves(store, "holds-many-shards")
 
 
+def nodes_to_keep_replicas(store: Component, shards: int) -> int | None:
+    """Return the `nodes` that give this many shards today's replicas, or None if no replica has a node of its own."""
+    nodes = stated(store.spec, "nodes")
+    shards_today: int = stated(store.spec, "shards") or 1
+    if not isinstance(nodes, int) or nodes < 2 * shards_today or _holds_many_shards(store):
+        return None
+    return shards * (nodes // shards_today)
+
+
 def is_sharded(store: Component) -> bool:
     """Return whether the store's nodes hold different records, by its shards, its mode or its technology."""
     by_mode = mode_of(store) == "sharded" or behaves(store, "commits-by-partition")

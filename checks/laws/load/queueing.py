@@ -11,6 +11,7 @@ from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, excee
 from archlint.analysis.formulas.utilisation import BUSY, Station
 from archlint.analysis.load.concurrency import field_of_runs, is_switched_off
 from archlint.analysis.load.instances import greatest, measured_rate, scale, servers, shared_capacities
+from archlint.analysis.replication.counts import nodes_to_keep_replicas
 from archlint.analysis.timing.balancers import method_before
 from archlint.checks.findings.access_traits import access_traits
 from archlint.checks.findings.harms import overload_harm
@@ -427,10 +428,13 @@ def _advise_cache_or_shards(component: Component, largest: _LoadOfKind, busy: fl
         if not needed_shards:
             return ""
         capacity = round_up((largest.capacity or 0.0) * needed_shards / shards, "/s").text
+        nodes = nodes_to_keep_replicas(component, needed_shards)
         return (
             "split the data by key into "
             + edit("shards", needed_shards)
-            + " shards, and declare their total capacity ("
+            + " shards"
+            + (" on " + edit("nodes", nodes) + " nodes" if nodes else "")
+            + ", and declare their total capacity ("
             + quoted_edit(f"{largest.capacity_field}: {capacity}")
             + ")"
         )
