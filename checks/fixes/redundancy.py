@@ -29,7 +29,7 @@ from archlint.checks.fixes.replication import (
     needs_two_standbys,
     wait_for_either_standby,
 )
-from archlint.checks.fixes.settings import quote_settings
+from archlint.checks.fixes.settings import quote_settings, setting_field
 from archlint.checks.fixes.zone_lists import in_new_zones, names_in_brackets, zones_to_state
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
@@ -96,7 +96,7 @@ def advise_cluster(store: Component) -> Remedy:
         changes += (quoted_on_each(field, store.topics.values()) + " on each topic" for field in setup.topic_fields)
     if setup.count != 3 or not changes:
         return ""
-    advice = f"For '{store.label}', also set " + listed_changes(changes)
+    advice = f"For '{store.label}', also set " + listed_changes(changes) + _and_leave_standalone_mode(store)
     return advice + ", and " + wait_for_either_standby(store) if needs_two_standbys(store) else advice
 
 
@@ -147,7 +147,7 @@ def _advise_setup(component: Component, setup: Setup, end: str = ".") -> Remedy:
     counts = (f"{field}: {count}", *_counts_to_raise(component, field, setup.count))
     fields = (*counts, *_places_to_state(component, setup.count), *setup.fields)
     if not setup.topic_fields:
-        return instruction + in_brackets(fields, component) + end
+        return instruction + in_brackets(fields, component) + _and_leave_standalone_mode(component) + end
     topics = list(component.topics.values()) if isinstance(component, Broker) else []
     on_topics = (quoted_on_each(statement, topics) for statement in setup.topic_fields)
     instruction += " (" + joined(", ", on_topics) + ")."
@@ -155,6 +155,19 @@ def _advise_setup(component: Component, setup: Setup, end: str = ".") -> Remedy:
         return instruction
     on_broker = [quoted_edit(statement, component) for statement in fields]
     return instruction + " On the broker, set " + listed_changes(on_broker) + "."
+
+
+def _and_leave_standalone_mode(store: Component) -> Remedy:
+    """Return the clause that removes the setting which keeps the store's nodes from replicating, or ""."""
+    if stated(store.spec, "replication.mode") != NONE:
+        return ""
+    from archlint.analysis.limits.configured_fields import setting_that_states
+
+    setting = setting_that_states(store, "replication.mode", NONE)
+    if setting is None:
+        return ""
+    clause = f", and remove its `{setting.key}` setting"
+    return clause if store.system.drafted else clause + implied_edit(setting_field(setting.key), "", store)
 
 
 def _has_obsolete_replication(component: Component) -> bool:

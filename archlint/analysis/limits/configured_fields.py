@@ -166,6 +166,18 @@ def figures_of_settings(owner: Component) -> Iterator[tuple[Setting, str, float]
             yield found, key.field, figure
 
 
+def setting_that_states(owner: Component, field: str, value: Value) -> Setting | None:
+    """Return the owner's setting that means this value of the field, or None."""
+    technology = known_technology(owner)
+    if technology is None:
+        return None
+    for key in technology.settings:
+        found = StatedSettings().find(owner, technology, key.key) if key.field == field else None
+        if found is not None and _field_value(key, found.value) == value:
+            return found
+    return None
+
+
 def states_equal_fields(name: str, owner: Element, other: Element) -> bool:
     """Return whether the owner's setting of this name states fields, and `other` has the same values in them."""
     if not isinstance(owner, Component) or not isinstance(other, Component):
