@@ -202,3 +202,13 @@ def test_an_embedded_database_is_not_asked_about_nodes(technology, is_asked, arc
     questions = json.loads(archlint("check", tmp_path, "--format", "json").out)["questions"]
     paths = [question["path"] for question in questions]
     assert any(path.endswith(("store.nodes", "store.zones", "store.failover")) for path in paths) == is_asked
+
+
+@pytest.mark.parametrize("technology", ["elasticsearch", "opensearch"])
+@pytest.mark.parametrize(("discovery", "is_kept"), [("single-node", False), ("multi-node", True)])
+def test_the_fix_removes_a_setting_that_prevents_a_cluster(technology, discovery, is_kept):
+    text = shop(technology, f"nodes: 1, settings: {{discovery.type: {discovery}}}")
+    (finding,) = findings_of(text)
+    fixed = yaml.safe_dump(with_fix(text, finding.alternatives[0])).replace("'", "")
+    assert ("discovery.type" in fixed) == is_kept
+    assert findings_of(fixed) == ()
