@@ -79,6 +79,7 @@ class Choice:
 
     `homed`: each record has one region that serves it. `edge`: a CDN gets all reads first.
     `serverless`: functions run the code. `keys` is None if the requirements state no busiest key.
+    `extra_standby`: the store has a standby that neither the layout nor a capability calls for.
     """
 
     layout: Layout
@@ -90,6 +91,7 @@ class Choice:
     edge: bool = False
     serverless: bool = False
     keys: KeyHandling | None = None
+    extra_standby: bool = False
 
     @property
     def makes_room(self) -> bool:
@@ -166,10 +168,17 @@ def choices(requirements: Requirements, load: Workload) -> Iterator[Choice]:
             functions = _flag_options(
                 is_small_enough_for_functions(load) and not layout.is_wide and reads == "store" and store.managed
             )
+            # Only an objective can make a standby worth its price, and a read replica already serves as one.
+            standbys = _flag_options(
+                requirements.objective is not None
+                and may_run_on_one_node(store, layout, load)
+                and not store.by_contract
+                and reads in ("store", "cache")
+            )
             yield from (
-                Choice(layout, store, reads, *queue_option, homed, edge, serverless, keys)
-                for homed, edge, serverless, keys in itertools.product(
-                    homes, edges, functions, _key_options(store, load)
+                Choice(layout, store, reads, *queue_option, homed, edge, serverless, keys, standby)
+                for homed, edge, serverless, keys, standby in itertools.product(
+                    homes, edges, functions, _key_options(store, load), standbys
                 )
             )
 
@@ -186,6 +195,11 @@ def _key_options(store: Store, load: Workload) -> tuple[KeyHandling | None, ...]
 def _flag_options(is_open: bool) -> tuple[bool, ...]:
     """Return the values of a flag to try: both if it is open, else only False."""
     return (False, True) if is_open else (False,)
+
+
+def may_run_on_one_node(store: Store, layout: Layout, load: Workload) -> bool:
+    """Return whether a shard of the store may have a leader and no standby."""
+    return store.managed and store.leader and len(layout.places) == 1 and "FaultTolerance" not in load.needs
 
 
 def may_have_homes(requirements: Requirements, load: Workload) -> bool:

@@ -219,7 +219,9 @@ class Planner:
     def _size_all_parts(self, choice: Choice) -> Plan:
         """Return the plan of a choice for this planner's load: the size of each part, the latencies and the cost."""
         load, layout = self._loads[choice.streamed], choice.layout
-        store_choice = Choice(layout, choice.store, choice.reads, homed=choice.homed, keys=choice.keys)
+        store_choice = Choice(
+            layout, choice.store, choice.reads, homed=choice.homed, keys=choice.keys, extra_standby=choice.extra_standby
+        )
         store, billed = size_store(store_choice, self._stored, self.offers)
         write, read = self._store_latencies(choice, store)
         service_time = self._service_time(choice, write, read)

@@ -155,6 +155,7 @@ class Search:
                 choice not in workable,
                 _distance(choice, chosen_parts, choice in self.unfit),
                 -choice.split,  # only the widest split shows that none is enough
+                choice.extra_standby != best.plan.choice.extra_standby,
             ),
         ):
             for part in choice.named():
@@ -186,7 +187,7 @@ def _store_and_region_count(plan: Plan) -> tuple[str, int]:
 def _structure(plan: Plan) -> tuple[object, ...]:
     """Return the features that plans must share to be equally available: store, regions, zones and design flags."""
     choice = plan.choice
-    flags = choice.streamed, choice.homed, choice.edge, choice.serverless
+    flags = choice.streamed, choice.homed, choice.edge, choice.serverless, choice.extra_standby
     return *_store_and_region_count(plan), choice.store.failover, plan.layout.zones, *flags
 
 

@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterable, Iterator
 from functools import lru_cache, partial
 
-from archlint.design.choices import Choice, Layout, request_units
+from archlint.design.choices import Choice, Layout, may_run_on_one_node, request_units
 from archlint.design.clouds import MEMORYDB, RDS_CLUSTER, Broker, Store
 from archlint.design.offers import Offers
 from archlint.design.sizing import (
@@ -198,7 +198,7 @@ def _sizes_with_leader(choice: Choice, demand: Demand, load: Workload, offers: O
     store, layout = choice.store, choice.layout
     listed = offers.machines(store.technology if store.managed else None, *store.machines)
     machines = [machine.under((store.priced_as,)) for machine in listed]
-    min_copies = 1 if store.managed and len(layout.places) == 1 and "FaultTolerance" not in load.needs else load.copies
+    min_copies = 1 if may_run_on_one_node(store, layout, load) and not choice.extra_standby else load.copies
     if store is MEMORYDB:
         rate = offers.rates("redis", end="low").writes or 1.0, offers.rates("redis").reads or 1.0
         yield from _with_few_nodes(size_with_leader(demand, machine, rate, min_copies) for machine in machines)

@@ -84,3 +84,10 @@ def test_nothing_looser_costs_more(seed: int) -> None:
 def test_one_zone_is_no_discount(places: dict[str, object]) -> None:
     asked = Requirements(peak=50.0, objective=0.99)
     assert cost(asked) == pytest.approx(cost(replace(asked, **places)))
+
+
+@pytest.mark.parametrize(("objective", "nodes"), [(0.99, 1), (0.9989, 2)])
+def test_a_store_in_one_zone_gets_a_standby_if_the_objective_needs_it(objective: float, nodes: int) -> None:
+    asked = Requirements(peak=1000.0, data=8e12, objective=objective, zones=1, stores=("aurora",))
+    plan = Search(asked, JUDGE).cheapest().plan
+    assert (plan.store.nodes, plan.choice.reads) == (nodes, "store")
