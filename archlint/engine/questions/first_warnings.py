@@ -51,7 +51,7 @@ def _safe_answers(candidate: CandidateAnswer, stakes: Mapping[Path, Stake]) -> d
     """Return an answer just on the safe side for each stake with a threshold. Counts have no such side."""
     unit = unit_of(candidate.value)
     answers = {}
-    for path, stake in stakes.items() if unit and not candidate.partner else ():
+    for path, stake in stakes.items() if unit else ():
         if stake.least:
             answers[path] = replace(candidate, paths=(path,), value=at_least(stake.least * _STEP, unit).text)
         elif stake.most:

@@ -108,6 +108,13 @@ def test_no_warning_begins_before_the_threshold(seed):
             assert {risk[:2] for risk in risks(report(manifest, f"{question.path}={answer}"))} <= known, question.path
 
 
+def test_a_question_that_was_tried_with_a_second_answer_names_the_first_warning():
+    questions = {question.path: question for question in report(generated(1)).questions}
+    stake = questions["datastores.db.partition_key.hottest"].at_stake
+    # Of 400GB, 4% is 80% of a Cosmos DB partition of 20GB, and 5% fills it.
+    assert THRESHOLD.findall(stake) == [("Above", "4%"), ("Above", "5%")]
+
+
 def test_in_a_large_system():
     assert list(broken_words((SYSTEMS / "parcels.archlint.yaml").read_text())) == []
 
