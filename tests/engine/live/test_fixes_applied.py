@@ -28,9 +28,11 @@ ONE_MORE = "one more"
 OTHER_DEPLOYMENT = re.compile("chart doesn't support failover|switch to a new module call|Memcached can't replicate")
 
 
-def steps_of(remedy: str) -> dict[str, str]:
+def steps_of(finding: dict) -> dict[str, str]:
     """Return the value that the first alternative gives each key, by the variable where it names one."""
-    remedy = remedy.partition(" Or ")[0]
+    remedy = finding["remedy"].partition(" Or ")[0]
+    for precaution in finding["fixes"][0]["precautions"]:  # these name server settings, not chart values
+        remedy = remedy.replace(precaution["text"], "")
     steps = {key: value for *keys, value in SET.findall(remedy) for key in keys if key}
     steps |= dict.fromkeys(MORE.findall(remedy), ONE_MORE)
     variables = dict(re.findall(r"The value of `(\w+)` comes from `([\w.]+)`", remedy))
@@ -86,9 +88,9 @@ def apply_each_fix(risks, files: dict[str, str], apply: Callable[[dict, str, str
     """Apply one Fix after the other, and return the findings whose Fix names no value."""
     write(files)
     findings = risks(*FILES)
-    while finding := next((finding for finding in findings if steps_of(finding["remedy"])), None):
+    while finding := next((finding for finding in findings if steps_of(finding)), None):
         commit()
-        for key, value in steps_of(finding["remedy"]).items():
+        for key, value in steps_of(finding).items():
             apply(finding, key, value)
         findings = risks(*FILES)
         assert finding["code"] not in [left["code"] for left in findings], finding["remedy"]
