@@ -23,6 +23,7 @@ COPIED = (
     "tools",
     "docs",
     "tests/knowledge",
+    "tests/support",
     "fixtures/technologies",
     "fixtures/incidents",
 )
