@@ -431,8 +431,9 @@ class Technology(NamedTuple):
 
     def keys(self) -> Iterator[Key]:
         """Yield the configuration keys that the technology's limits, defaults, plans and guarantees name."""
-        for limit in self.limits:
-            yield from (Key(key) for key in (limit.key, *limit.also) if key is not None)
+        # A limit repeats its key for each plan and version.
+        of_limits = [key for limit in self.limits for key in (limit.key, *limit.also) if key is not None]
+        yield from map(Key, dict.fromkeys(of_limits))
         yield from (Key(default.key) for default in self.defaults)
         if self.plans.names:
             yield Key(self.plans.key, self.plans.also)
