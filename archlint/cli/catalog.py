@@ -56,7 +56,12 @@ def command(
     if names and not recognised and (kind != "limits" or len(names) > 1):
         raise UsageError(f"unexpected argument `{names[-1]}`; only `catalog limits` takes a technology, and only one")
     lists = _CatalogLists(rules, names[0] if names else None)
-    items = _recognised_patterns(names) if recognised else lists.counts() if kind is None else _ITEMS[kind](lists)
+    if recognised:
+        items = _recognised_patterns(names)
+    elif kind is None:
+        items = lists.counts()
+    else:
+        items = _ITEMS[kind](lists)
     columns = COLUMNS["recognised" if recognised else kind or "kinds"]
     text = as_json(kind or "kinds", items) if format == "json" else as_table(items, columns)
     put(text, output, json=format == "json")
