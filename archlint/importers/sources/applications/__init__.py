@@ -14,10 +14,10 @@ vendored code are skipped.
 - The root, if it has a Dockerfile or a Java build, and the image is named after the project, is filled in by a
   pipeline, or is the only one left.
 
-Wrappers such as `bundle exec` and `npm start` are stripped from the start command. Shell scripts are followed through
-variables, `if`, `case` and functions, and Supervisor is followed to its single program. A remote chart's workload uses
-its image's command, unless its values set one. A scheduled job gets its application's pools if it starts a program in
-the same language.
+Wrappers such as `bundle exec`, `npm start` and `su -c` are stripped from the start command. Shell scripts are followed
+through variables, `if`, `case` and functions, and Supervisor is followed to its single program. A remote chart's
+workload uses its image's command, unless its values set one. A scheduled job gets its application's pools if it starts
+a program in the same language.
 
 If a ConfigMap or env file is missing, every unset variable is unknown. If a whole Secret is loaded, a placeholder's
 default applies, and is marked as a default.

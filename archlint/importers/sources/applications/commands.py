@@ -9,8 +9,9 @@ from fnmatch import fnmatchcase
 
 from archlint.importers.sources.applications.shell import Command, Script
 from archlint.importers.sources.applications.texts import Text
+from archlint.importers.sources.applications.user_switching import switches_user, without_user_switch
 from archlint.knowledge.libraries.building import languages
-from archlint.production.parts import Origin, SourceError
+from archlint.production.parts import UNKNOWN_TEXT, Origin, SourceError
 from archlint.production.programs import Environment, Value, program_name
 from archlint.records import replace
 
@@ -21,10 +22,8 @@ _WRAPPERS = frozenset(
         "ddtrace-run", "opentelemetry-instrument", "catatonit", "command", "eval",
     }
 )  # fmt: skip
-_WRAPPERS_WITH_A_WORD = frozenset(
-    {"bundle", "poetry", "pipenv", "uv", "pdm", "hatch", "gosu", "su-exec", "newrelic-admin", "watchmedo"}
-)
-"""Wrappers that take one word before the command: `bundle exec`, `poetry run`, `gosu USER`."""
+_WRAPPERS_WITH_A_WORD = frozenset({"bundle", "poetry", "pipenv", "uv", "pdm", "hatch", "newrelic-admin", "watchmedo"})
+"""Wrappers that take one word before the command: `bundle exec`, `poetry run`."""
 _WRAPPERS_WITH_OPTIONS = frozenset(
     {
         "dockerize", "envconsul", "chpst", "start-pgbouncer", "start-pgbouncer-stunnel", "start-stunnel", "start-nginx",
@@ -34,6 +33,7 @@ _WRAPPERS_WITH_OPTIONS = frozenset(
 _PACKAGE_MANAGERS = frozenset({"npm", "yarn", "pnpm"})
 _AFTER_THE_SERVER = frozenset({"wait", "tee", "cat", "exit", "echo"})
 _SUPERVISOR_VARIABLE = re.compile(r"%\(ENV_(\w{1,80})\)s")
+_NAME_AND_ARGUMENTS = re.compile(r'''(?:"\$0"|\$0) (?:"\$@"|\$@)''')
 _MAX_DEPTH = 12
 _MAX_SCRIPTS = 40
 
@@ -65,7 +65,8 @@ def _runs_its_arguments(command: Command) -> bool:
     if not rest.words:
         return False
     name = program_name(command.words)
-    is_wrapper = name.endswith(".sh") or ("/" in command.words[0].text and rest.words[0].text in _WRAPPERS_WITH_A_WORD)
+    precedes_wrapper = rest.words[0].text in _WRAPPERS_WITH_A_WORD or switches_user(rest.words[0].text)
+    is_wrapper = name.endswith(".sh") or ("/" in command.words[0].text and precedes_wrapper)
     return "entrypoint" in name or (is_wrapper and _is_server(_strip_wrappers(rest)))
 
 
@@ -76,6 +77,35 @@ def _may_forward_signals(command: Command) -> bool:
     return (
         names[:1] == ["trap"] or "dumb-init" in names or (for_group and any(name.startswith("tini") for name in names))
     )
+
+
+def _merge_branches(commands: list[Command]) -> list[Command]:
+    """Return the commands, with one certain server in place of several branches that start the same server.
+
+    Entrypoints often switch the user only if they run as root, and otherwise start the server directly.
+    """
+    if all(command.is_certain for command in commands):
+        return commands
+    servers = [command for command in commands if _is_server(command)]
+    command_lines = {tuple(word.text for word in server.words) for server in servers}
+    if len(servers) < 2 or len(command_lines) > 1 or servers[-1] is not commands[-1]:
+        return commands
+    last = servers[-1]
+    environment = _common_environment([server.environment for server in servers])
+    behind_shell = last.behind_shell if all(server.behind_shell for server in servers) else None
+    others = [command for command in commands if not _is_server(command)]
+    return [*others, Command(last.words, environment, behind_shell=behind_shell)]
+
+
+def _common_environment(environments: Sequence[Environment]) -> Environment:
+    """Return the variables of several branches. One is unknown if the branches disagree on it."""
+    variables = {name: value for environment in environments for name, value in environment.variables.items()}
+    for name, value in variables.items():
+        in_branches = (environment.variables.get(name) for environment in environments)
+        if any(other is None or other.text != value.text for other in in_branches):
+            variables[name] = Value(UNKNOWN_TEXT, value.origin)
+    hidden = {environment.hidden for environment in environments}
+    return Environment(variables, hidden.pop() if len(hidden) == 1 else "file")
 
 
 class Start:
@@ -97,7 +127,7 @@ class Start:
 
         Return None if that depends on an unknown condition.
         """
-        commands = self.commands = list(self._follow(Command(tuple(words), environment), 0))
+        commands = self.commands = _merge_branches(list(self._follow(Command(tuple(words), environment), 0)))
         last = [command for command in commands if _is_server(command)] or commands[-1:]
         doubtful = {tuple(word.text for word in command.words) for command in last if not command.is_certain}
         return last[-1] if last and last[-1].is_certain and not doubtful else None
@@ -156,8 +186,9 @@ class Start:
         if name in _SHELLS and operands:
             index = words.index(operands[0])
             if words[index - 1].text.startswith("-") and words[index - 1].text.endswith("c"):
-                uses_name = "$0 $@" in operands[0].text  # then the first argument is not lost as the name of the shell
-                return Text.inside("", operands[0]), words[index + 2 - uses_name :]
+                # With `"$0" "$@"`, the first argument is not lost as the name of the shell.
+                script, uses_name = _NAME_AND_ARGUMENTS.subn('"$@"', operands[0].text)
+                return Text.inside("", replace(operands[0], text=script)), words[index + 2 - bool(uses_name) :]
             file = self._find(operands[0].text)
             return (file, words[index + 1 :]) if file is not None else None
         file = self._find(words[0].text) if words and ("/" in words[0].text or "." in name or "entry" in name) else None
@@ -209,6 +240,14 @@ def _is_run_by_python(python: str, argument: str, rest: Sequence[Value]) -> bool
 
 
 def _strip_wrappers(command: Command) -> Command:
+    """Return a command without its leading wrappers, including those that switch the user."""
+    command = _strip_plain_wrappers(command)
+    while switches_user(program_name(command.words)):
+        command = _strip_plain_wrappers(without_user_switch(command))
+    return command
+
+
+def _strip_plain_wrappers(command: Command) -> Command:
     """Return a command without leading wrappers such as `exec`. Leading `NAME=value` words become variables."""
     words, variables = list(command.words), dict(command.environment.variables)
     while words:

@@ -23,7 +23,7 @@ _VARIABLE = re.compile(r"\$\{(\w{1,80}|[@*#])(:?[-=?+]|[^{}]?)([^{}]{0,500})\}|\
 _COMMAND_SUBSTITUTION = re.compile(r"\$\([^()]{0,500}\)|`[^`]{0,500}`")
 _ARITHMETIC = re.compile(r"\$\(\(([^$]{1,200})\)\)")
 _ASSIGNMENT = re.compile(r"([A-Za-z_]\w{0,80})(\+?)=")
-_ALL_ARGUMENTS = ("$@", '"$@"', "${@}", '"${@}"', "$*", '"$*"')
+_ALL_ARGUMENTS = ("$@", '"$@"', "${@}", '"${@}"', "$*")
 _MAX_STEPS = 3000
 _MAX_LENGTH = 10_000
 
@@ -93,7 +93,8 @@ def expand(text: str, environment: Environment, origin: Origin, arguments: Seque
             value = arguments[int(name) - 1] if 0 < int(name) <= len(arguments) else None
         elif name in "@*#?":
             all_arguments = " ".join(word.text for word in arguments)
-            value = Value({"#": str(len(arguments)), "?": UNKNOWN_TEXT}.get(name, all_arguments), origin)
+            place = arguments[0].origin if arguments and name in "@*" else origin
+            value = Value({"#": str(len(arguments)), "?": UNKNOWN_TEXT}.get(name, all_arguments), place)
         else:
             value = environment.get(name, origin)
         is_set = value is not None and (value.text != "" or ":" not in operator)
@@ -231,7 +232,8 @@ class Script:
         """Return raw words with variables and `$@` expanded, and with unquoted variables split."""
         words: list[Value] = []
         for offset, word in raw_words:
-            if word in _ALL_ARGUMENTS:
+            # `"$*"` is one word, as `su -c` needs it, but `eval` splits it again.
+            if word in _ALL_ARGUMENTS or (word == '"$*"' and raw_words[0][1] == "eval"):
                 words += self._arguments
                 continue
             array = self._variables.get(word.strip('"${[@]}')) if "[@]" in word else None
