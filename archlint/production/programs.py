@@ -81,6 +81,17 @@ class Build:
     arguments: Mapping[str, Value] = field(default_factory=dict)
 
 
+@dataclass(frozen=True, slots=True)
+class ImageExpression:
+    """How a deployment file computes an image. Equal texts mean equal inputs, and an empty text identifies nothing.
+
+    `place` is the template line of the expression, if each rendering of that template may have other inputs.
+    """
+
+    text: str = ""
+    place: Origin | None = None
+
+
 def _resolve_nothing(host: str) -> None:
     return None
 
@@ -100,6 +111,7 @@ class Program:
     `ports` are those that its container declares. `volumes` are the folders that outlive it; None if not known.
     `awaits_probe_of_image`: a rolling update waits only for a `HEALTHCHECK` of the image.
     `sidecars` are the programs of the other containers in its pod or task.
+    `image_expression` tells images apart whose names or tags are unknown.
     """
 
     component: str
@@ -124,6 +136,7 @@ class Program:
     is_probed_from_start: bool = False
     awaits_probe_of_image: bool = False
     sidecars: tuple[Program, ...] = ()
+    image_expression: ImageExpression = field(default_factory=ImageExpression)
 
 
 def program_name(words: Sequence[Value]) -> str:

@@ -53,6 +53,8 @@ class Resource(deployed.Resource):
     """Of a network in a module: the ids of what the module is given as its targets."""
     aws_major: int = 0
     """The oldest major version of Terraform's provider for AWS that may apply it; 0 where that is not known."""
+    image_expressions: tuple[str, ...] | None = None
+    """For each container, a text that identifies its image, or "". None where the source has no such texts."""
     component: Component | None = None
 
 

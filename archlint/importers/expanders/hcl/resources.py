@@ -11,6 +11,7 @@ from archlint.importers.drafting.task_definitions import TASK_DEFINITION, link_t
 from archlint.importers.expanders.hcl.addresses import address_of
 from archlint.importers.expanders.hcl.counts import place_of_count
 from archlint.importers.expanders.hcl.defaults import DEFAULTS
+from archlint.importers.expanders.hcl.images import image_expressions
 from archlint.importers.expanders.hcl.instances import Instance
 from archlint.importers.expanders.hcl.kubernetes import is_for_cluster
 from archlint.importers.expanders.hcl.language.limits import LimitError
@@ -39,6 +40,9 @@ _COMPONENT_TYPES = frozenset(
     {*KINDS, "aws_cloudwatch_event_rule", "aws_scheduler_schedule", "google_cloud_scheduler_job"}
 )
 """Types that become components."""
+_WITH_CONTAINERS = frozenset(
+    {TASK_DEFINITION, "google_cloud_run_service", "google_cloud_run_v2_service", "google_cloud_run_v2_worker_pool"}
+)
 _MAX_DEPTH = 40
 _INDEX = re.compile(r"\.\d+\b")
 _NUMBERED = re.compile(r"\d+|(?<![a-z])[a-f]$")
@@ -71,6 +75,7 @@ class Evaluated:
     prevents_destroy: bool | None
     creates_first: bool
     counted_at: Origin | None
+    image_expressions: tuple[str, ...]
 
     @property
     def type(self) -> str:
@@ -131,7 +136,16 @@ def evaluated(
         prevents_destroy=_lifecycle_flag(instance, "prevent_destroy"),
         creates_first=bool(_lifecycle_flag(instance, "create_before_destroy")),
         counted_at=counted_at,
+        image_expressions=_image_expressions(instance, body, root),
     )
+
+
+def _image_expressions(instance: Instance, body: Value, root: str) -> tuple[str, ...]:
+    """Return a text that identifies the image of each container of a resource, or "" where none does."""
+    if instance.type not in _WITH_CONTAINERS:
+        return ()
+    # Root modules have their own variables, even if the names are the same.
+    return tuple("" if GAP in text else f"{root} {text}" for text in image_expressions(body, instance.origin))
 
 
 def as_part(value: Value, fallback: Origin, depth: int = 0) -> Part:
@@ -231,6 +245,7 @@ def _add_resource(group: Sequence[Evaluated], cloud: Cloud) -> Resource:
     resource.aws_major = first.aws_major
     resource.calls = first.calls
     resource.counted_at = first.counted_at
+    resource.image_expressions = first.image_expressions
     resource.is_counted = all(instance.guess is not Guess.UNDECIDED for instance in group)
     cloud.add(resource)
     for other in others:

@@ -11,6 +11,8 @@ vendored code are skipped.
   manifests, the root is used.
 - The folder that a Skaffold, Compose or Jib file builds into an image with that name.
 - The only folder that is named after the image and has a dependency file.
+- The folder of another workload with the same image, unless that is a stock image such as `python`. An unknown image
+  is the same if it is computed from the same inputs.
 - The root, if it has a Dockerfile or a Java build, and the image is named after the project, is filled in by a
   pipeline, or is the only one left.
 

@@ -33,7 +33,7 @@ _WRAPPERS_WITH_OPTIONS = frozenset(
 _PACKAGE_MANAGERS = frozenset({"npm", "yarn", "pnpm"})
 _AFTER_THE_SERVER = frozenset({"wait", "tee", "cat", "exit", "echo"})
 _SUPERVISOR_VARIABLE = re.compile(r"%\(ENV_(\w{1,80})\)s")
-_NAME_AND_ARGUMENTS = re.compile(r'''(?:"\$0"|\$0) (?:"\$@"|\$@)''')
+_NAME_AND_ARGUMENTS = re.compile(r"""(?:"\$0"|\$0) (?:"\$@"|\$@)""")
 _MAX_DEPTH = 12
 _MAX_SCRIPTS = 40
 

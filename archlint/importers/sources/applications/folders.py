@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 
 from archlint.files.paths import relative_path
@@ -12,6 +12,7 @@ from archlint.importers.drafting.technologies import is_for_operators, of_image
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.applications import dependencies
 from archlint.importers.sources.applications.dockerfile import read_image
+from archlint.importers.sources.applications.images import SharedImages, image_name
 from archlint.importers.sources.applications.texts import FileText
 from archlint.knowledge.words import word_set
 from archlint.manifest.names import normal
@@ -37,7 +38,6 @@ _PROJECT_NAME_PATTERNS = {
 }
 _FRAMEWORKS = {"RAILS_ENV": "config/environments/production.rb", "DJANGO_SETTINGS_MODULE": "manage.py"}
 """A variable of a workload, and a file of the applications that read it. Buildpacks need no Dockerfile."""
-_REFERENCE = re.compile(r"\$\{[^{}]{0,200}\}")
 
 _COMMIT = re.compile(r":[\w.-]{0,80}?\b[0-9a-f]{7,40}$")
 _WORD = re.compile(r"[A-Za-z][\w./-]{2,200}")
@@ -51,12 +51,6 @@ class Source:
     context: str
     dockerfile: str | None
     target: str | None = None
-
-
-def image_name(image: str) -> str:
-    """Return the last part of an image's path, without its tag, or "" if a variable hides it."""
-    name = _REFERENCE.sub(UNKNOWN_TEXT, image).partition("@")[0].rpartition("/")[2].partition(":")[0]
-    return "" if UNKNOWN_TEXT in name else name.lower()
 
 
 def _last_word(name: str) -> str:
@@ -79,14 +73,33 @@ class Folders:
     def __init__(self, repository: Repository, programs: Sequence[Program]) -> None:
         self._repository = repository
         self._team_programs = list(filter(_is_team_built, programs))
+        self._shared_images = SharedImages(self._team_programs)
 
     def of(self, program: Program) -> Source | None:
         """Return the source that builds a program, or None.
 
         The first of these wins: the user's choice, the program's build, a file that builds its image, a folder of its
-        name, the root.
+        name, the source of another program with the same image, the root.
         """
-        stated = dict(self._repository.inventory.choice.folders).get(program.component)
+        if program.build or program.component in self._chosen_folders:
+            return self._declared_source(program)
+        if not _is_team_built(program):
+            return None
+        return (
+            self._named_source(program)
+            or self._source_of_siblings(program, self._declared_source)
+            or self._source_of_siblings(program, self._named_source)
+            or self._root_source(program)
+            or self._source_of_siblings(program, self._root_source)
+        )
+
+    @cached_property
+    def _chosen_folders(self) -> dict[str, str]:
+        return dict(self._repository.inventory.choice.folders)
+
+    def _declared_source(self, program: Program) -> Source | None:
+        """Return the source that the user chose for a program, or that its build names, or None."""
+        stated = self._chosen_folders.get(program.component)
         if stated is not None:
             return self._source_of_build("", relative_path(self._repository.tree.real(stated), self._repository.root))
         if build := program.build:
@@ -96,12 +109,25 @@ class Folders:
             if not build.context and all(path.endswith(_NO_SOURCE) for path in self._repository.below(folder)):
                 folder = self._repository.folder
             return self._source_of_build(folder, build.context or ".", build.dockerfile, build.target)
-        if not _is_team_built(program) or self._has_its_own_tag(program):
+        return None
+
+    def _named_source(self, program: Program) -> Source | None:
+        """Return the source that a file builds into a program's image, or the folder of its name, or None."""
+        if self._has_its_own_tag(program):
             return None
         name = image_name(program.image)
-        if name in self._builds:
-            return self._builds[name]
-        return self._source_by_name(name or program.component) or self._source_at_root(program, name)
+        return self._builds[name] if name in self._builds else self._source_by_name(name or program.component)
+
+    def _root_source(self, program: Program) -> Source | None:
+        name = image_name(program.image)
+        if self._has_its_own_tag(program) or name in self._builds:
+            return None
+        return self._source_at_root(program, name)
+
+    def _source_of_siblings(self, program: Program, find: Callable[[Program], Source | None]) -> Source | None:
+        """Return the source that `find` gives for the other programs with the same image, or None if they disagree."""
+        sources = list(filter(None, map(find, self._shared_images.siblings(program))))
+        return sources[0] if len({source.folder for source in sources}) == 1 else None
 
     def of_sidecar(self, program: Program) -> Source | None:
         """Return the source of a sidecar, or None. Only its command is read, so a Dockerfile alone is enough."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.task_definitions import task_definitions
@@ -11,7 +11,7 @@ from archlint.importers.sources.cloud.aws_compute import tasks_of
 from archlint.importers.sources.cloud.aws_tasks import DEFAULT_STOP_TIMEOUT, containers
 from archlint.production import values
 from archlint.production.parts import UNKNOWN_TEXT
-from archlint.production.programs import Build, Environment, Program, Value, is_proxy
+from archlint.production.programs import Build, Environment, ImageExpression, Program, Value, is_proxy
 from archlint.records import replace
 
 _REPOSITORY = re.compile(r"\$\{([^{}.]+)\.(?:repository_url|RepositoryUri)\}")
@@ -21,7 +21,8 @@ _START_GRACE = "health_check_grace_period_seconds"
 def programs_of(cloud: Cloud) -> Iterator[Program]:
     """Yield a program for each ECS service, scheduled ECS task, Cloud Run service and Lambda function."""
     for service in cloud.of("aws_ecs_service"):
-        all_containers = [container for task in tasks_of(service, cloud) for container in containers(task)]
+        tasks = tasks_of(service, cloud)
+        all_containers = [container for task in tasks for container in containers(task)]
         app_containers = [
             container
             for container in all_containers
@@ -34,13 +35,16 @@ def programs_of(cloud: Cloud) -> Iterator[Program]:
                 _ecs_program(service.component.name, service, container, cloud, is_fronted=is_fronted)
                 for container in (app_containers[0], *others)
             )
-            yield replace(main, sidecars=tuple(sidecars))
+            expressions = [expression for task in tasks for expression in _image_expressions(task, containers(task))]
+            expression = expressions[all_containers.index(app_containers[0])]
+            yield replace(main, sidecars=tuple(sidecars), image_expression=expression)
     for name, target in cloud.scheduled:
         definition = target.get("ecs_target", "ecs_parameters").block().get("task_definition_arn")
         for task in task_definitions(definition, cloud):
             # An input overrides the command or the variables.
             for container in () if target.get("input") else list(containers(task))[:1]:
-                yield _ecs_program(name, task, container, cloud, is_fronted=False)
+                program = _ecs_program(name, task, container, cloud, is_fronted=False)
+                yield replace(program, image_expression=_image_expressions(task, containers(task))[0])
     for service in cloud.of(
         "google_cloud_run_service", "google_cloud_run_v2_service", "google_cloud_run_v2_worker_pool"
     ):
@@ -95,7 +99,25 @@ def _cloud_run_program(name: str, service: Resource, container: values.Value) ->
         command=_command_words(container.get("args")),
         environment=Environment(variables, "file" if stated.is_hidden or "" in variables else "nothing"),
         shares_its_node=False,
+        image_expression=_image_expressions(service, [container])[0],
     )
+
+
+def _image_expressions(resource: Resource, all_containers: Iterable[values.Value]) -> list[ImageExpression]:
+    """Return the expression of the image of each container in a resource."""
+    images = [container.get("image") for container in all_containers]
+    if resource.image_expressions is None:
+        return [_written_expression(image) for image in images]
+    if len(resource.image_expressions) != len(images):
+        return [ImageExpression() for _ in images]
+    return [ImageExpression(text) for text in resource.image_expressions]
+
+
+def _written_expression(image: values.Value) -> ImageExpression:
+    """Return the source text of an image in a template. Each template has its own parameters."""
+    origin = image.part.value_origin
+    code = "".join(origin.file.text[origin.start : origin.end].split())
+    return ImageExpression(f"{origin.file.name} {code}", origin) if image and code else ImageExpression()
 
 
 def _ecs_deploy_defaults(service: Resource, container: values.Value) -> Iterator[tuple[str, Value]]:

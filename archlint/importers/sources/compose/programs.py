@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Callable, Iterator
 
 from archlint.importers.drafting.configuration import words_of
@@ -12,7 +13,7 @@ from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.service import Service
 from archlint.importers.sources.compose.volumes import volume_of
 from archlint.production.parts import UNKNOWN_TEXT, Part
-from archlint.production.programs import Build, Environment, Mount, Program, Value
+from archlint.production.programs import Build, Environment, ImageExpression, Mount, Program, Value
 
 
 def program_of(service: Service, name: str, configs: Layers, resolve: Callable[[str], str | None]) -> Program:
@@ -35,7 +36,15 @@ def program_of(service: Service, name: str, configs: Layers, resolve: Callable[[
         has_stop_hook=bool(service.spec["pre_stop"]),
         awaits_probe_of_image=bool(service.spec.at("deploy", "update_config"))
         and not (service.spec["healthcheck"] or service.is_layer),
+        image_expression=_image_expression(service),
     )
+
+
+def _image_expression(service: Service) -> ImageExpression:
+    """Return the variables without a value in the service's image. Projects in other folders have their own."""
+    if service.image is None or not service.image.missing:
+        return ImageExpression()
+    return ImageExpression(" ".join((posixpath.dirname(service.origin.file.name), *service.image.missing)))
 
 
 def _ports(service: Service) -> Iterator[int]:

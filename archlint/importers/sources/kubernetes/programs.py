@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import posixpath
+import re
 from collections.abc import Iterator
 from functools import partial
 
@@ -13,11 +14,24 @@ from archlint.importers.sources.kubernetes.workloads import Workload
 from archlint.production.certainty import is_certain, is_whole
 from archlint.production.objects import Objects
 from archlint.production.parts import UNKNOWN_TEXT, Part
-from archlint.production.programs import Environment, Hidden, Mount, Program, Value, is_pooler, is_proxy
+from archlint.production.programs import (
+    Environment,
+    Hidden,
+    ImageExpression,
+    Mount,
+    Program,
+    Value,
+    is_pooler,
+    is_proxy,
+)
+from archlint.production.provenance import code_at, line_at
 from archlint.production.workloads import GRACE
 from archlint.records import replace
 
 TEMPORARY_VOLUME_TYPES = frozenset({"emptyDir", "configMap", "secret", "projected", "downwardAPI"})
+_PLACEHOLDER_MARKS = ("{{", "<%", "$")
+_RELATIVE_REFERENCE = re.compile(r"\{\{(?:[^{}]{0,300}?[\s(|-])?(?:\$\w|\.(?!Values\b|Chart\b|Release\b)\w)")
+"""Matches a template's local variable, or a field of what `with` or `range` selects."""
 
 
 def program_of(workload: Workload, objects: Objects, directory: Directory) -> Program:
@@ -44,7 +58,21 @@ def program_of(workload: Workload, objects: Objects, directory: Directory) -> Pr
         has_stop_hook=has_stop_hook(workload),
         is_probed_from_start=_is_probed_from_start(main),
         sidecars=tuple(_sidecars(workload, objects)),
+        image_expression=_image_expression(main),
     )
+
+
+def _image_expression(container: Part) -> ImageExpression:
+    """Return the template code that prints a container's image, with the place of the chart value that it shows."""
+    image = container["image"]
+    if not image or not container.is_mapping:
+        return ImageExpression()
+    written = container.written_key("image")
+    line = line_at(written)
+    if not any(mark in line for mark in _PLACEHOLDER_MARKS) or _RELATIVE_REFERENCE.search(line):
+        return ImageExpression()
+    value_place = "" if image.origin.file is written.file else str(image.origin)
+    return ImageExpression(f"{posixpath.dirname(written.file.name)} {code_at(written)} {value_place}", written)
 
 
 def _sidecars(workload: Workload, objects: Objects) -> Iterator[Program]:

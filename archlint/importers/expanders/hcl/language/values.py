@@ -50,6 +50,8 @@ class Unknown:
     item: Value | None = None
     options: tuple[Value, ...] = ()
     derivation: Derivation | None = None
+    pieces: tuple[Value, ...] = ()
+    """The values that a template concatenated into `text`."""
 
 
 class Lazy(ABC):
@@ -113,7 +115,8 @@ class Value:
         if not isinstance(data, Unknown):
             return self
         derivation = Derivation(operation, operands, tuple(candidates), key)
-        return Value(Unknown(data.text, data.item, data.options, derivation), self.origin, self.links, self.encodes)
+        unknown = Unknown(data.text, data.item, data.options, derivation, data.pieces)
+        return Value(unknown, self.origin, self.links, self.encodes)
 
     @property
     def is_unknown(self) -> bool:
@@ -288,7 +291,9 @@ def joined(parts: Iterable[Value], separator: str = "") -> Value:
     check_size(sum(part.size for part in parts) + len(separator) * len(parts) / 16)
     text = separator.join([as_text(part) for part in parts])
     if any(part.is_unknown for part in parts):
-        return Value(Unknown(text, derivation=Derivation("join", tuple(parts))), None, links_of(parts))
+        operands = tuple(parts)
+        unknown = Unknown(text, derivation=Derivation("join", operands), pieces=() if separator else operands)
+        return Value(unknown, None, links_of(parts))
     return Value(text, None, links_of(parts))
 
 
