@@ -17,7 +17,7 @@ from archlint.files.shell import shell_words
 from archlint.files.tree import DISK, Tree
 from archlint.importers import DEPLOYED, PROMETHEUS, SOURCES
 from archlint.importers.drafting.data import Finished
-from archlint.importers.drafting.draft import Draft, Exposure, Remark
+from archlint.importers.drafting.draft import Draft, Exposure, PlaceholderTopic, Remark
 from archlint.importers.drafting.finished import finish
 from archlint.importers.drafting.flows import state_flows
 from archlint.importers.drafting.gathering import Search
@@ -101,6 +101,7 @@ class Imported:
     unread_parts: tuple[str, ...] = ()
     """The paths of the unread entries. Named files can have some too, although they have no `inventory`."""
     guesses_entries: bool = False
+    placeholder_topics: tuple[PlaceholderTopic, ...] = ()
 
     @property
     def entries(self) -> tuple[str, ...]:
@@ -285,6 +286,7 @@ def _import(requests: Sequence[Asked], search: Search, draft: Draft, flows: bool
         repositories=tuple(search.repositories),
         objective=objective,
         guesses_entries=draft.guesses_entries,
+        placeholder_topics=tuple(draft.placeholder_topics),
         unread_parts=tuple(entry.path for entry in contents.of("unread")),
         unread_inputs=tuple(search.inventory.unread_inputs),
     )

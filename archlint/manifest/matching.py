@@ -202,13 +202,13 @@ class Matching:
                     self.idle.append(((section, name, MISREAD, index), error.message))
         if removed:
             self.tree.drop(removed)
-            self._rename_references(dict.fromkeys(topics - self._drafted_topics() - _topics_in(self._stated), ""))
+            self._rename_references(dict.fromkeys(topics - self._drafted_topics() - topics_in(self._stated), ""))
 
     def _drafted_topics(self) -> set[str]:
-        return _topics_in({"brokers": self.tree.value["brokers"].plain()} if "brokers" in self.tree.value else {})
+        return topics_in({"brokers": self.tree.value["brokers"].plain()} if "brokers" in self.tree.value else {})
 
 
-def _topics_in(data: dict[str, Any]) -> set[str]:
+def topics_in(data: dict[str, Any]) -> set[str]:
     """Return all topics of a plain tree, as `broker/topic`."""
     return {f"{name}/{topic}" for name, broker in data.get("brokers", {}).items() for topic in broker.get("topics", ())}
 

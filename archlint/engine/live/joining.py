@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from functools import cached_property
+from typing import Any
 
 from archlint.engine.live.doubts import outside_production
 from archlint.engine.live.errors import JoinError
@@ -44,7 +45,7 @@ class Joined:
         self.manifest = manifest
         self.reads = imported.reads
         stated, draft = manifest.data or {}, replace(imported.loaded.document, name=manifest.name)
-        matching = Matching(stated, draft.data or {})
+        matching = _match_draft(stated, imported)
         if matching.problems:
             raise JoinError(matching.problems)
         data, layers = merge_with_draft(stated, matching, DraftValues(manifest, draft, imported))
@@ -128,12 +129,23 @@ class Joined:
 
 def fit_draft_to_manifest(manifest: Document, imported: Imported) -> Finished:
     """Return the draft of other files under the names of a live manifest. Raises UsageError if names clash."""
-    matching = Matching(manifest.data or {}, imported.loaded.document.data or {})
+    matching = _match_draft(manifest.data or {}, imported)
     if matching.problems:
         raise UsageError(f"{manifest.name}: {matching.problems[0].message}")
     file_origins = imported.finished.origins
     origins = {path: file_origins[node.source] for path, node in matching.tree.walk() if node.source in file_origins}
     return Finished({key: content for key, content in matching.tree.plain().items() if content != {}}, origins)
+
+
+def _match_draft(stated: dict[str, Any], imported: Imported) -> Matching:
+    """Return the match of a draft with a manifest, without the placeholder topics that the manifest replaces."""
+    matching = Matching(stated, imported.loaded.document.data or {})
+    for placeholder in imported.placeholder_topics:
+        if placeholder.worker in matching.names:
+            from archlint.engine.live.job_topics import replace_placeholder  # few runs need it
+
+            replace_placeholder(placeholder, stated, matching)
+    return matching
 
 
 def _deployment(address: Address, file: SourceFile | None) -> Deployment:

@@ -328,6 +328,15 @@ class Exposure(IntEnum):
     MAIN = 2
 
 
+@dataclass(frozen=True, slots=True)
+class PlaceholderTopic:
+    """The topic `broker/worker`, which stands for all jobs of a worker. Its library can keep them in `stores`."""
+
+    broker: str
+    worker: str
+    stores: frozenset[str]
+
+
 class Draft:
     """What the sources of one import state. `top` has the fields outside components, such as `system.owner`.
 
@@ -364,6 +373,7 @@ class Draft:
         """By route: the default of a library, where it is no fact. A question about the field names it."""
         self.library_keys: dict[str, str] = {}
         """By route: how the library, operator or platform that has the figure is told another one."""
+        self.placeholder_topics: list[PlaceholderTopic] = []
         self.served: set[str] = set()
         """The workloads that a Service of Kubernetes sends requests to."""
         self.stated_calls: tuple[StatedCall, ...] = ()

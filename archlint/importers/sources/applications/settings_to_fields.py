@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from archlint.analysis.duplicates.redelivery import JOB_QUEUES
 from archlint.importers.drafting.addresses import configured_addresses
-from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Statement
+from archlint.importers.drafting.draft import INSTANCES, Component, Draft, PlaceholderTopic, Statement
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.startup import OVERRIDING_OPTIONS, state_startup
 from archlint.importers.drafting.technologies import is_for_operators
@@ -15,7 +15,7 @@ from archlint.importers.sources.applications.application import Application, Use
 from archlint.importers.sources.applications.figures import Figure, Figures
 from archlint.importers.sources.applications.formats.properties import appsettings_of, properties_of
 from archlint.importers.sources.applications.jobs.drafting import Payments
-from archlint.importers.sources.applications.targets import Targets
+from archlint.importers.sources.applications.targets import Targets, job_stores_of
 from archlint.importers.sources.applications.uses import calls_of, topics_of, uses_of
 from archlint.production.parts import Origin
 from archlint.production.programs import Value
@@ -119,6 +119,7 @@ class FieldWriter:
             return
         broker.state("mode", JOB_QUEUES, use.origin)
         topic = broker.topic(worker.name, use.origin)
+        self._draft.placeholder_topics.append(PlaceholderTopic(broker.name, worker.name, job_stores_of(use)))
         if not is_tried_once and _retries_jobs(use):
             topic.state("delivery", "at-least-once", use.origin.noted("jobs are retried"), default=True)
         if (store := self._targets.job_queue(use, worker)) is not None:

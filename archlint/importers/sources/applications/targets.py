@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from archlint.importers.drafting.addresses import named_hosts
 from archlint.importers.drafting.draft import Component, Draft
@@ -79,7 +79,7 @@ class Targets:
             len(lineage) == 1 and lineage[0] in _ANY_ENGINE_SERVICES and not _RELATIONAL.isdisjoint(technologies)
         )
         may_be_any = may_be_any or (not name and section == "datastores" and technologies <= _RELATIONAL)
-        return may_be_any or any(_SAME_PROTOCOL.get(slug, slug) in technologies for slug in lineage)
+        return may_be_any or not protocols_of(lineage).isdisjoint(technologies)
 
     def needed_by(self, component: Component, technologies: set[str]) -> list[Component]:
         """Return a component's dependencies of these technologies, except those that it only reads."""
@@ -183,6 +183,17 @@ class Targets:
         """Record a store as the database of all workloads from the application's folder."""
         if use.application.source is not None and not use.library.stores:
             self._store_by_folder.setdefault(use.application.source.folder, store)
+
+
+def protocols_of(lineage: Iterable[str]) -> set[str]:
+    """Return the technologies whose clients can connect to a technology with this lineage."""
+    return {_SAME_PROTOCOL.get(slug, slug) for slug in lineage}
+
+
+def job_stores_of(use: Use) -> frozenset[str]:
+    """Return the technologies in which a job library can keep its queues."""
+    # A library with adapters, such as Active Job, lists none.
+    return frozenset(use.library.stores) or _RELATIONAL | _CACHES
 
 
 def _technologies(use: Use, figures: Figures) -> set[str]:

@@ -46,7 +46,7 @@ class _Arguments:
 
 @cache
 def _switchers() -> dict[str, _Switcher]:
-    switchers = {}
+    switchers: dict[str, _Switcher] = {}
     for programs, operands, *option_lists in rows_of("user_switchers.tsv"):
         options = (frozenset(names.split()) - {"-"} for names in option_lists)
         switchers |= dict.fromkeys(programs.split(), _Switcher(int(operands), *options))

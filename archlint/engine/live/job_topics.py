@@ -1,0 +1,87 @@
+"""Replaces the placeholder topic of a job worker with the job topics that a live manifest declares for it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from archlint.analysis.duplicates.redelivery import JOB_QUEUES
+from archlint.importers.drafting.draft import PlaceholderTopic
+from archlint.importers.sources.applications.targets import protocols_of
+from archlint.knowledge.catalogue import Catalogue
+from archlint.manifest.matching import Matching, Node, components_of, topics_in
+from archlint.manifest.references import references
+from archlint.manifest.text.tree import ABSENT, value_at
+
+
+def replace_placeholder(placeholder: PlaceholderTopic, stated: dict[str, Any], matching: Matching) -> None:
+    """Remove a placeholder topic from the fitted draft if the manifest declares the jobs of its worker.
+
+    Declared topics on the library's broker inherit the placeholder's retry settings.
+    """
+    broker_name = matching.names.get(placeholder.broker, placeholder.broker)
+    reference = f"{broker_name}/{placeholder.worker}"
+    tree = matching.tree
+    worker_name = matching.names[placeholder.worker]
+    section, fields = next((section, fields) for section, name, fields in components_of(stated) if name == worker_name)
+    worker = tree.at((section, worker_name))
+    drafted_consume = next((node for node in _children(worker, "consumes") if node.plain()["from"] == reference), None)
+    declared = fields.get("consumes", ())
+    if drafted_consume is None or not declared:
+        return
+    referenced = {text for _, _, text in references(stated)} | topics_in(stated)
+    if reference in referenced:
+        return
+    on_library = [consume for consume in declared if consume["from"].startswith(f"{broker_name}/")]
+    if not on_library and not any(_may_hold_jobs(consume["from"], placeholder, stated, tree) for consume in declared):
+        return
+    # Payments that were found in the code are only reported for a job topic that isn't declared safe.
+    if "operations" in worker.value and all(consume.get("dedupe") == "natural" for consume in on_library):
+        return
+    broker = tree.at(("brokers", broker_name))
+    topics = broker.value["topics"].value
+    topic = topics.pop(placeholder.worker)
+    for consume in on_library:
+        _inherit_retries(consume, drafted_consume, worker)
+        _inherit_delivery(consume, topic, topics, stated)
+    removed = {drafted_consume}
+    if not topics:
+        is_declared = broker_name in matching.names.values() or broker_name in referenced
+        removed.add(broker.value["topics"] if is_declared else broker)
+    tree.drop(removed)
+
+
+def _children(node: Node, key: str) -> list[Node]:
+    return node.value[key].value if key in node.value else []
+
+
+def _may_hold_jobs(reference: str, placeholder: PlaceholderTopic, stated: dict[str, Any], tree: Node) -> bool:
+    """Return whether a topic's broker may be the queue of the worker's job library, as Kafka can't for Sidekiq."""
+    path = ("brokers", reference.partition("/")[0])
+    sides = [side for side in (value_at(tree.plain(), path), value_at(stated, path)) if side is not ABSENT]
+    if not sides:
+        return False
+    fields = {key: value for side in sides for key, value in side.items()}
+    if fields.get("mode") == JOB_QUEUES or "technology" not in fields:
+        return True
+    protocols = protocols_of(Catalogue().running(fields["technology"], fields.get("mode")).lineage)
+    return not protocols or not protocols.isdisjoint(placeholder.stores)
+
+
+def _inherit_retries(consume: dict[str, Any], drafted: Node, worker: Node) -> None:
+    """Draft the library's retry settings for a declared consumer. A job's own settings override the library's."""
+    # The delay between attempts follows from their number.
+    if "max_deliveries" in consume:
+        return
+    inherited = {key: node for key, node in drafted.value.items() if key not in consume}
+    if inherited:
+        worker.value["consumes"].value.append(Node({"from": Node(consume["from"], ())} | inherited, ()))
+
+
+def _inherit_delivery(consume: dict[str, Any], drafted: Node, topics: dict[str, Node], stated: dict[str, Any]) -> None:
+    """Draft the library's delivery guarantee for a declared topic, unless its job is attempted only once."""
+    broker, _, name = consume["from"].partition("/")
+    declared = value_at(stated, ("brokers", broker, "topics", name))
+    if declared is ABSENT or consume.get("max_deliveries") == 1:
+        return
+    inherited = {key: node for key, node in drafted.value.items() if key not in declared}
+    topics.setdefault(name, Node(inherited, ()))
