@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
+from archlint.drift.citations import Citation, files_named, is_removed_from
 from archlint.drift.comparison import Drift, Kind
 from archlint.importers.drafting.data import Finished
+from archlint.importers.importing import Imported
+from archlint.knowledge.words import is_source_code
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.matching import components_of
+from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.names import normal
-from archlint.manifest.origins import ORIGINS, imported_from, origins_of
+from archlint.manifest.origins import ORIGINS, FigureOrigin, imported_from, imported_origin, origins_of
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
@@ -23,34 +27,40 @@ _OTHER_NAME_OF_COUNT = {"replicas": "nodes", "nodes": "replicas"}
 
 
 def no_longer_stated(
-    manifest: Document, draft: Finished, files: Collection[str], names: Mapping[str, str]
+    manifest: Document, draft: Finished, imported: Imported, names: Mapping[str, str]
 ) -> Iterator[Drift]:
     """Yield the imported fields of the manifest that their files no longer state.
 
-    `files` were read for the draft: a field from another source is no drift.
+    A field from a file that was not `imported` is no drift.
     """
-    # Compare base names, because an origin is spelt from the folder in which it was written.
-    read_files = {os.path.basename(file) for file in files}
-    origins = {path: origin.file for path, origin in origins_of(manifest).items() if origin.is_read}
+    origins = {path: origin for path, origin in origins_of(manifest).items() if origin.is_read}
     drafted = {normal(name): (section, name) for section, name, _ in components_of(draft.data)}
     for section, name, fields in components_of(manifest.data or {}):
         if (twin := drafted.get(normal(names.get(name, name)))) is None:
             continue
-        component_file = imported_from(manifest, (section, name))
         for path in _paths_missing_in_draft(fields, value_at(draft.data, twin), (section, name)):
-            for missing_path, file in _imported_fields(manifest, origins, path):
-                is_deleted = (
-                    component_file is not None
-                    and os.path.basename(component_file) in read_files
-                    and not _exists(file, manifest)
-                )
-                if os.path.basename(file) in read_files or is_deleted:
-                    route, value = (
-                        format_route(missing_path, manifest.data),
-                        shown(value_at(manifest.data, missing_path)),
+            for citation in _citations(manifest, origins, path):
+                if _is_removed(citation, path, manifest, imported):
+                    route = format_route(citation.path, manifest.data)
+                    message = (
+                        f"`{route}` was imported from {citation.file} as {shown(citation.value)}, "
+                        "but the source files no longer set it"
                     )
-                    message = f"`{route}` was imported from {file} as {value}, but the source files no longer set it"
-                    yield _drift("only-in-manifest", manifest, missing_path, message, draft, twin)
+                    yield _drift("only-in-manifest", manifest, citation.path, message, draft, twin)
+
+
+def _is_removed(citation: Citation, missing: Path, manifest: Document, imported: Imported) -> bool:
+    """Return whether a cited value was removed from its file. `missing` is the part around it that the draft lacks."""
+    # The importer finds few of the calls and consumers in source code, so a missing one was most likely read by hand.
+    if is_source_code(citation.file) and (isinstance(missing[-1], int) or missing[-1] in EDGE_KEYS):
+        return False
+    component_file = imported_from(manifest, citation.path[:2])
+    if files := files_named(citation.file, imported):
+        is_imported = component_file is not None
+        return all(is_removed_from(citation, file, imported, is_component_imported=is_imported) for file in files)
+    if not citation.is_comment or component_file is None or is_source_code(citation.file):
+        return False
+    return bool(files_named(component_file, imported)) and not _exists(citation.file, manifest)
 
 
 def _paths_missing_in_draft(stated: Any, drafted: Any, path: Path) -> Iterator[Path]:
@@ -77,17 +87,19 @@ def _paths_missing_in_draft(stated: Any, drafted: Any, path: Path) -> Iterator[P
                 )
 
 
-def _imported_fields(manifest: Document, origins: Mapping[Path, str], path: Path) -> Iterator[tuple[Path, str]]:
-    """Yield the path and source file of each imported value at or below `path`."""
-    spans, value = manifest.spans, value_at(manifest.data, path)
-    line = spans.nearest(path)[1].line
+def _citations(manifest: Document, origins: Mapping[Path, FigureOrigin], path: Path) -> Iterator[Citation]:
+    """Yield the citation of each value at or below `path` that has a `read` origin or a `# from` comment."""
+    value = value_at(manifest.data, path)
+    line = manifest.spans.nearest(path)[1].line
     # The user may have added a field to a line that was imported.
-    owns_line = spans.path_on(line) == path
-    if file := origins.get(path) or (imported_from(manifest, path) if owns_line else None):
-        yield path, file
+    owns_line = manifest.spans.path_on(line) == path
+    if origin := origins.get(path):
+        yield Citation(path, value, origin.file, origin, is_comment=False)
+    elif owns_line and (file := imported_from(manifest, path)):
+        yield Citation(path, value, file, imported_origin(manifest, path), is_comment=True)
     elif isinstance(value, dict | list):
         for step in value if isinstance(value, dict) else range(len(value)):
-            yield from _imported_fields(manifest, origins, (*path, step))
+            yield from _citations(manifest, origins, (*path, step))
 
 
 def _exists(file: str, manifest: Document) -> bool:

@@ -120,8 +120,7 @@ def _drift_from_files(
 
 def _stale_copies(manifest: Loaded, imported: Imported, names: Mapping[str, str]) -> list[Drift]:
     """Return the imported fields of the manifest that their files no longer state."""
-    files = [file.name for file in imported.files]
-    return list(no_longer_stated(manifest.document, _draft_for(manifest, imported), files, names))
+    return list(no_longer_stated(manifest.document, _draft_for(manifest, imported), imported, names))
 
 
 def _draft_for(manifest: Loaded, imported: Imported) -> Finished:

@@ -7,12 +7,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator
+from os.path import basename
 from typing import Any
 
 from archlint.editing.edits import edited, span_of
 from archlint.editing.insertion import Insertions
 from archlint.editing.removal import removals, span_of_entry
 from archlint.importers.drafting.data import Finished
+from archlint.knowledge.words import is_source_code
 from archlint.manifest import shapes
 from archlint.manifest.layers import Layers
 from archlint.manifest.loading import load
@@ -62,7 +64,7 @@ class _CopyFinder:
     def __init__(self, document: Document, layers: Layers, kept_lines: Collection[int]) -> None:
         self._document, self._layers, self._kept_lines = document, layers, kept_lines
         self._data = document.data or {}
-        self._same = {copy.written for copy in layers.copies if copy.is_same}
+        self._same = {copy.written: copy.by for copy in layers.copies if copy.is_same}
         self._origins = origins_of(document)
         self._places = Insertions(document, Finished({}))
         self._comment_starts = [
@@ -142,7 +144,19 @@ class _CopyFinder:
     def _is_imported(self, path: Path) -> bool:
         """Return whether `origins` or a `# from` comment says that the value was imported."""
         origin = self._origins.get(path)
-        return origin.is_imported if origin is not None else imported_from(self._document, path) is not None
+        if origin is None:
+            file = imported_from(self._document, path)
+            return file is not None and not self._cites_other_code(path, file)
+        if not origin.is_read:
+            return origin.is_imported
+        # A value that was read by hand is better evidence than an equal default or guess of the importer.
+        is_read_by_importer = self._same.get(path, path) in self._layers.places
+        return is_read_by_importer and not self._cites_other_code(path, origin.source_file)
+
+    def _cites_other_code(self, path: Path, file: str) -> bool:
+        """Return whether a value cites source code other than the file from which the importer has it."""
+        place = self._layers.line_of(self._same.get(path, path))
+        return is_source_code(file) and (place is None or basename(place[0]) != basename(file))
 
 
 def _is_element(path: Path) -> bool:

@@ -102,6 +102,8 @@ class Imported:
     """The paths of the unread entries. Named files can have some too, although they have no `inventory`."""
     guesses_entries: bool = False
     placeholder_topics: tuple[PlaceholderTopic, ...] = ()
+    application_files: frozenset[str] = frozenset()
+    """The names of the `files` that were only read as part of an application, such as its Dockerfile."""
 
     @property
     def entries(self) -> tuple[str, ...]:
@@ -247,11 +249,7 @@ def _import(requests: Sequence[Asked], search: Search, draft: Draft, flows: bool
         relate_by_addresses(draft)
     note_unresolved_hosts(draft)
     guess_shared_addresses(draft)
-    if draft.production.programs and search.repositories:
-        from archlint.importers.sources.applications import state_applications
-
-        state_applications(draft, search.repositories)
-        _retract_replaced_tags(draft, [repository.pipelines for repository in search.repositories])
+    application_files = _draft_applications(draft, search)
     guess_routes_of_controllers(draft)
     state_dumps(draft, search.repositories)
     left_out = search.tell()
@@ -287,9 +285,23 @@ def _import(requests: Sequence[Asked], search: Search, draft: Draft, flows: bool
         objective=objective,
         guesses_entries=draft.guesses_entries,
         placeholder_topics=tuple(draft.placeholder_topics),
+        application_files=application_files,
         unread_parts=tuple(entry.path for entry in contents.of("unread")),
         unread_inputs=tuple(search.inventory.unread_inputs),
     )
+
+
+def _draft_applications(draft: Draft, search: Search) -> frozenset[str]:
+    """Draft what the workloads' own files show, and return the names of the files that were opened for that."""
+    if not draft.production.programs or not search.repositories:
+        return frozenset()
+    from archlint.importers.sources.applications import state_applications
+
+    deployment_files = {file.name for file in search.opened}
+    state_applications(draft, search.repositories)
+    application_files = frozenset(file.name for file in search.opened) - deployment_files
+    _retract_replaced_tags(draft, [repository.pipelines for repository in search.repositories])
+    return application_files
 
 
 def _collect_production(draft: Draft, search: Search) -> Production:
