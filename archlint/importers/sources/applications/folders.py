@@ -12,7 +12,7 @@ from archlint.importers.drafting.technologies import is_for_operators, of_image
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.applications import dependencies
 from archlint.importers.sources.applications.dockerfile import read_image
-from archlint.importers.sources.applications.images import SharedImages, image_name
+from archlint.importers.sources.applications.images import ImageIdentity, SharedImages, image_identity, image_name
 from archlint.importers.sources.applications.texts import FileText
 from archlint.knowledge.words import word_set
 from archlint.manifest.names import normal
@@ -53,6 +53,9 @@ class Source:
     target: str | None = None
 
 
+_Finder = Callable[[Program], Source | None]
+
+
 def _last_word(name: str) -> str:
     return name.replace("_", "-").rpartition("-")[2]
 
@@ -74,6 +77,7 @@ class Folders:
         self._repository = repository
         self._team_programs = list(filter(_is_team_built, programs))
         self._shared_images = SharedImages(self._team_programs)
+        self._shared_sources: dict[tuple[ImageIdentity, _Finder], Source | None] = {}
 
     def of(self, program: Program) -> Source | None:
         """Return the source that builds a program, or None.
@@ -85,6 +89,8 @@ class Folders:
             return self._declared_source(program)
         if not _is_team_built(program):
             return None
+        if self._has_its_own_tag(program):
+            return self._source_of_siblings(program, self._declared_source)
         return (
             self._named_source(program)
             or self._source_of_siblings(program, self._declared_source)
@@ -124,10 +130,16 @@ class Folders:
             return None
         return self._source_at_root(program, name)
 
-    def _source_of_siblings(self, program: Program, find: Callable[[Program], Source | None]) -> Source | None:
-        """Return the source that `find` gives for the other programs with the same image, or None if they disagree."""
-        sources = list(filter(None, map(find, self._shared_images.siblings(program))))
-        return sources[0] if len({source.folder for source in sources}) == 1 else None
+    def _source_of_siblings(self, program: Program, find: _Finder) -> Source | None:
+        """Return the source that `find` gives for the programs with the same image, or None if they disagree."""
+        identity = image_identity(program)
+        if identity is None:
+            return None
+        if (identity, find) not in self._shared_sources:
+            sources = list(filter(None, map(find, self._shared_images.programs_with(identity))))
+            is_agreed = len({source.folder for source in sources}) == 1
+            self._shared_sources[identity, find] = sources[0] if is_agreed else None
+        return self._shared_sources[identity, find]
 
     def of_sidecar(self, program: Program) -> Source | None:
         """Return the source of a sidecar, or None. Only its command is read, so a Dockerfile alone is enough."""

@@ -12,6 +12,9 @@ from archlint.production.programs import Program
 
 _REFERENCE = re.compile(r"\$\{[^{}]{0,200}\}")
 
+ImageIdentity = tuple[str, str]
+"""An image, and the expression of its unknown parts."""
+
 
 def image_name(image: str) -> str:
     """Return the last part of an image's path, without its tag, or "" if a variable hides it."""
@@ -23,23 +26,20 @@ class SharedImages:
     """An index of programs by their image."""
 
     def __init__(self, programs: Sequence[Program]) -> None:
-        self._programs: dict[tuple[str, str], list[Program]] = {}
+        self._programs: dict[ImageIdentity, list[Program]] = {}
         places = Counter(program.image_expression.place for program in programs)
         for program in programs:
             place = program.image_expression.place
             # A template that is rendered for several workloads may get another image each time.
             is_ambiguous = not image_name(program.image) and place is not None and places[place] > 1
-            if not is_ambiguous and (identity := _image_identity(program)):
+            if not is_ambiguous and (identity := image_identity(program)):
                 self._programs.setdefault(identity, []).append(program)
 
-    def siblings(self, program: Program) -> list[Program]:
-        """Return the other programs that are known to run the same image."""
-        identity = _image_identity(program)
-        programs = self._programs.get(identity, []) if identity else []
-        return [other for other in programs if other is not program]
+    def programs_with(self, identity: ImageIdentity) -> list[Program]:
+        return self._programs.get(identity, [])
 
 
-def _image_identity(program: Program) -> tuple[str, str] | None:
+def image_identity(program: Program) -> ImageIdentity | None:
     """Return a key that is equal for equal images. Return None for an unidentified image, or one without code."""
     name = image_name(program.image)
     if name in word_set("stock image"):

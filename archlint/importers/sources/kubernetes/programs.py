@@ -65,7 +65,8 @@ def program_of(workload: Workload, objects: Objects, directory: Directory) -> Pr
 def _image_expression(container: Part) -> ImageExpression:
     """Return the template code that prints a container's image, with the place of the chart value that it shows."""
     image = container["image"]
-    if not image or not container.is_mapping:
+    text = Value.of(image).text
+    if not container.is_mapping or not (UNKNOWN_TEXT in text or "$" in text) or "image" not in container.value:
         return ImageExpression()
     written = container.written_key("image")
     line = line_at(written)
