@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from archlint.phrases import listed_fields
 from archlint.production.parts import Origin
 from archlint.records import dataclass
 
@@ -23,14 +26,20 @@ class LostPart:
 
 @dataclass(frozen=True, slots=True)
 class OriginsLine:
-    """A complete `origins` field as one line of YAML, and the labels of the elements to set it on."""
+    """A line that sets an origin when it is pasted at the end of `manifest`."""
 
     text: str
-    owners: tuple[str, ...]
+    manifest: str
 
-    @property
-    def phrase(self) -> str:
-        return f"`{self.text}` on {' and '.join(self.owners)}"
+
+def how_to_paste(lines: Sequence[OriginsLine]) -> str:
+    """Return a clause such as "paste `LINE` at the end of archlint.yaml, and run `archlint check --fix`"."""
+    manifests = dict.fromkeys(line.manifest for line in lines)
+    places = (
+        f"{listed_fields(line.text for line in lines if line.manifest == manifest)} at the end of {manifest}"
+        for manifest in manifests
+    )
+    return f"paste {', '.join(places)}, and run `archlint check --fix`"
 
 
 @dataclass(frozen=True, slots=True)

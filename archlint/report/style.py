@@ -16,6 +16,8 @@ _CODES = {
     "caution": "33",
 }
 
+_ORIGIN_LINE = re.compile(r"\W?`\S+\.origins[.\[]")
+"""A line to paste into a manifest, which a line break would make invalid."""
 COMMAND = r"#(?=#\w*+\[)"
 """The start of a command for a CI service, such as `##[stop-commands]` or `##vso[task.setvariable]`.
 
@@ -100,7 +102,7 @@ def wrapped_line(line: str, width: int) -> list[str]:
 def _unbroken_parts(text: str, room: int) -> Iterator[str]:
     """Yield the words of a text. Text in backticks stays one part if it fits in `room`."""
     for part in _WORD_OR_CODE.findall(" ".join(text.split())):
-        if len(part) <= room:
+        if len(part) <= room or _ORIGIN_LINE.match(part):
             yield part
         elif _COLLECTION_SETTING.match(part):
             # A line break anywhere but between items would make the pasted TOML or YAML invalid.

@@ -9,6 +9,7 @@ from archlint.manifest import shapes
 from archlint.manifest.field_paths import item_name
 from archlint.manifest.layering import index_of_item, naming_field
 from archlint.manifest.models import EDGE_KEYS
+from archlint.manifest.origins import ORIGINS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.short_forms import extendable
 from archlint.manifest.text.tree import ABSENT, value_at
@@ -60,6 +61,8 @@ def _merged(old: Any, new: Any, path: Path) -> Any:
         return new
     if old == new:
         return old
+    if path[-2:-1] == (ORIGINS,) and isinstance(new, str):  # a confirmation or a measurement replaces the old origin
+        return new
     if path[-1] == "technology" and _only_adds_version(str(old), str(new)):
         return f"{old}@{new.partition('@')[2]}"
     fields = extendable(path, old)

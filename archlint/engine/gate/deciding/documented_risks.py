@@ -10,6 +10,7 @@ from archlint.engine.gate.edits.blanks import filled_blanks, newly_set_fields
 from archlint.engine.gate.edits.fields import ChangedField
 from archlint.engine.gate.loading.rewriting import Rewrite
 from archlint.engine.gate.matching.findings import Matching
+from archlint.production.blind_spots import how_to_paste
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -40,10 +41,10 @@ class DocumentedRisks:
         causes = [value for value in attempts if value.either.version.line_of(value.either.path) in lines]
         if not causes or not self._existed_with((*self._blanks, *attempts), finding):
             return finding
-        from archlint.engine.gate.edits.origin_lines import OriginLines
+        from archlint.engine.gate.edits.origin_lines import measured_origin_lines
 
-        origins = OriginLines(attempts, self._request.today).for_values(causes, finding.file)
-        advice = f"If production already retries this way, set {' and '.join(line.phrase for line in origins)}"
+        origins = measured_origin_lines(causes, self._request.today)
+        advice = f"If production already retries this way, {how_to_paste(origins)}"
         return replace(finding, remarks=(*finding.remarks, advice))
 
     @cached_property

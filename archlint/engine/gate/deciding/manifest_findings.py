@@ -108,7 +108,7 @@ class ManifestFindings:
         self, hiding: Mapping[ListedEdit, Sequence[JudgedEdit]]
     ) -> Iterator[tuple[ListedEdit, tuple[OriginsLine, ...]]]:
         """Yield each reported edit with the `origins` lines that unblock it, if it can be a measurement."""
-        from archlint.engine.gate.edits.origin_lines import OriginLines, measurable_values
+        from archlint.engine.gate.edits.origin_lines import measurable_values, measured_origin_lines
 
         blamed = {edit.change: edit for edits in hiding.values() for edit in edits}
         measurable = filter(measurable_values, self._edits.deleted_or_eased)
@@ -116,10 +116,9 @@ class ManifestFindings:
         # Values can hide a risk together although none does alone. They would block the next run.
         if not self._hide_a_risk(others):
             others = []
-        lines = OriginLines(measurable_values(*blamed.values(), *others), self._comparison.request.today)
         for listed, edits in hiding.items():
             values = measurable_values(*edits, *others) if measurable_values(edits[0]) else []
-            yield listed, lines.for_values(values, listed.file)
+            yield listed, measured_origin_lines(values, self._comparison.request.today)
 
     def _hide_a_risk(self, edits: Sequence[JudgedEdit]) -> bool:
         reverted = self._comparison.sides.after_with([rollback_of(edit.change, edit.pair) for edit in edits])

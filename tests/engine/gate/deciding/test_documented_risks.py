@@ -6,8 +6,8 @@ import re
 from pathlib import Path
 
 import pytest
-import yaml
 
+from tests.support.gate.cited_code import origin_lines_in, paste
 from tests.support.gate.documented_risks import (
     BANK,
     CHANGES,
@@ -124,8 +124,8 @@ def test_the_printed_origin_documents_first_retries(archlint, gate, setup):
     write(files(setup, values))
     text = " ".join(archlint(*GATE).out.split())
     assert "web.calls.bank.retries.attempts is new" in text
-    origins = re.search(r"`origins: (.+?)` on service 'web'", text)[1]
-    write(files(setup, values | {"services.web.origins": yaml.safe_load(origins)}))
+    paste(origin_lines_in(text))
+    archlint("check", "--fix")
     assert gate(HOOK) == []
     assert "PRM070" in documented(gate.report)
 

@@ -1,13 +1,13 @@
 """The `origins` lines that CHG091 prints unblock a new measurement in one round."""
 
 import os
-import re
 import subprocess
 from pathlib import Path
 
 import pytest
 
 from archlint.cli.main import main
+from tests.support.gate.cited_code import origin_lines_in, paste
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -58,11 +58,9 @@ def paste_and_pass(gate, *options):
     code, output = gate(*options)
     assert code == 1
     assert "CHG091" in output
+    paste(origin_lines_in(output))
+    main(["check", "--fix", "--no-cache"])
     text = Path("archlint.yaml").read_text()
-    for line, owners in re.findall(r"`(origins:[^`]*)`\s+on([^`.]*)", output):
-        for name in re.findall(r"'(\w+)'", owners):
-            text = re.sub(rf"(  {name}:\n    )origins: [^}}]*}}", rf"\g<1>{line}", text)
-    Path("archlint.yaml").write_text(text)
     code, rerun = gate()
     assert code == 0, output + rerun
     return " ".join(text.split())
@@ -132,4 +130,4 @@ def test_a_deleted_value_gets_no_line(gate):
     change(MANIFEST, FEWER, ("    peak: 300/s\n", ""))
     code, output = gate()
     assert code == 1
-    assert "`origins" not in output
+    assert not origin_lines_in(output)
