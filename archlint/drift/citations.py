@@ -12,8 +12,8 @@ from functools import cache
 
 from archlint.importers.drafting.quantities import seconds_of
 from archlint.importers.importing import Imported
+from archlint.knowledge.languages import is_source_code
 from archlint.knowledge.libraries.building import languages
-from archlint.knowledge.words import is_source_code
 from archlint.manifest.origins import FigureOrigin
 from archlint.manifest.text.problems import Path
 from archlint.production.parts import SourceFile
@@ -25,7 +25,7 @@ _LIBRARY_NAMES = {"threads": "capacity.concurrency"}
 
 
 @dataclass(frozen=True, slots=True)
-class Citation:
+class CitedField:
     """The `file` that a manifest cites for the `value` at `path`. `origin` adds the line, if that is known."""
 
     path: Path
@@ -48,7 +48,7 @@ def files_named(name: str, imported: Imported) -> list[SourceFile]:
     return [file for file in files if f"/{file.name}".endswith(f"/{name}")] or files
 
 
-def is_removed_from(citation: Citation, file: SourceFile, imported: Imported, *, is_component_imported: bool) -> bool:
+def is_removed_from(citation: CitedField, file: SourceFile, imported: Imported, *, is_component_imported: bool) -> bool:
     """Return whether the cited value is one that an importer would read from the file if it were still there."""
     line = _cited_line(citation, file)
     has_number = _shows_number(line, citation.value)
@@ -65,7 +65,7 @@ def is_removed_from(citation: Citation, file: SourceFile, imported: Imported, *,
     return is_plain_number and not may_be_derived and not _shows_number(file.text, citation.value)
 
 
-def _cited_line(citation: Citation, file: SourceFile) -> str:
+def _cited_line(citation: CitedField, file: SourceFile) -> str:
     """Return the text of the cited line, or "" if there is no such line."""
     lines = file.text.split("\n")
     return lines[citation.line - 1] if citation.line and citation.line <= len(lines) else ""

@@ -6,11 +6,11 @@ import os
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from archlint.drift.citations import Citation, files_named, is_removed_from
+from archlint.drift.citations import CitedField, files_named, is_removed_from
 from archlint.drift.comparison import Drift, Kind
 from archlint.importers.drafting.data import Finished
 from archlint.importers.importing import Imported
-from archlint.knowledge.words import is_source_code
+from archlint.knowledge.languages import is_source_code
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.matching import components_of
 from archlint.manifest.models import EDGE_KEYS
@@ -49,7 +49,7 @@ def no_longer_stated(
                     yield _drift("only-in-manifest", manifest, citation.path, message, draft, twin)
 
 
-def _is_removed(citation: Citation, missing: Path, manifest: Document, imported: Imported) -> bool:
+def _is_removed(citation: CitedField, missing: Path, manifest: Document, imported: Imported) -> bool:
     """Return whether a cited value was removed from its file. `missing` is the part around it that the draft lacks."""
     # The importer finds few of the calls and consumers in source code, so a missing one was most likely read by hand.
     if is_source_code(citation.file) and (isinstance(missing[-1], int) or missing[-1] in EDGE_KEYS):
@@ -87,16 +87,16 @@ def _paths_missing_in_draft(stated: Any, drafted: Any, path: Path) -> Iterator[P
                 )
 
 
-def _citations(manifest: Document, origins: Mapping[Path, FigureOrigin], path: Path) -> Iterator[Citation]:
+def _citations(manifest: Document, origins: Mapping[Path, FigureOrigin], path: Path) -> Iterator[CitedField]:
     """Yield the citation of each value at or below `path` that has a `read` origin or a `# from` comment."""
     value = value_at(manifest.data, path)
     line = manifest.spans.nearest(path)[1].line
     # The user may have added a field to a line that was imported.
     owns_line = manifest.spans.path_on(line) == path
     if origin := origins.get(path):
-        yield Citation(path, value, origin.file, origin, is_comment=False)
+        yield CitedField(path, value, origin.file, origin, is_comment=False)
     elif owns_line and (file := imported_from(manifest, path)):
-        yield Citation(path, value, file, imported_origin(manifest, path), is_comment=True)
+        yield CitedField(path, value, file, imported_origin(manifest, path), is_comment=True)
     elif isinstance(value, dict | list):
         for step in value if isinstance(value, dict) else range(len(value)):
             yield from _citations(manifest, origins, (*path, step))

@@ -14,7 +14,7 @@ from archlint.editing.edits import edited, span_of
 from archlint.editing.insertion import Insertions
 from archlint.editing.removal import removals, span_of_entry
 from archlint.importers.drafting.data import Finished
-from archlint.knowledge.words import is_source_code
+from archlint.knowledge.languages import is_source_code
 from archlint.manifest import shapes
 from archlint.manifest.layers import Layers
 from archlint.manifest.loading import load

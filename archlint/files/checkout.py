@@ -87,7 +87,7 @@ class Checkout:
         """Return the paths where the working tree may differ from a commit, without the files that git ignores."""
         if commit == self.head:
             return sorted(self.status)
-        return sorted({*self.repository.changed_until_head(commit), *self.status})
+        return sorted({*self.repository.changed_between(commit, HEAD), *self.status})
 
     def _nodes_at(self, commit: str, with_untracked: bool = False) -> dict[str, Node]:
         """Return the commit's file, link or folder at each absolute path where the working tree may differ.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache
 from pathlib import Path
@@ -34,6 +35,14 @@ class Source:
     content: bytes
     is_other: bool = False
     """Whether it is another team's: it is read, and not judged."""
+
+
+def may_cite_code(source: Source) -> bool:
+    """Return whether an own manifest may have an origin such as `read pay.py:54`. Only False is certain."""
+    content = source.content.replace(b"\0", b"")  # UTF-16 has zeros in between
+    if source.is_other or (b"origins" not in content and b"# from " not in content):
+        return False
+    return re.search(rb"(?:read|, by|# from)\b[^#]{0,600}?:\d", content) is not None
 
 
 def is_manifest(name: str) -> bool:

@@ -23,6 +23,7 @@ _DEFAULT_BRANCHES = ("HEAD", "main", "master")
 _OLDEST_GIT = (2, 18)
 """The first whose `status` knows `--no-renames`."""
 _WRONG_USAGE = 129
+_FILE_HEADER = re.compile(rb"([0-9a-f]+) blob ([0-9]+)")
 
 HEAD = "HEAD"
 UNTRACKED = "??"
@@ -120,9 +121,9 @@ class Repository:
         """Return whether the repository has the commit."""
         return self._git("cat-file", "-e", f"{commit}^{{commit}}").returncode == 0
 
-    def changed_until_head(self, commit: str) -> list[str]:
-        """Return the paths that differ between a commit and HEAD."""
-        listing = self._git_output("diff-tree", "-r", "-z", "--name-only", "--no-renames", commit, HEAD, "--")
+    def changed_between(self, commit: str, other: str) -> list[str]:
+        """Return the paths that differ between two commits."""
+        listing = self._git_output("diff-tree", "-r", "-z", "--name-only", "--no-renames", commit, other, "--")
         return list(filter(None, os.fsdecode(listing).split("\0")))
 
     def status(self) -> dict[str, str]:
@@ -210,6 +211,34 @@ class Repository:
         """Return a file's content after each of the last `limit` commits that changed it, newest first."""
         commits = self._git_output("rev-list", "--first-parent", f"-{limit}", "HEAD", "--", f":(literal){path}").split()
         return self.contents([Blob(path, "", f"{_decode_line(commit)}:{path}") for commit in commits])
+
+    def files_in_commits(self, names: Sequence[tuple[str, str]], at_most: int) -> list[bytes | None]:
+        """Return the first `at_most` bytes of each file, given as a commit and a path. None means no such file."""
+        request = b"".join(os.fsencode(f"{commit}:{path}") + b"\n" for commit, path in names)
+        lines = self._git_output("cat-file", "--batch-check", stdin=request).splitlines() if names else []
+        headers = [_FILE_HEADER.fullmatch(line) for line in lines]
+        sizes = {Blob("", "", _decode_line(header[1])): int(header[2]) for header in headers if header}
+        small = [blob for blob, size in sizes.items() if size <= at_most]
+        contents = {blob.id: content for blob, content in zip(small, self.contents(small), strict=True)}
+        contents |= {blob.id: self.first_bytes(blob, at_most) for blob in sizes if blob.id not in contents}
+        return [contents[_decode_line(header[1])] if header else None for header in headers]
+
+    def file_history(self, commit: str, path: str) -> dict[str, list[str]]:
+        """Return the commits that changed a file since it was added, newest first, each with its parents among them."""
+        arguments = ("rev-list", "--parents", "--topo-order", "--remove-empty", commit, "--", f":(literal){path}")
+        rows = (line.split() for line in _decode_line(self._git_output(*arguments)).splitlines())
+        return {row[0]: row[1:] for row in rows}
+
+    def first_parents(self, commit: str, limit: int) -> list[str]:
+        """Return at most `limit` ancestors of a commit along its first parents, newest first."""
+        return _decode_line(
+            self._git_output("rev-list", "--first-parent", "--skip=1", f"-{limit}", commit, "--")
+        ).split()
+
+    def recorded_parents(self, commit: str) -> list[str]:
+        """Return the parents that a commit names, also those that a shallow clone doesn't have."""
+        header = self._git_output("cat-file", "commit", commit).partition(b"\n\n")[0]
+        return [_decode_line(line[7:]) for line in header.split(b"\n") if line.startswith(b"parent ")]
 
     def default_branch(self, remote: str) -> str | None:
         """Return the ref of a remote's default branch, or None if none was fetched."""

@@ -30,8 +30,3 @@ def commands_in(name: str) -> tuple[tuple[str, ...], ...]:
 def words_by_kind(family: str) -> dict[str, tuple[str, ...]]:
     """Return the lists in `words.tsv` that are named `family/kind`, by kind and in their order."""
     return {name.partition("/")[2]: words for name, words in _word_lists().items() if name.startswith(f"{family}/")}
-
-
-def is_source_code(file: str) -> bool:
-    """Return whether a file name has the extension of a programming language for applications."""
-    return file.endswith(word_list("extension of source code"))

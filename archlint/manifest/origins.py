@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from typing import Any
 
@@ -13,7 +13,6 @@ from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.short_forms import COMPONENTS
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
-from archlint.manifest.validation import validate
 from archlint.records import dataclass, replace
 
 ORIGINS = "origins"
@@ -23,7 +22,7 @@ ESTIMATED = "estimated"
 _SYSTEM = ("system",)
 _WITH_OWN_ORIGINS = (*COMPONENTS, "flows")
 _EDGE_TARGETS = (("calls", "to"), ("depends_on", "on"), ("publishes", "to"))
-_IMPORT_COMMENT = re.compile(r"\s# from ([^\s:][^\r\n]{0,300}?:[0-9]+)(?:,|\s*$)")
+_IMPORT_COMMENT = re.compile(r"\s# from ([^\s:][^\r\n]{0,300}?:[0-9]+(?:-[0-9]+)?)(?: \(code \w+\))?(?:,|\s*$)")
 _FILE = re.compile(r"(?:^read|, by) (\S.{0,300}?):[0-9]+")
 _SOURCE_FILE = re.compile(r"read (?:from |in )?([\w./-]{1,300}\.[A-Za-z]\w{0,9})(?![\w/-])")
 _MAX_REMOVAL_ROUNDS = 4
@@ -128,13 +127,24 @@ def place_of_origin(path: Path, data: dict[str, Any]) -> tuple[Path, str]:
     return _SYSTEM, format_route(path, data).removeprefix("system.")
 
 
+def values_named(route: str, holder: Path, data: dict[str, Any]) -> list[Path]:
+    """Return the paths of the whole values, such as mappings, that a route under the `origins` of the holder names."""
+    return _paths_found(_values_at, route, holder, data)
+
+
 def _paths_named(route: str, holder: Path, data: dict[str, Any]) -> list[Path]:
     """Return the paths of the figures that a route under the `origins` of the holder names."""
-    paths = [(*holder, *path) for path in figures_at(route, value_at(data, holder))]
+    return _paths_found(figures_at, route, holder, data)
+
+
+def _paths_found(
+    find: Callable[[str, dict[str, Any]], list[Path]], route: str, holder: Path, data: dict[str, Any]
+) -> list[Path]:
+    paths = [(*holder, *path) for path in find(route, value_at(data, holder))]
     if paths or holder != _SYSTEM:
         return paths
     # A section such as `changes` has no `origins`, so those of the system name its figures.
-    return [path for path in figures_at(route, data) if path[0] not in _WITH_OWN_ORIGINS]
+    return [path for path in find(route, data) if path[0] not in _WITH_OWN_ORIGINS]
 
 
 def imported_origin(document: Document, path: Path) -> FigureOrigin | None:
@@ -181,15 +191,19 @@ def figures_at(route: str, fields: dict[str, Any]) -> list[Path]:
 
     For a mapping, or with `*`, these are the numbers and quantities below it, if there are any.
     """
-    try:
-        parts = parse_route(route)
-        paths = [path for path in _resolve_in_any_twin(parts, fields) if path[:1] != (ORIGINS,)]
-    except FieldPathError:
-        return []
-    if len(paths) == 1 and not parts[-1].any and not isinstance(value_at(fields, paths[0]), dict | list):
+    paths = _values_at(route, fields)
+    is_any = bool(paths) and parse_route(route)[-1].any
+    if len(paths) == 1 and not is_any and not isinstance(value_at(fields, paths[0]), dict | list):
         return paths
     figures = [figure_path for path in paths for figure_path in _figure_paths(value_at(fields, path), path)]
-    return figures or ([] if parts[-1].any else paths)
+    return figures or ([] if is_any else paths)
+
+
+def _values_at(route: str, fields: dict[str, Any]) -> list[Path]:
+    try:
+        return [path for path in _resolve_in_any_twin(parse_route(route), fields) if path[:1] != (ORIGINS,)]
+    except FieldPathError:
+        return []
 
 
 def _resolve_in_any_twin(parts: tuple[FieldPathStep, ...], fields: dict[str, Any]) -> list[Path]:
@@ -209,6 +223,8 @@ def _resolve_in_any_twin(parts: tuple[FieldPathStep, ...], fields: dict[str, Any
 
 def without_figures(document: Document, paths: list[Path]) -> Document | None:
     """Return the document as if it stated nothing at `paths`; None if that leaves no valid manifest."""
+    from archlint.manifest.validation import validate  # the hook reads origins without validating
+
     data = {
         section: content for section, content in merge_defaults(document.data or {}).items() if section != "defaults"
     }

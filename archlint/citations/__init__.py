@@ -1,0 +1,11 @@
+"""Follows the code that a manifest's origins cite from one revision to another, and finds new work beside it.
+
+Code is only read. Cited lines can hold secrets, so nothing here runs, caches or returns their text for a report.
+
+- `source_files.py` and `snapshots.py` read code without its comments, logging and formatting.
+- `spans.py` decides which lines a citation covers, and computes their fingerprint.
+- `history.py` finds the commit that wrote a citation, and `locating.py` finds its code today.
+- `following.py` follows a span into another revision, and `related.py` adds the uses of a cited constant.
+- `safeguards.py` and `numbers.py` say whether an edit cuts a safeguard, or replaces a declared number.
+- `change.py` has all that one change does to cited code, `new_work.py` what it adds, and `audit.py` what is stale.
+"""

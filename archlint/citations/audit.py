@@ -1,0 +1,99 @@
+"""Finds the citations whose code has changed since they were written."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+
+from archlint.citations.following import Followed
+from archlint.citations.history import Commits, Revised
+from archlint.citations.locating import Locator, Lost, Timeline, Written
+from archlint.citations.snapshots import path_from_root, snapshot_of
+from archlint.files.boundary import GIT, root_of
+from archlint.files.checkout import Checkout
+from archlint.files.errors import UsageError
+from archlint.files.git import repository_around
+from archlint.files.log import debug
+from archlint.files.tree import Tree
+from archlint.manifest.citations import CitedValue
+from archlint.manifest.defaults import merge_defaults
+from archlint.manifest.origins import values_named
+from archlint.manifest.text.reader import Document, read
+from archlint.manifest.text.tree import value_at
+from archlint.records import dataclass
+
+
+@dataclass(frozen=True, slots=True)
+class Audited:
+    """What has become of the code of a citation. With `is_updated`, it only changed together with its value."""
+
+    value: CitedValue
+    result: Followed | Lost
+    is_updated: bool = False
+
+    @property
+    def is_current(self) -> bool:
+        return isinstance(self.result, Followed) and (self.result.is_same or self.is_updated)
+
+
+class Audit:
+    """The citations of manifests, compared with the files of `tree`."""
+
+    def __init__(self, tree: Tree) -> None:
+        self._tree = tree
+        self._timeline = cache(self._timeline_in)
+
+    def root_of(self, manifest: Document) -> str:
+        return root_of(os.path.dirname(self._tree.real(manifest.name)), tree=self._tree)
+
+    def locator(self, manifest: Document) -> Locator:
+        root = self.root_of(manifest)
+        return Locator(manifest, path_from_root(self._tree.real(manifest.name), root), self._timeline(root))
+
+    def _timeline_in(self, root: str) -> Timeline:
+        files = snapshot_of(self._tree, root)
+        if not os.path.exists(os.path.join(root, GIT)):
+            return Timeline(files, None, (), lambda _: ())
+        try:
+            checkout = Checkout(repository_around(Path(root)))
+            tips = [checkout.head, *checkout.merge_heads] if checkout.head else []
+        except UsageError as error:  # git is missing, or doesn't trust the folder. The citations are reported so.
+            debug("the history of %s can't be read: %s", root, error)
+            return Timeline(files, None, (), lambda _: (), is_committed=True)
+
+        def changed_since(commit: str) -> list[str]:
+            return checkout.changed_since(commit) if commit else sorted(checkout.status)
+
+        return Timeline(files, Commits(checkout.repository), tips, changed_since)
+
+
+def audited_citations(locator: Locator) -> Iterator[Audited]:
+    for value in locator.values:
+        result = locator.locate(value)
+        has_changed = isinstance(result, Followed) and not result.is_same and result.new is not None
+        yield Audited(value, result, has_changed and _changed_with_value(locator, value))
+
+
+def _changed_with_value(locator: Locator, value: CitedValue) -> bool:
+    """Return whether the value was updated since it was cited, and its code hasn't changed after that."""
+    anchor = locator.anchors.get(value)
+    written = locator.written(value)
+    if anchor is None or not isinstance(written, Written) or not written.commit:
+        return False
+    declared = [value_at(locator.data, path) for path in value.paths]
+    updated_in = ""
+    for version in anchor.versions:
+        if _declared_in(version, value) not in (declared, []):  # a renamed component has none
+            if not updated_in:
+                return True
+            span = locator.follow_to(written, updated_in).new
+            return span is not None and locator.follow(Written(span, updated_in)).is_same
+        updated_in = version.commit
+    return False
+
+
+def _declared_in(version: Revised, value: CitedValue) -> list[object]:
+    data = merge_defaults(read(version.content, version.path).data or {})
+    return [value_at(data, path) for path in values_named(value.route, value.holder, data)]

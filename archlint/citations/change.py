@@ -1,0 +1,197 @@
+"""What one change does to the code that manifests cite."""
+
+from __future__ import annotations
+
+import os
+import posixpath
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property, lru_cache
+
+from archlint.citations.following import Followed, Follower
+from archlint.citations.history import Commits
+from archlint.citations.locating import Locator, Lost, Timeline
+from archlint.citations.new_work import Work, added_work
+from archlint.citations.related import definitions_of, may_share_constant, names_near_edits, uses_of
+from archlint.citations.signs import signs_of
+from archlint.citations.snapshots import path_from_root, snapshot_of
+from archlint.citations.source_files import CodeFile, Unreadable
+from archlint.citations.spans import CodeSpan
+from archlint.files.boundary import root_of
+from archlint.files.discovery import Source, may_cite_code
+from archlint.files.gitignore import Rules, TrackedExclusion
+from archlint.files.revision import Difference, Revision
+from archlint.knowledge.languages import language_of
+from archlint.manifest.citations import CitedValue
+from archlint.manifest.text.reader import Document, read
+from archlint.records import dataclass
+
+
+@dataclass(frozen=True, slots=True)
+class Touched:
+    """Cited code that the change edits. `cited` is that code as it was when the citation was written.
+
+    With `is_related`, the code isn't the cited line, but shares a constant with it. If the constant keeps other uses
+    in that file, the edited one may be for another call.
+    """
+
+    value: CitedValue
+    cited: CodeSpan
+    followed: Followed
+    is_related: bool = False
+    is_one_of_several_uses: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Unfollowed:
+    """A citation whose `file` changes, while it isn't known which code it means."""
+
+    value: CitedValue
+    file: CodeFile
+    why: Lost
+
+
+class CodeChange:
+    """The code before and after a change. Without git, citations are taken to be written for the older side."""
+
+    def __init__(self, difference: Difference) -> None:
+        revision = difference if isinstance(difference, Revision) else None
+        self.root = str(revision.repository.root) if revision else root_of(os.curdir)
+        self.changed = [path_from_root(path, self.root) for path in difference.changed]
+        self.before = snapshot_of(difference.tree, self.root)
+        self.after = snapshot_of(difference.now, self.root)
+        self._revision = revision
+        self._commits = Commits(revision.repository) if revision else None
+
+    def older(self, manifest: Document) -> Locator:
+        """Return the citations of a manifest of the older side."""
+        tips = [self._revision.commit] if self._revision else []
+        timeline = Timeline(self.before, self._commits, tips, lambda _: self.changed, is_committed=bool(tips))
+        return Locator(manifest, self.path_of(manifest.name), timeline)
+
+    def newer(self, manifest: Document) -> Locator:
+        """Return the citations of a manifest of the newer side."""
+        tips = []
+        if self._revision:
+            newer = self._revision.newer
+            tips = [newer.commit] if newer.commit else [newer.checkout.head, *newer.checkout.merge_heads]
+        timeline = Timeline(self.after, self._commits, tips, lambda _: self.changed)
+        return Locator(manifest, self.path_of(manifest.name), timeline)
+
+    def path_of(self, name: str) -> str:
+        return path_from_root(os.path.realpath(name), self.root)
+
+    def touched(self, older: Locator) -> Iterator[Touched | Unfollowed]:
+        """Yield the cited code that the change edits or removes."""
+        follower = Follower(self.before, self.after, lambda: (path for path in self.changed if path in older.served))
+        # Code only moves between files of one known language, and not into tests.
+        languages = {file.language for file in self._edited if file.path in older.served and file.language.suffixes}
+        for value in older.values:
+            file = older.file_of(value)
+            may_be_edited = file in self._edited or file.language in languages
+            if not may_be_edited or not self._may_touch(file, value, older):
+                continue
+            written = older.written(value)
+            if isinstance(written, Lost) or file.path in self._filtered:
+                why = written if isinstance(written, Lost) else Lost.NOT_IN_HISTORY
+                if why is not Lost.NO_CODE and self._changes_code_of(file):
+                    yield Unfollowed(value, file, why)
+            elif span := older.follow(written).new:
+                yield from self._edits_of(older, value, written.span, span, follower)
+
+    def _changes_code_of(self, file: CodeFile) -> bool:
+        if file not in self._edited:
+            return False
+        return bool(file.problem) or file.path in self._filtered or _code_of(file) != _code_of(self.after(file.path))
+
+    def _edits_of(
+        self, older: Locator, value: CitedValue, cited: CodeSpan, span: CodeSpan, follower: Follower
+    ) -> Iterator[Touched]:
+        followed = follower.follow(span)
+        if not followed.is_same:
+            yield Touched(value, cited, followed)
+            return
+        files = [file for file in self._edited if file.path in older.served]
+        signs = [sign for path in value.paths for sign in signs_of(path)]
+        related = [*uses_of(span, signs, files), *definitions_of(span, older.numbers_of(value), files)]
+        results = [follower.follow(other) for other in related if value.is_read]
+        still_using = {result.old.file for result in results if result.is_same}
+        for result in results:
+            if not result.is_same:
+                is_one_of_several = result.old.file in still_using
+                yield Touched(value, result.old, result, is_related=True, is_one_of_several_uses=is_one_of_several)
+
+    def _may_touch(self, file: CodeFile, value: CitedValue, older: Locator) -> bool:
+        """Return whether the change may edit the code of a citation, whose file is now `file`.
+
+        This avoids analysing each cited file in each commit. Only False is certain.
+        """
+        cited = older.cited_file(value) if older.has_history(value) else None
+        if file in self._edited or cited is None or cited.problem or may_share_constant(cited, self._edited_names):
+            return True
+        # The code may have left its file for one that changes now.
+        left = cited.distinct_lines - file.distinct_lines if file.content != cited.content else set()
+        return any(not left.isdisjoint(edited.distinct_lines) for edited in self._edited) if left else False
+
+    @cached_property
+    def _edited_names(self) -> set[str]:
+        files = (file for file in self._edited if file.language.is_source)
+        return {name for file in files for name in names_near_edits(file, self.after(file.path))}
+
+    @cached_property
+    def _edited(self) -> list[CodeFile]:
+        """Return the older version of each file that the change edits or deletes."""
+        files = map(self.before, self.changed)
+        return [file for file in files if file.problem not in (Unreadable.MISSING, Unreadable.OUTSIDE)]
+
+    @cached_property
+    def _filtered(self) -> set[str]:
+        """Return the changed files whose older text only a git filter could give."""
+        return {path_from_root(path, self.root) for path in self._revision.filtered} if self._revision else set()
+
+    def new_work(self, newer: Locator, manifests: Sequence[str], exclude: Sequence[Rules]) -> list[Work]:
+        """Return the work that the change adds to the code of a manifest. `manifests` are the names of all."""
+        cited = [newer.file_of(value) for value in newer.values]
+        cited = [file for file in cited if file.problem is not Unreadable.OUTSIDE]
+        # Only the cited languages count, which leaves out a browser's retries beside a Ruby server.
+        languages = {file.language for file in cited if file.language.is_source}
+        languages |= {language_of("schedule.yaml")} if languages else set()
+        paths = [path for path in self.changed if language_of(path) in languages]
+        exclusion = TrackedExclusion(exclude)
+        paths = [path for path in paths if path in newer.served and not newer.served.is_front_end(path)]
+        paths = [path for path in paths if not exclusion.leaves_out_path_or_parent(os.path.join(self.root, path))]
+        # Work that moves here from another manifest's code isn't new either.
+        works = added_work([(self.before(path), self.after(path)) for path in paths])
+        if not works:
+            return []
+        folders = {posixpath.dirname(self.path_of(name)) for name in manifests}
+        return [
+            work for work in works if _belongs_to(newer.path, [file.path for file in cited], folders, work.file.path)
+        ]
+
+
+@lru_cache(maxsize=1)  # the shortcut of the hook, the report cache and the comparison all ask
+def edits_or_adds_work(difference: Difference, manifests: tuple[Source, ...], exclude: tuple[Rules, ...]) -> bool:
+    """Return whether a change edits cited code or adds work. Code moves, so the cited paths alone don't tell."""
+    change = CodeChange(difference)
+    names = [manifest.name for manifest in manifests]
+    for manifest in filter(may_cite_code, manifests):
+        citations = change.older(read(manifest.content, manifest.name))
+        if any(change.touched(citations)) or change.new_work(citations, names, exclude):
+            return True
+    return False
+
+
+def _belongs_to(manifest: str, cited: Sequence[str], manifest_folders: Iterable[str], path: str) -> bool:
+    """Return whether a file is in the folder that has a manifest and all it cites, and no nearer manifest owns it."""
+    home = posixpath.commonpath([posixpath.dirname(file) for file in (manifest, *cited)])
+    nearer = (folder for folder in manifest_folders if _is_in(folder, home) and _is_in(path, folder) and folder != home)
+    others = (folder for folder in nearer if not any(_is_in(file, folder) for file in (manifest, *cited)))
+    return _is_in(path, home) and not any(others)
+
+
+def _code_of(file: CodeFile) -> str:
+    return "".join(file.signatures)
+
+
+def _is_in(path: str, folder: str) -> bool:
+    return not folder or path.startswith(f"{folder}/")

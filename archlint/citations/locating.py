@@ -1,0 +1,243 @@
+"""Finds the code that each citation of a manifest meant when it was written, and where that code is now."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from enum import Enum, auto
+from functools import cache, cached_property
+
+from archlint.citations.following import Followed, Follower
+from archlint.citations.history import Anchor, Commits, ManifestHistory, mentions_of
+from archlint.citations.numbers import DeclaredNumber, declared_numbers, has_schedule, shows
+from archlint.citations.served import ServedCode
+from archlint.citations.signs import has_sign, signs_of
+from archlint.citations.snapshots import Snapshot, cited_file_in, possible_paths
+from archlint.citations.source_files import CodeFile, Unreadable
+from archlint.citations.spans import CodeSpan, cited_span, moved_span
+from archlint.files.errors import UsageError
+from archlint.files.log import debug
+from archlint.knowledge.languages import language_of
+from archlint.manifest.citations import CitedValue, cited_values
+from archlint.manifest.defaults import merge_defaults
+from archlint.manifest.text.reader import Document
+from archlint.manifest.text.tree import value_at
+from archlint.records import dataclass
+
+_MOST_COMMITS_BEHIND = 50
+"""How far a branch may have been behind when it was squashed or rebased."""
+_DISTINCTIVE_LENGTH = 20
+
+
+class Lost(Enum):
+    """Why it isn't known which code a citation means."""
+
+    UNREADABLE = auto()
+    """Its file has a problem."""
+    NO_CODE = auto()
+    """The cited lines had no code when it was written."""
+    NO_HISTORY = auto()
+    """It has no fingerprint, and git doesn't have the commit that wrote it."""
+    NOT_IN_HISTORY = auto()
+    """It has no fingerprint, and the commit that wrote it doesn't have its file."""
+    NO_MATCH = auto()
+    """No code has its fingerprint."""
+
+
+@dataclass(frozen=True, slots=True)
+class Written:
+    """The code that a citation meant in `commit`. Without a commit, that is today's code."""
+
+    span: CodeSpan
+    commit: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Timeline:
+    """The files of a revision, and the commits that lead to it. `tips` is empty without git.
+
+    `changed_since` lists the paths that code of a commit may have moved to. The commit may be "" for unknown.
+    `is_committed` means that the revision is a commit, so each of its citations has a history.
+    """
+
+    files: Snapshot
+    commits: Commits | None
+    tips: Sequence[str]
+    changed_since: Callable[[str], Iterable[str]]
+    is_committed: bool = False
+
+
+class Locator:
+    """The citations of one manifest in one revision. `path` is the manifest's path from the root."""
+
+    def __init__(self, document: Document, path: str, timeline: Timeline) -> None:
+        self.document = document
+        self.path = path
+        self.values = cited_values(document)
+        self.served = ServedCode(possible for value in self.values for possible in self.paths_of(value))
+        self.written = cache(self._find_written)
+        self._timeline = timeline
+        self._follower = cache(self._follower_from)
+        self.cited_file = cache(self._find_cited_file)
+        self._version_cited = cache(self._find_version_cited)
+
+    @cached_property
+    def data(self) -> dict[str, object]:
+        return merge_defaults(self.document.data or {})
+
+    def paths_of(self, value: CitedValue) -> Iterator[str]:
+        return possible_paths(value.citation.file, self.path)
+
+    def file_of(self, value: CitedValue) -> CodeFile:
+        """Return the file that has the cited name in this revision."""
+        return cited_file_in(self._timeline.files, value.citation.file, self.path)
+
+    def numbers_of(self, value: CitedValue) -> list[DeclaredNumber]:
+        return [number for path in value.paths for number in declared_numbers(path, value_at(self.data, path))]
+
+    def lacks_number(self, value: CitedValue, span: CodeSpan) -> bool:
+        """Return whether a plain `read` origin declares numbers, and its code has none of them."""
+        if not value.is_read or value.has_remark or value.start > len("read from ") or has_schedule(span):
+            return False
+        # A number beside a safeguard, such as the lifetime of a key, is often not in the safeguard's own line.
+        numbers = [
+            number for number in self.numbers_of(value) if number.path in value.paths or "attempts" in number.path
+        ]
+        return bool(numbers) and not any(shows(span, number) for number in numbers)
+
+    def locate(self, value: CitedValue) -> Followed | Lost:
+        """Return what has become of the cited code since the citation was written."""
+        written = self.written(value)
+        return written if isinstance(written, Lost) else self.follow(written)
+
+    def follow(self, written: Written) -> Followed:
+        return self._follower(written.commit).follow(written.span)
+
+    def follow_to(self, written: Written, commit: str) -> Followed:
+        """Return what had become of the code in a later commit."""
+        commits = self._timeline.commits
+        assert commits is not None
+
+        def destinations() -> Iterator[str]:
+            paths = [path for path in commits.repository.changed_between(written.commit, commit) if path in self.served]
+            commits.load((commit, path) for path in paths if language_of(path) == written.span.file.language)
+            yield from paths
+
+        return Follower(commits.snapshot(written.commit), commits.snapshot(commit), destinations).follow(written.span)
+
+    def _follower_from(self, commit: str) -> Follower:
+        timeline = self._timeline
+        old = timeline.commits.snapshot(commit) if timeline.commits and commit else timeline.files
+        return Follower(old, timeline.files, lambda: self._destinations(commit))
+
+    def _destinations(self, commit: str) -> list[str]:
+        return [path for path in self._timeline.changed_since(commit) if path in self.served]
+
+    @cached_property
+    def anchors(self) -> dict[CitedValue, Anchor]:
+        """Return the history of each citation that a commit has. An unreadable history ends where it starts."""
+        commits = self._timeline.commits
+        if commits is None:
+            return {}
+        histories = [ManifestHistory(commits.repository, tip, self.path) for tip in self._timeline.tips]
+        anchors = {}
+        try:
+            for value, mention in mentions_of(self.values, self.document.text).items():
+                if anchor := next(filter(None, (history.anchor(mention) for history in histories)), None):
+                    anchors[value] = anchor
+            commits.load(name for value, anchor in anchors.items() for name in self._old_names(value, anchor))
+        except UsageError as error:  # a partial clone that can't fetch. Its citations are reported as without history.
+            debug("the history of %s can't be read: %s", self.path, error)
+            return dict.fromkeys(self.values, Anchor((), is_complete=False))
+        return anchors
+
+    def _old_names(self, value: CitedValue, anchor: Anchor) -> list[tuple[str, str]]:
+        """Return the commit that wrote a citation, with each path that its file may have there."""
+        version = anchor.versions[-1]
+        files = map(self._timeline.files, dict.fromkeys(possible_paths(value.citation.file, version.path)))
+        # The path of a link is that of its target.
+        return [(version.commit, file.path) for file in files if file.problem is not Unreadable.OUTSIDE]
+
+    def _find_cited_file(self, value: CitedValue) -> CodeFile | None:
+        """Return the cited file as the commit that wrote the citation has it, or None."""
+        anchor = self.anchors.get(value)
+        commits = self._timeline.commits
+        if commits is None or anchor is None or not anchor.versions:
+            return None
+        files = (commits.file(*name) for name in self._old_names(value, anchor))
+        return next((file for file in files if file.problem is not Unreadable.MISSING), None)
+
+    def has_history(self, value: CitedValue) -> bool:
+        """Return whether git has the commit that wrote the citation."""
+        return value in self.anchors and self.anchors[value].is_complete
+
+    def _find_written(self, value: CitedValue) -> Written | Lost:
+        anchor = self.anchors.get(value)
+        old = self.cited_file(value)
+        if value.citation.fingerprint:
+            if anchor and old and (span := cited_span(old, value.citation)):
+                return Written(span, anchor.versions[-1].commit)
+            return self._by_fingerprint(value)
+        if anchor and anchor.is_complete and old and not old.problem:
+            commit, file = self._version_cited(anchor.versions[-1].commit, old)
+            span = cited_span(file, value.citation)
+            return Written(span, commit) if span else Lost.NO_CODE
+        file = self.file_of(value)
+        if file.problem:
+            return Lost.UNREADABLE
+        if anchor:
+            return Lost.NOT_IN_HISTORY if anchor.is_complete else Lost.NO_HISTORY
+        if self._timeline.is_committed:
+            return Lost.NOT_IN_HISTORY
+        span = cited_span(file, value.citation)
+        return Written(span) if span else Lost.NO_CODE
+
+    def _by_fingerprint(self, value: CitedValue) -> Written | Lost:
+        """Return today's code with the fingerprint, in the cited file or in one that it has moved to."""
+        file = self.file_of(value)
+        if span := cited_span(file, value.citation):
+            return Written(span)
+        others = (self._timeline.files(path) for path in self._destinations("") if language_of(path) == file.language)
+        for span in (moved_span(other, value.citation) for other in others):
+            # If the cited file is still there, short code such as `timeout=5` is more likely a twin.
+            if span and (file.problem is Unreadable.MISSING or len(span.signature) >= _DISTINCTIVE_LENGTH):
+                return Written(span)
+        return Lost.UNREADABLE if file.problem else Lost.NO_MATCH
+
+    @cached_property
+    def _without_fingerprint(self) -> dict[CodeFile | None, list[CitedValue]]:
+        """Return the citations without a fingerprint by the version of the file in which they were written."""
+        values: dict[CodeFile | None, list[CitedValue]] = {}
+        for value in self.values:
+            if not value.citation.fingerprint:
+                values.setdefault(self.cited_file(value), []).append(value)
+        return values
+
+    def _find_version_cited(self, commit: str, file: CodeFile) -> tuple[str, CodeFile]:
+        """Return the version of a file that the citations of a commit were written for, with its commit.
+
+        A squash or a rebase may put them on top of commits that shifted their lines. They then fit an earlier version.
+        """
+        commits = self._timeline.commits
+        assert commits is not None
+        values = self._without_fingerprint[file]
+        if all(self._fits(value, file) is not False for value in values):
+            return commit, file
+        earlier = commits.repository.first_parents(commit, _MOST_COMMITS_BEHIND)
+        commits.load((older, file.path) for older in earlier)
+        versions = {commits.file(older, file.path).content: older for older in reversed(earlier)}
+        for older in sorted(versions.values(), key=earlier.index):
+            fits = [self._fits(value, commits.file(older, file.path)) for value in values]
+            if any(fits) and False not in fits:
+                return older, commits.file(older, file.path)
+        return commit, file
+
+    def _fits(self, value: CitedValue, file: CodeFile) -> bool | None:
+        """Return whether the cited lines have the value's number or typical name. None means that it has neither."""
+        span = cited_span(file, value.citation)
+        if span is None:
+            return False
+        declared = [path for path in value.paths if value_at(self.data, path) != "none"]
+        signs = [sign for path in declared for sign in signs_of(path)]
+        if has_sign(span.signature, signs) or any(shows(span, number) for number in self.numbers_of(value)):
+            return True
+        return False if value.is_read and (signs or self.lacks_number(value, span)) else None

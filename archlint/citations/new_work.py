@@ -1,0 +1,225 @@
+"""Finds the jobs, schedules, retries and provider writes that a change adds to the code."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Hashable, Iterator, Sequence
+from enum import StrEnum
+from functools import cache
+from itertools import islice
+
+from archlint.citations.signs import has_sign, signs_of
+from archlint.citations.source_files import CodeFile, Unreadable, decorators_start
+from archlint.citations.spans import CodeSpan, extent_of, is_definition, overlap
+from archlint.knowledge.languages import Language
+from archlint.knowledge.parsing import rows_of
+from archlint.knowledge.words import word_set
+from archlint.records import NamedTuple
+
+_MAX_LINE_LENGTH = 500
+"""Longer lines are data or minified code."""
+_MAX_MATCHES = 2000
+"""Only generated code has more in one file."""
+_WORD = re.compile(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])")
+
+
+class WorkKind(StrEnum):
+    """The kinds of `work_in_code.tsv`, and a payment that a job or retry repeats without an idempotency key."""
+
+    JOB = "job"
+    SCHEDULE = "schedule"
+    RETRY = "retry"
+    WRITE = "write"
+    PAYMENT = "payment"
+    NO_RETRY = "no retry"
+    UNSAFE_PAYMENT = "unsafe payment"
+
+
+class Work(NamedTuple):
+    """Work on a `line` of a file, counted from 0. A citation of any of the `lines` covers it."""
+
+    kind: WorkKind
+    file: CodeFile
+    line: int
+    lines: range
+
+    def is_cited_by(self, span: CodeSpan) -> bool:
+        return span.file.path == self.file.path and overlap(span.lines, self.lines)
+
+
+def added_work(changes: Sequence[tuple[CodeFile, CodeFile]]) -> list[Work]:
+    """Return the work that these files gain, each given before and after. Work that is moved or edited isn't new."""
+    may_add = any(_may_add_work(old, new) for old, new in changes)
+    added = [work for _, new in changes for work in work_in(new)] if may_add else []
+    new_jobs = [new for old, new in changes if old.problem is Unreadable.MISSING and _is_named_as_job(new)]
+    if not added and not new_jobs:
+        return []
+    removed = [work for old, _ in changes for work in work_in(old)]
+    keys: tuple[Callable[[Work], Hashable], ...] = (
+        lambda work: (work.kind, work.file.path, _identity(work)),
+        lambda work: (work.kind, _identity(work)),
+        lambda work: (work.kind, work.file.path),
+        # Refactoring often rewrites a call or its retry in another file.
+        lambda work: work.kind if work.kind in (WorkKind.WRITE, WorkKind.RETRY) else work,
+    )
+    with_known_jobs = {work.file for work in added if work.kind in (WorkKind.JOB, WorkKind.SCHEDULE)}
+    for key in keys:
+        added, removed = _unpaired(added, removed, key)
+    for file in new_jobs:
+        if file not in with_known_jobs and not _is_moved(file, changes):
+            added.append(_whole_file_as_job(file))
+    return sorted(added, key=lambda work: (work.file.path, work.line, work.kind))
+
+
+def _identity(work: Work) -> tuple[str, str]:
+    """Return the work's own line, and the function or class that it marks. All jobs may have the same decorator."""
+    file = work.file
+    definitions = (file.signatures[line] for line in work.lines if is_definition(file, line))
+    return file.signatures[work.line], next(definitions, "") if work.kind is WorkKind.JOB else ""
+
+
+def _unpaired(added: list[Work], removed: list[Work], key: Callable[[Work], Hashable]) -> tuple[list[Work], list[Work]]:
+    """Return both lists without the items that have a partner with the same key in the other."""
+
+    def without(items: list[Work], others: list[Work]) -> Iterator[Work]:
+        partners = Counter(map(key, others))
+        for work in items:
+            partners[key(work)] -= 1
+            if partners[key(work)] < 0:
+                yield work
+
+    return list(without(added, removed)), list(without(removed, added))
+
+
+def work_in(file: CodeFile) -> list[Work]:
+    """Return all work in a file, at most one of each kind per line."""
+    rows = _rows_for(file)
+    found = dict.fromkeys(islice(_matches(rows, file.lines), _MAX_MATCHES) if rows else ())
+    works = [Work(kind, file, line, _covering_lines(kind, file, line)) for kind, line in found]
+    unsafe = _unsafe_payments(file, works)
+    works += (work._replace(kind=WorkKind.UNSAFE_PAYMENT) for work in unsafe)
+    return [work for work in works if work.kind is not WorkKind.NO_RETRY]
+
+
+class _Row(NamedTuple):
+    kind: WorkKind
+    line_words: tuple[str, ...]
+    file_words: tuple[str, ...]
+    pattern: str
+
+
+def _may_add_work(old: CodeFile, new: CodeFile) -> bool:
+    """Return whether a file may gain work. This is cheap: only False is certain."""
+    rows = _rows_for(new)
+    added = Counter(new.text.split("\n")) - Counter(old.text.split("\n"))
+    # Any edit may put a payment into a job, or take its key.
+    payments = [row for row in rows if row.kind is WorkKind.PAYMENT]
+    return any(_matches(rows, list(added))) or any(_matches(payments, new.text.split("\n")))
+
+
+def _matches(rows: Sequence[_Row], lines: Sequence[str]) -> Iterator[tuple[WorkKind, int]]:
+    """Yield the kind and the index of each line that a row matches."""
+    text = "\n".join(lines).lower()
+    lowered = text.split("\n")
+    for row in rows:
+        words = [word for word in row.line_words if word in text]
+        candidates = {index for word in words for index, line in enumerate(lowered) if word in line}
+        for index in sorted(candidates):
+            if len(lines[index]) <= _MAX_LINE_LENGTH and re.search(row.pattern, lines[index]):
+                yield row.kind, index
+
+
+def _rows_for(file: CodeFile) -> list[_Row]:
+    lowered = file.text.lower()
+    return [row for row in _rows_of(file.language) if any(word in lowered for word in row.file_words)]
+
+
+@cache
+def _rows_of(language: Language) -> list[_Row]:
+    names = {language.name, "*"} if language.is_source else {language.name}
+    return [
+        _Row(WorkKind(kind), tuple(line_words.split("|")), tuple(file_words.strip("-").split("|")), pattern)
+        for kind, languages, line_words, file_words, pattern in rows_of("work_in_code.tsv")
+        if not names.isdisjoint(languages.split())
+    ]
+
+
+def _covering_lines(kind: WorkKind, file: CodeFile, line: int) -> range:
+    """Return the statement on a line. For a job or retry, return all the code that it repeats."""
+    if kind not in (WorkKind.JOB, WorkKind.RETRY, WorkKind.SCHEDULE) or not file.language.is_source:
+        statement = extent_of(file, range(line, line + 1))
+        return range(line, max(statement.lines.stop if statement else 0, file.block(line).stop))
+    block = file.block(line)
+    around = _definitions_around(file, line)
+    # `include Sidekiq::Job` and `self.retry()` are about the class or function that they are in.
+    return around[0] if len(file.code_lines(block)) == 1 and around and kind is not WorkKind.SCHEDULE else block
+
+
+def _definitions_around(file: CodeFile, line: int) -> list[range]:
+    """Return the lines of each function or class around a line, with its decorators. The innermost comes first."""
+    definitions = []
+    parent = file.parent(line)
+    while parent is not None:
+        if is_definition(file, parent) or file.indent(parent) == 0:
+            definitions.append(range(decorators_start(file, parent), file.block(parent).stop))
+        parent = file.parent(parent)
+    return definitions
+
+
+def _unsafe_payments(file: CodeFile, works: Sequence[Work]) -> list[Work]:
+    """Return the payments without a key that a job or retry of their file runs, directly or through their function."""
+    payments = [work for work in works if work.kind is WorkKind.PAYMENT]
+    if not payments:
+        return []
+    keys = {line for line, code in enumerate(file.lines) if has_sign(code, signs_of(("idempotency",)))}
+    # A key outside all payments may be for any of them.
+    if keys - {line for payment in payments for line in payment.lines}:
+        return []
+    repeated = _repeated_lines(file, works)
+    called = {token for line in repeated for token in file.tokens(line)}
+    retried = (work for work in payments if work.line in repeated or _function_name(file, work.line) in called)
+    return [work for work in retried if keys.isdisjoint(work.lines)]
+
+
+def _repeated_lines(file: CodeFile, works: Sequence[Work]) -> set[int]:
+    """Return the lines in a retry, or in a job whose retries aren't switched off."""
+    switched_off = {work.line for work in works if work.kind is WorkKind.NO_RETRY}
+    jobs = {work.lines for work in works if work.kind is WorkKind.JOB}
+    if not jobs and _is_named_as_job(file):
+        jobs = {range(len(file.lines))}
+    retries = {work.lines for work in works if work.kind is WorkKind.RETRY}
+    return {line for lines in (*filter(switched_off.isdisjoint, jobs), *retries) for line in lines}
+
+
+def _function_name(file: CodeFile, line: int) -> str:
+    """Return the name of the function around a line, or ""."""
+    parent = file.parent(line)
+    while parent is not None and not is_definition(file, parent):
+        parent = file.parent(parent)
+    name = None if parent is None else re.search(r"\b(\w++)\s*+(?:\((?!\w+ \*?\w+\) \w+\()|$)", file.lines[parent])
+    return name[1] if name else ""
+
+
+def _is_named_as_job(file: CodeFile) -> bool:
+    *folders, name = file.path.split("/")
+    words = _WORD.findall(name.partition(".")[0] if name.count(".") == 1 else name.rpartition(".")[0])
+    if not file.language.is_source or not words or name.startswith("__") or not any(file.signatures):
+        return False
+    is_filed = any(folder.lower() in word_set("folder of jobs") for folder in folders[-1:])
+    return is_filed or words[-1].lower() in word_set("file of a job")
+
+
+def _is_moved(file: CodeFile, changes: Sequence[tuple[CodeFile, CodeFile]]) -> bool:
+    """Return whether most of a new file's lines are removed from other files."""
+    removed = {line for old, new in changes for line in set(old.signatures) - set(new.signatures)}
+    lines = set(file.signatures) - {""}
+    return 2 * len(lines & removed) > len(lines)
+
+
+def _whole_file_as_job(file: CodeFile) -> Work:
+    lines = range(len(file.lines))
+    code_lines = file.code_lines(lines)
+    return Work(
+        WorkKind.JOB, file, next((line for line in code_lines if is_definition(file, line)), code_lines[0]), lines
+    )

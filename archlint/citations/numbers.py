@@ -1,0 +1,175 @@
+"""Finds a declared number in code, in any unit, and the number that a change puts in its place."""
+
+from __future__ import annotations
+
+import math
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+
+from archlint.citations.signs import arguments_with, signs_of
+from archlint.citations.source_files import CLOSING
+from archlint.citations.spans import CodeSpan
+from archlint.knowledge.words import word_list
+from archlint.manifest.text.problems import Path
+from archlint.manifest.text.tree import leaves
+from archlint.records import NamedTuple, dataclass
+
+_NUMBER = re.compile(r"([0-9][0-9_]{0,18}(?:\.[0-9]{1,9})?)([A-Za-z%/]*)")
+_SECONDS = {"us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600, "d": 86_400, "w": 604_800}
+_TIME_SCALES = (1, 1e-3, 60, 3600, 86_400)
+"""The units that a bare number in code may have, in seconds."""
+_COUNTS_FIRST_ATTEMPT = ("attempts", "max_deliveries", "retries")
+"""3 retries in code are 4 of these."""
+_CRON = re.compile(r"\*[ ,/]+[*?]|\*/\d")
+_MASK = "#"
+
+
+class _Literal(NamedTuple):
+    """A number in code. `slot` is its argument with all numbers masked, and its position among equal ones."""
+
+    text: str
+    number: float
+    unit: str
+    slot: tuple[tuple[str, ...], int]
+    line: int
+
+
+@dataclass(frozen=True, slots=True)
+class DeclaredNumber:
+    """The number of the manifest field at `path`, and the unit that follows it there."""
+
+    path: Path
+    number: float
+    unit: str
+
+
+@dataclass(frozen=True, slots=True)
+class Replacement:
+    """A declared number that changes in code from `before` to `after`, on `line` (from 0) of the new file.
+
+    `value` is what the manifest would have to say. `words` are the names around the number.
+    """
+
+    before: str
+    after: str
+    value: int | float | str
+    line: int
+    words: tuple[str, ...]
+
+
+def declared_numbers(path: Path, value: object) -> list[DeclaredNumber]:
+    """Return the numbers and quantities of a value, or of the mapping below it."""
+    matches = ((leaf_path, _NUMBER.fullmatch(str(leaf))) for leaf_path, leaf in leaves(path, value))
+    return [DeclaredNumber(leaf_path, _number_in(match), match[2]) for leaf_path, match in matches if match]
+
+
+def shows(span: CodeSpan, declared: DeclaredNumber) -> bool:
+    """Return whether the span has the declared number, in any unit."""
+    return any(_reading(literal, declared) for literal in _literals(span, signs_of(declared.path)))
+
+
+def is_declared_as(replaced: Replacement, declared: DeclaredNumber) -> bool:
+    """Return whether the manifest already declares the new number."""
+    number = next(iter(declared_numbers(declared.path, replaced.value)), None)
+    if number is None:  # too large to be written without an exponent
+        return False
+    if number.unit in _SECONDS and declared.unit in _SECONDS:
+        return math.isclose(number.number * _SECONDS[number.unit], declared.number * _SECONDS[declared.unit])
+    return number == declared
+
+
+def has_schedule(span: CodeSpan) -> bool:
+    """Return whether the span has a cron expression, whose numbers are no quantities."""
+    return any(_CRON.search(span.file.lines[line]) for line in span.code_lines)
+
+
+def replacement(declared: DeclaredNumber, cited: CodeSpan, old: CodeSpan, new: CodeSpan) -> Replacement | None:
+    """Return the one number that takes the place of the declared one, if nothing else about that argument changes.
+
+    `cited` is the code as it was cited. An earlier change may already have replaced its number.
+    """
+    source = old if shows(old, declared) else cited
+    matching = [literal for literal in _literals(source, signs_of(declared.path)) if _reading(literal, declared)]
+    if len(matching) != 1 or not _time_units(source) == _time_units(old) == _time_units(new):
+        return None
+    (original,) = matching
+    before = next((literal for literal in _literals(old) if literal.slot == original.slot), None)
+    after = next((literal for literal in _literals(new) if literal.slot == original.slot), None)
+    if before is None or after is None or (before.number, before.unit) == (after.number, after.unit):
+        return None
+    value = _value_for(after, original, declared)
+    words, _ = after.slot
+    return None if value is None else Replacement(before.text, after.text, value, after.line, words)
+
+
+def _reading(literal: _Literal, declared: DeclaredNumber) -> tuple[float, int] | None:
+    """Return the factor and offset that turn a number in code into the declared one, or None if there are none."""
+    readings: list[tuple[float, int]] = [(1, 0)]
+    if declared.unit in _SECONDS:
+        scales = [_SECONDS[literal.unit]] if literal.unit in _SECONDS else _TIME_SCALES
+        readings = [(scale / _SECONDS[declared.unit], 0) for scale in scales]
+    elif declared.path[-1] in _COUNTS_FIRST_ATTEMPT:
+        readings.append((1, 1))
+    fitting = (pair for pair in readings if math.isclose(literal.number * pair[0] + pair[1], declared.number))
+    return next(fitting, None)
+
+
+def _value_for(after: _Literal, original: _Literal, declared: DeclaredNumber) -> int | float | str | None:
+    """Return the manifest value that a number means, read like the original. None means that its unit is unclear."""
+    reading = _reading(original, declared)
+    assert reading is not None
+    if after.unit != original.unit:
+        are_times = {after.unit, original.unit, declared.unit} <= _SECONDS.keys()
+        return after.text if are_times else None
+    factor, offset = reading
+    number = round(after.number * factor + offset, 9)
+    if not declared.unit:
+        return int(number) if number.is_integer() else number
+    if declared.unit in _SECONDS and not number.is_integer():
+        from archlint.manifest.formatting import format_duration
+
+        return format_duration(number * _SECONDS[declared.unit])
+    return f"{number:.15g}{declared.unit}"
+
+
+def _literals(span: CodeSpan, signs: Sequence[str] = ()) -> list[_Literal]:
+    """Return the numbers of a span. If it has arguments with these signs, return only theirs."""
+    if has_schedule(span):
+        return []
+    tokens = span.tokens
+    wanted = {index for argument in arguments_with(signs, tokens) for index in argument}
+    line_of_token = [line for line in span.code_lines for _ in range(len(span.file.tokens(line)) + 1)]
+    literals = []
+    seen: Counter[tuple[str, ...]] = Counter()
+    for item in _items(tokens):
+        masked = tuple(_MASK if _NUMBER.fullmatch(tokens[index]) else tokens[index] for index in item)
+        for index in item:
+            if match := _NUMBER.fullmatch(tokens[index]):
+                seen[masked] += 1
+                if not wanted or index in wanted:
+                    slot = masked, seen[masked]
+                    literals.append(_Literal(match[0], _number_in(match), match[2], slot, line_of_token[index]))
+    return literals
+
+
+def _number_in(match: re.Match[str]) -> float:
+    return float(match[1].replace("_", ""))
+
+
+def _items(tokens: Sequence[str]) -> Iterator[list[int]]:
+    """Yield the indexes of the tokens between commas and line breaks, without closing brackets."""
+    item: list[int] = []
+    for index, token in enumerate(tokens):
+        # A named argument is the same item whether it follows its bracket, or starts a line.
+        starts_named = token in "({" and tokens[index + 2 : index + 3] in (["="], [":"])
+        if token in (",", "\n") or starts_named:
+            yield item
+            item = []
+        elif token not in CLOSING:
+            item.append(index)
+
+
+def _time_units(span: CodeSpan) -> set[str]:
+    """Return the units of time that a span names, as in `TimeUnit.SECONDS`."""
+    return {unit for unit in word_list("unit of time in code") if unit in span.signature.lower()}

@@ -1,0 +1,99 @@
+"""The code that a citation covers by name: the uses of a cited constant, and the constant that cited code uses."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+
+from archlint.citations.numbers import DeclaredNumber, shows
+from archlint.citations.signs import has_sign
+from archlint.citations.source_files import CodeFile
+from archlint.citations.spans import CodeSpan, extent_of, span_of
+
+_ASSIGNMENT = re.compile(
+    r"\s*(?P<keywords>(?:[\w<>\[\]]+\s+){0,5}?)[$@]?(?P<name>\w+)\s*(?::[^=\n]*)?=(?![=>~])\s*(?P<first>.?)"
+)
+_CONSTANT = re.compile(r"\b[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+\b|\b[A-Z]{4,}\b")
+_CONSTANT_KEYWORDS = frozenset({"const", "final", "readonly"})
+_DECLARED_CONSTANT = r"(?:(?:\A|\n)(?:\w+ )?|static )(?:const|final|readonly) (?:[\w<>\[\]]+ )?(\w+) ?[:=]"
+_MAX_DEFINITION_LINES = 3
+_IMPORT = re.compile(r"\s*(?:import|from|use|using|export\s*\{)\b")
+
+
+def uses_of(span: CodeSpan, signs: Sequence[str], files: Iterable[CodeFile]) -> Iterator[CodeSpan]:
+    """Yield the lines of these files that use the constant or variable which the span sets."""
+    assignment = _ASSIGNMENT.match(span.file.lines[span.lines.start]) if span.file.language.is_source else None
+    if assignment is None or _is_keyword_argument(span):
+        return
+    name = assignment["name"]
+    if _is_constant(assignment, span.file.indent(span.lines.start)):
+        for file in files:
+            is_own = file.path == span.file.path
+            if file.language == span.file.language and name in file.text and (is_own or not _definitions(name, file)):
+                yield from (use for use in _lines_with(name, file, range(len(file.lines))) if not use.overlaps(span))
+    elif has_sign(name, signs) or assignment["first"] in ("{", "["):
+        parent = span.file.parent(span.lines.start)
+        if parent is not None and any(file.path == span.file.path for file in files):
+            yield from _lines_with(name, span.file, range(span.lines.stop, span.file.block(parent).stop))
+
+
+def definitions_of(span: CodeSpan, numbers: Sequence[DeclaredNumber], files: Iterable[CodeFile]) -> Iterator[CodeSpan]:
+    """Yield the definitions in these files of the span's constants that have one of the declared numbers."""
+    names = _constants_in(span) if numbers else []
+    for file in files if names else ():
+        for name in (name for name in names if file.language == span.file.language and name in file.text):
+            if file.path == span.file.path or not _definitions(name, span.file):
+                for definition in _definitions(name, file):
+                    if not definition.overlaps(span) and any(shows(definition, number) for number in numbers):
+                        yield definition
+
+
+def names_near_edits(old: CodeFile, new: CodeFile) -> set[str]:
+    """Return the words of the lines that a change edits or deletes, and of the statements that these may continue."""
+    lines = old.text.split("\n")
+    removed = Counter(lines) - Counter(new.text.split("\n"))
+    edited = (index for index, line in enumerate(lines) if line in removed and line.strip())
+    near = {line for index in edited for line in lines[max(0, index - _MAX_DEFINITION_LINES) : index + 1]}
+    return set(re.findall(r"\w+", " ".join(near)))
+
+
+def may_share_constant(file: CodeFile, names: set[str]) -> bool:
+    """Return whether one of the names may be a constant that the file defines or uses. Only False is certain."""
+    if not file.language.is_source:
+        return False
+    if any(name.isupper() and _CONSTANT.fullmatch(name) and name in file.text for name in names):
+        return True
+    has_keyword = any(keyword in file.text for keyword in _CONSTANT_KEYWORDS)
+    return has_keyword and not names.isdisjoint(re.findall(_DECLARED_CONSTANT, file.text))
+
+
+def _constants_in(span: CodeSpan) -> list[str]:
+    code = "\n".join(span.file.lines[span.lines.start : span.lines.stop])
+    return list(dict.fromkeys(_CONSTANT.findall(code))) if span.file.language.is_source else []
+
+
+def _is_constant(assignment: re.Match[str], indent: int) -> bool:
+    keywords = assignment["keywords"].split()
+    # In a function, `const` and `final` only declare a variable.
+    is_declared = not _CONSTANT_KEYWORDS.isdisjoint(keywords) and (indent == 0 or "static" in keywords)
+    return is_declared or _CONSTANT.fullmatch(assignment["name"]) is not None
+
+
+def _is_keyword_argument(span: CodeSpan) -> bool:
+    return span.file.lines[span.lines.stop - 1].rstrip().endswith(",")
+
+
+def _definitions(name: str, file: CodeFile) -> list[CodeSpan]:
+    assignments = ((use, _ASSIGNMENT.match(file.lines[use.lines.start])) for use in _lines_with(name, file))
+    spans = (extent_of(file, use.lines) for use, assignment in assignments if assignment and assignment["name"] == name)
+    return [span for span in spans if span is not None]
+
+
+def _lines_with(name: str, file: CodeFile, lines: range | None = None) -> Iterator[CodeSpan]:
+    """Yield each line that has the name, except imports."""
+    for line in range(len(file.lines)) if lines is None else lines:
+        if name in file.lines[line] and name in file.tokens(line):
+            parent = file.parent(line)
+            if not _IMPORT.match(file.lines[line]) and (parent is None or not _IMPORT.match(file.lines[parent])):
+                yield span_of(file, range(line, line + 1))

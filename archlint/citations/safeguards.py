@@ -1,0 +1,195 @@
+"""Decides whether an edit cuts the code of a safeguard, rather than rewriting it or removing what it protects."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from itertools import pairwise
+
+from archlint.citations.alignment import Alignment
+from archlint.citations.following import Followed, is_argument
+from archlint.citations.numbers import declared_numbers, shows
+from archlint.citations.signs import ASSIGNING, arguments_with, has_sign, is_set_by_name, signs_of
+from archlint.citations.spans import MAX_EXTENT, CodeSpan, span_of
+from archlint.knowledge.words import word_set
+from archlint.manifest.text.problems import Path
+from archlint.production.cited_code import CodeEdit
+
+_FOLLOWING_LINES = 3
+
+
+def cut_of(followed: Followed, path: Path, value: object, *, is_on_call: bool) -> CodeEdit | None:
+    """Return how the code of the safeguard at `path` is cut, or None if it may still hold.
+
+    With `is_on_call`, the safeguard belongs to a call or publish, whose own statement may be what is cited.
+    """
+    signs = signs_of(path)
+    if not has_sign(followed.old.signature, signs):
+        signs = ()
+    if followed.alignment is None or _goes_with_its_work(followed, followed.alignment, signs, is_on_call=is_on_call):
+        return None
+    if signs and _is_set_elsewhere(followed, followed.alignment, signs):
+        return None
+    if followed.new is None:
+        return "removed"
+    numbers = [
+        number for number in declared_numbers(path, value) if number.path == path and shows(followed.old, number)
+    ]
+    if any(shows(followed.new, number) for number in numbers):
+        return None
+    if path[-1] == "idempotency" and _becomes_random(followed.old, followed.new, signs):
+        return "random key"
+    if signs:
+        return _cut_of_arguments(followed.old, followed.new, signs, has_number=bool(numbers))
+    return "weakened" if _loses_its_effect(followed.old, followed.new) else None
+
+
+def _goes_with_its_work(followed: Followed, alignment: Alignment, signs: Sequence[str], *, is_on_call: bool) -> bool:
+    """Return whether the call or function that the safeguard protects is gone too."""
+    old = followed.old
+    parent = old.file.parent(old.lines.start)
+    is_dropped = followed.new is None or (bool(signs) and not has_sign(followed.new.signature, signs))
+    if is_dropped and parent is not None and _is_protected(old, parent) and alignment.counterpart(parent) is None:
+        return True
+    if is_argument(old):
+        return False
+    callee = _protected_callee(old.tokens, signs) if signs or is_on_call else ""
+    if callee:
+        return followed.new is None or callee not in followed.new.tokens
+    if followed.new is not None:
+        return False
+    block_end = len(old.file.lines) if parent is None else old.file.block(parent).stop
+    following = old.file.code_lines(range(old.lines.stop, block_end))
+    following = [line for line in following if _words(old.file.tokens(line)) - {"end"}][:_FOLLOWING_LINES]
+    return (
+        bool(following) and not _is_used_later(old) and all(alignment.counterpart(line) is None for line in following)
+    )
+
+
+def _is_protected(span: CodeSpan, parent: int) -> bool:
+    """Return whether the parent line is the call, function or mapping of the span, and not its mere condition."""
+    return span.file.tokens(parent)[0] not in word_set("code that tests")
+
+
+def _is_used_later(span: CodeSpan) -> bool:
+    """Return whether the span is a top-level setting. What follows it is then no work that it protects."""
+    return not span.file.language.is_source or span.file.indent(span.lines.start) == 0
+
+
+def _protected_callee(tokens: Sequence[str], signs: Sequence[str]) -> str:
+    """Return the function that a statement calls with the safeguard as an argument.
+
+    Return "" if the statement is the safeguard itself, as a guard or `socket.settimeout(5)` is.
+    """
+    if "(" not in tokens[1:] or tokens[0] in word_set("code that tests"):
+        return ""
+    bracket = tokens.index("(", 1)
+    argument = next(arguments_with(signs, tokens), None)
+    if argument is not None and (argument.start < bracket or is_set_by_name(tokens, argument.start)):
+        return ""
+    is_decorator = tokens[0] == "@"
+    return "" if is_decorator and argument is None else tokens[bracket - 1]
+
+
+def _is_set_elsewhere(followed: Followed, alignment: Alignment, signs: Sequence[str]) -> bool:
+    """Return whether the span loses the setting to new code nearby, or to a helper that it now calls."""
+    new = followed.new
+    if new is not None and has_sign(new.signature, signs):
+        return False
+    calls_more = new is not None and bool(_words(new.tokens) - _words(followed.old.tokens))
+    # What follows deleted code may be blank, or belong to the next function.
+    place = new.lines.start if new else max(alignment.new.code_lines(range(followed.line - 1)), default=0)
+    function = _outermost_parent(alignment, place)
+    statement = alignment.new.block(place) if new else range(0)
+    for line in alignment.added:
+        is_near = line in statement or abs(line - place) <= MAX_EXTENT
+        is_near = is_near and _outermost_parent(alignment, line) == function
+        is_top_level = alignment.new.indent(line) == 0
+        tokens = span_of(alignment.new, range(line, line + 1)).tokens
+        if (calls_more or is_near or is_top_level) and _enabled(tokens, signs):
+            return True
+    return False
+
+
+def _outermost_parent(alignment: Alignment, line: int) -> int:
+    while (parent := alignment.new.parent(line)) is not None:
+        line = parent
+    return line
+
+
+def _cut_of_arguments(old: CodeSpan, new: CodeSpan, signs: Sequence[str], *, has_number: bool) -> CodeEdit | None:
+    """Return how the arguments that name the safeguard are cut. Other arguments of the call don't count."""
+    before = _enabled(old.tokens, signs)
+    after = _enabled(new.tokens, signs)
+    # Of a connect timeout and a read timeout, only the one with the declared number counts.
+    if len(after) >= len(before) or (after and not has_number):
+        return None
+    return "weakened" if has_sign(new.signature, signs) else "removed"
+
+
+def _enabled(tokens: Sequence[str], signs: Sequence[str]) -> list[Sequence[str]]:
+    """Return the arguments with one of the signs, except those set to nothing, like `timeout=None`."""
+    arguments = (tokens[argument.start : argument.stop] for argument in arguments_with(signs, tokens))
+    return [argument for argument in arguments if not _is_disabled(argument)]
+
+
+def _is_disabled(argument: Sequence[str]) -> bool:
+    start = next((index for index, token in enumerate(argument) if token in (*ASSIGNING, ",", "(")), None)
+    if start is None:
+        return False
+    value = _words(argument[start:])
+    is_call_without_arguments = argument[start] == "(" and not value
+    return value <= word_set("code without a value") and not is_call_without_arguments
+
+
+def _becomes_random(old: CodeSpan, new: CodeSpan, signs: Sequence[str]) -> bool:
+    def changing_words(span: CodeSpan) -> set[str]:
+        tokens = [token for argument in _enabled(span.tokens, signs) for token in argument] if signs else span.tokens
+        # `uuid4()` makes a new value, and `order.uuid` or `uuid5(order.id)` doesn't.
+        receivers = {"SecureRandom", "Time", "Random"}.intersection(tokens)
+        called = (name for name, after in pairwise(tokens) if after == "(")
+        names = {word.lower() for word in (*receivers, *called)}
+        if "".join(tokens).lower().count("uuid.new("):
+            names.add("uuid")
+        return names & word_set("code that changes each time")
+
+    return bool(changing_words(new) - changing_words(old))
+
+
+def _loses_its_effect(old: CodeSpan, new: CodeSpan) -> bool:
+    """Return whether a safeguard without a typical name loses its exit, or its words without a replacement."""
+    exits = word_set("code that leaves")
+    negations = word_set("code that negates")
+    before = _words(old.tokens)
+    after = _words(new.tokens)
+    if before & exits and not after & exits:
+        is_inverted = negations.intersection(old.tokens) != negations.intersection(new.tokens)
+        return not is_inverted
+    if before & exits and old.tokens[0] in word_set("code that tests"):
+        # What else a guard does before it leaves doesn't protect anything.
+        before = _words(_condition(old))
+        after = _words(_condition(new))
+    gained = after - before - word_set("code without a value") - {"true", "True"}
+    if not before - after:
+        return False
+    if not gained:
+        return True
+    return 2 * len(before & after) < len(before) and _shape(old.tokens) != _shape(new.tokens) and not after & exits
+
+
+def _condition(guard: CodeSpan) -> list[str]:
+    """Return the tokens of a guard up to the end of its condition."""
+    tokens: list[str] = []
+    for line in guard.code_lines:
+        tokens += guard.file.tokens(line)
+        if tokens.count("(") <= tokens.count(")"):
+            break
+    return [token for token in tokens if token not in word_set("code that leaves")]
+
+
+def _words(tokens: Iterable[str]) -> set[str]:
+    return {token for token in tokens if token[0].isalnum() or token[0] == "_"}
+
+
+def _shape(tokens: Iterable[str]) -> list[str]:
+    """Return the tokens without their names. Renaming keeps the shape."""
+    return ["" if _words([token]) else token for token in tokens if token not in (",", "\n")]

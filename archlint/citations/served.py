@@ -1,0 +1,50 @@
+"""Tells the code that runs in production from tests, scripts, front ends and vendored code, by its path."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from functools import cache
+
+from archlint.knowledge.languages import language_of
+from archlint.knowledge.words import word_set
+
+_FOLDER_LISTS = (
+    "folder/tests",
+    "folder/examples",
+    "folder/development",
+    "folder/vendored",
+    "folder of code that is not served",
+    "folder of code that runs once",
+    "folder of programs",
+)
+_TEST_OR_GENERATED = re.compile(
+    r"^(?:test_|conftest|mock_)|(?:[._-](?:test|spec|mock|min|gen|pb|d)|Tests?|IT|Spec)\.\w+$"
+)
+_FRONT_END_SUFFIXES = (".jsx", ".tsx")
+
+
+class ServedCode:
+    """A folder that has cited code is served whatever its name, as `com/example` is in Java."""
+
+    def __init__(self, cited_paths: Iterable[str]) -> None:
+        self._cited_folders = {folder for path in cited_paths for folder in _folders(path)}
+
+    def __contains__(self, path: str) -> bool:
+        folders = _folders(path) - self._cited_folders
+        return folders.isdisjoint(_unserved_folders()) and not _TEST_OR_GENERATED.search(path.rpartition("/")[2])
+
+    def is_front_end(self, path: str) -> bool:
+        if language_of(path).name != "javascript":
+            return False
+        folders = _folders(path) - self._cited_folders
+        return path.endswith(_FRONT_END_SUFFIXES) or not folders.isdisjoint(word_set("folder of a front end"))
+
+
+def _folders(path: str) -> set[str]:
+    return set(path.lower().replace("\\", "/").split("/")[:-1])
+
+
+@cache
+def _unserved_folders() -> frozenset[str]:
+    return frozenset(word.lower() for name in _FOLDER_LISTS for word in word_set(name))

@@ -1,0 +1,251 @@
+"""A file of code, without what doesn't change its behaviour: comments, logging, whitespace, quotes and commas."""
+
+from __future__ import annotations
+
+import re
+import zlib
+from bisect import bisect_right
+from collections.abc import Iterator
+from enum import StrEnum
+from functools import cache, cached_property
+from itertools import accumulate
+
+from archlint.knowledge.languages import Language, language_of
+from archlint.knowledge.words import word_list
+from archlint.manifest.text.decoding import decode_text
+
+MAX_BYTES = 1024 * 1024
+OPENING = "([{"
+CLOSING = ")]}"
+
+_LAYOUT = b" \t\f\v'\"`\\"
+"""What formatters change."""
+_TOKEN = re.compile(r"""\d[\d_]*(?:\.\d+)?\w*|\w+|[^\s'"`\\]""")
+_STRING = r"""(?:"(?:[^"\\\n]+|\\.)*"?|'(?:[^'\\\n]+|\\.)*'?|`[^`\n]*`?)"""
+"""A string without its closing quote ends with its line, which keeps the search linear."""
+_LONG_STRING = r'''"""[\s\S]*?(?:"""|\Z)|''' + r"""'''[\s\S]*?(?:'''|\Z)"""
+_COMMENTS = {
+    "#": r"#(?<!\S#)(?![\[{]).*",  # not an attribute of PHP, nor an interpolation of Ruby
+    "//": r"//(?<![:\\]//).*",  # not a URL, nor the end of a regular expression
+    "--": r"--.*",
+    "/*": r"/\*(?<![\w*]/\*)[\s\S]*?(?:\*/|\Z)",  # not a glob
+    "<!--": r"<!--[\s\S]*?(?:-->|\Z)",
+    "=begin": r"=begin(?<![^\n]=begin)[\s\S]*?(?:\n=end|\Z)",
+}
+_DOCSTRING = '"""'
+_BEFORE_A_VALUE = "([{,=+%\\"
+_MAX_LOG_LINES = 30
+_MAX_LINE_LENGTH = 2000
+
+
+class Unreadable(StrEnum):
+    """Why a file has no code. Each value continues a sentence that starts with the file's name."""
+
+    MISSING = "is missing"
+    OUTSIDE = "is outside the repository"
+    BINARY = "is not a text file"
+    HUGE = "is larger than 1 MiB"
+    DENIED = "can't be read"
+
+
+class CodeFile:
+    """One version of a file. `path` starts at the repository's root, and lines count from 0."""
+
+    def __init__(self, path: str, content: bytes | Unreadable) -> None:
+        self.path = path
+        self.language = language_of(path)
+        self.content = b"" if isinstance(content, Unreadable) else content
+        self.problem = content if isinstance(content, Unreadable) else _problem_with(content)
+
+    @cached_property
+    def text(self) -> str:
+        """Return the whole text, with Unix line breaks."""
+        text = "" if self.problem else decode_text(self.content)[0]
+        return text.replace("\r\n", "\n").replace("\r", "\n")
+
+    @cached_property
+    def lines(self) -> list[str]:
+        """Return the lines without comments and logging statements."""
+        code = _without_comments(self.text, self.language)
+        lines = (_without_logging(code) if self.language.is_source else code).split("\n")
+        return lines if max(map(len, lines)) <= _MAX_LINE_LENGTH else list(map(_shortened, lines))
+
+    @cached_property
+    def compact_lines(self) -> list[str]:
+        """Return the lines without whitespace and quotes."""
+        return _without_layout("\n".join(self.lines)).split("\n")
+
+    @cached_property
+    def signatures(self) -> list[str]:
+        """Return what counts of each line in a comparison. It is empty for a line without code."""
+        return "\n".join(self.compact_lines).replace(",", "").split("\n")
+
+    @cached_property
+    def distinct_lines(self) -> set[str]:
+        """Return the lines without whitespace and quotes, but with comments. These are much cheaper to compute."""
+        return set(_without_layout(self.text).split("\n"))
+
+    def tokens(self, line: int) -> list[str]:
+        return _TOKEN.findall(self.lines[line].replace(";", ","))
+
+    def indent(self, line: int) -> int:
+        return len(self.lines[line]) - len(self.lines[line].lstrip())
+
+    def code_lines(self, lines: range) -> list[int]:
+        """Return those of the lines that exist and have code."""
+        return [line for line in range(lines.start, min(lines.stop, len(self.signatures))) if self.signatures[line]]
+
+    def parent(self, line: int) -> int | None:
+        """Return the line that opens the call, block or mapping around a line, or None at the top level."""
+        indent = self.indent(line)
+        for above in range(line - 1, -1, -1) if indent else ():
+            # A brace on its own line, or the end of a long list of parameters, belongs to a line further up.
+            if self.signatures[above][:1] not in ("", "{", ")") and self.indent(above) < indent:
+                return above
+        return None
+
+    def block(self, line: int) -> range:
+        """Return a line with the decorated definition, arguments or block that follows it."""
+        end = line + 1
+        is_head = _is_decorator(self.signatures[line])
+        for below in range(end, len(self.lines)):
+            signature = self.signatures[below]
+            if not signature:
+                continue
+            if self.indent(below) <= self.indent(line) and signature[0] not in "{)":
+                if not is_head:
+                    break
+                is_head = _is_decorator(signature)
+            end = below + 1
+        return range(line, end)
+
+    def find(self, signature: str) -> Iterator[range]:
+        """Yield the lines of each statement or argument with this signature, however it is wrapped."""
+        start = self._stream.find(signature)
+        while start >= 0:
+            end = start + len(signature)
+            first = bisect_right(self._offsets, start) - 1
+            last = bisect_right(self._offsets, end - 1) - 1
+            if start - self._offsets[first] in self._breaks(first) and end - self._offsets[last] in self._breaks(last):
+                yield range(first, last + 1)
+            start = self._stream.find(signature, end)
+
+    @cached_property
+    def _stream(self) -> str:
+        return "".join(self.signatures)
+
+    @cached_property
+    def _offsets(self) -> list[int]:
+        return [0, *accumulate(map(len, self.signatures))]
+
+    def _breaks(self, line: int) -> set[int]:
+        """Return the positions in a line's signature at which a formatter may break the line."""
+        breaks = {0, len(self.signatures[line])}
+        position = 0
+        for character in self.compact_lines[line]:
+            if character == "," or character in CLOSING:
+                breaks.add(position)
+            position += character != ","
+            if character in OPENING or character in CLOSING:
+                breaks.add(position)
+        return breaks
+
+
+def _shortened(line: str) -> str:
+    """Return a line with a checksum in place of an excessive end, so that minified code can't stall a comparison."""
+    if len(line) <= _MAX_LINE_LENGTH:
+        return line
+    return f"{line[:_MAX_LINE_LENGTH]} x{zlib.crc32(line[_MAX_LINE_LENGTH:].encode()):x}"
+
+
+def _without_layout(code: str) -> str:
+    # Bytes are translated many times faster than a text with any character beyond ASCII.
+    return code.encode().translate(None, _LAYOUT).decode().replace("\xa0", "").replace(";", ",")
+
+
+def _is_decorator(signature: str) -> bool:
+    """Return whether a line is a decorator, an annotation or an attribute."""
+    return signature.startswith(("@", "#[")) and "=" not in signature.partition("(")[0]
+
+
+def decorators_start(file: CodeFile, line: int) -> int:
+    """Return the first line of the decorators above a definition, or its own line if it has none."""
+    start = line
+    for above in range(line - 1, -1, -1):
+        signature = file.signatures[above]
+        if _is_decorator(signature) and file.indent(above) == file.indent(line):
+            start = above
+        elif not signature or (file.indent(above) <= file.indent(line) and signature not in (")", "})")):
+            break
+    return start
+
+
+def _problem_with(content: bytes) -> Unreadable | None:
+    if len(content) > MAX_BYTES:
+        return Unreadable.HUGE
+    if b"\0" not in content:
+        return None
+    text, problem = decode_text(content)  # UTF-16 has zeros too
+    return Unreadable.BINARY if problem or "\0" in text else None
+
+
+def _without_comments(text: str, language: Language) -> str:
+    def replacement(match: re.Match[str]) -> str:
+        code, other = match.groups("")
+        is_value = other[:1] in ("'", '"') and not (_DOCSTRING in language.comment_marks and _starts_statement(match))
+        return match[0] if is_value else code + "\n" * other.count("\n")
+
+    return _code_until_comment(language).sub(replacement, text)
+
+
+@cache
+def _code_until_comment(language: Language) -> re.Pattern[str]:
+    """Return a pattern with two groups: code with its short strings, and the comment or long string that ends it."""
+    marks = [mark for mark in language.comment_marks if mark in _COMMENTS]
+    ends = "|".join((_LONG_STRING, *(_COMMENTS[mark] for mark in marks)))
+    starts = re.escape("".join(mark[0] for mark in marks))
+    return re.compile(rf"""((?:[^"'`{starts}]+|(?!{ends})(?:{_STRING}|.))*)({ends}|\Z)""")
+
+
+def _starts_statement(match: re.Match[str]) -> bool:
+    """Return whether a long string is a statement of its own, like a docstring, and not a value such as a query."""
+    before = match.string[max(0, match.start(2) - 200) : match.start(2)]
+    return not before.rpartition("\n")[2].strip() and not before.rstrip().endswith(tuple(_BEFORE_A_VALUE))
+
+
+def _without_logging(code: str) -> str:
+    """Return the code without the statements that only write a log or a metric."""
+    parts: list[str] = []
+    position = 0
+    for match in _logging_call().finditer(f"\n{code}"):
+        if match.start() >= position and (end := _end_of_logging(code, match.end() - 1)) is not None:
+            parts += (code[position : match.start()], "\n" * code.count("\n", match.start(), end))
+            position = end
+    return "".join([*parts, code[position:]])
+
+
+@cache
+def _logging_call() -> re.Pattern[str]:
+    loggers = "|".join(word_list("logger in code"))
+    methods = "|".join(word_list("logging method"))
+    step = r"(?:\.|->|::)"
+    return re.compile(
+        rf"\n[ \t]*+(?:[\w$@]++{step}){{0,3}}?[$@_]?(?i:(?:{loggers}){step}(?:\w++{step})?(?:{methods}))\b"
+    )
+
+
+def _end_of_logging(code: str, start: int) -> int | None:
+    """Return where the logging call whose arguments begin at `start` ends, or None if its line does more."""
+    depth = 0
+    end = start
+    for _ in range(_MAX_LOG_LINES):
+        line_end = code.find("\n", end)
+        line_end = len(code) if line_end < 0 else line_end
+        line = re.sub(_STRING, "", code[end:line_end])
+        if re.search(r";\s*\S|\b(?:return|next|raise)\b", line):
+            return None
+        depth += line.count("(") - line.count(")")
+        if depth <= 0:
+            return line_end if depth == 0 else None
+        end = line_end + 1
+    return None

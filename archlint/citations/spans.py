@@ -1,0 +1,109 @@
+"""The lines that a citation covers, and their fingerprint."""
+
+from __future__ import annotations
+
+import re
+import zlib
+
+from archlint.citations.source_files import CodeFile, decorators_start
+from archlint.manifest.citations import CodeCitation
+from archlint.records import dataclass
+
+MAX_EXTENT = 15
+"""Lines. Of a longer statement or block, only the start is covered."""
+_DEFINITION = re.compile(
+    r"\s*(?:\w+\s+){0,2}?(?:def|class|fu?n|func|function|public|private|protected)\s[^=(]*(?:\(|$)"
+)
+_FINGERPRINT_MASK = 0xFFFFFF
+_MAX_COMPARED_RUNS = 1_000_000
+
+
+@dataclass(frozen=True, slots=True)
+class CodeSpan:
+    """Code in these `lines` of a file. If a formatter has joined it with its neighbours, the lines have more."""
+
+    file: CodeFile
+    lines: range
+    signature: str
+
+    @property
+    def fingerprint(self) -> str:
+        """Return six hex digits that identify the code. Manifests store them, so they must never change."""
+        return f"{zlib.crc32(self.signature.encode()) & _FINGERPRINT_MASK:06x}"
+
+    @property
+    def code_lines(self) -> list[int]:
+        return self.file.code_lines(self.lines)
+
+    @property
+    def tokens(self) -> list[str]:
+        """Return the tokens of its lines, with a line break after each line."""
+        return [token for line in self.code_lines for token in (*self.file.tokens(line), "\n")]
+
+    def overlaps(self, other: CodeSpan) -> bool:
+        return self.file.path == other.file.path and overlap(self.lines, other.lines)
+
+
+def overlap(lines: range, other: range) -> bool:
+    return lines.start < other.stop and other.start < lines.stop
+
+
+def span_of(file: CodeFile, lines: range) -> CodeSpan:
+    """Return exactly these lines."""
+    return CodeSpan(file, lines, "".join(file.signatures[lines.start : lines.stop]))
+
+
+def extent_of(file: CodeFile, lines: range) -> CodeSpan | None:
+    """Return the lines with the brackets, chain or block that they open, or None if they have no code.
+
+    A definition covers its head and its decorators, and not its body.
+    """
+    code_lines = file.code_lines(lines)
+    if not code_lines:
+        return None
+    start = code_lines[0]
+    end = code_lines[-1] + 1
+    has_head_only = is_definition(file, start)
+    for line in file.code_lines(range(end, start + MAX_EXTENT)):
+        is_inside = file.indent(line) > file.indent(start) or file.signatures[line][0] in "{."
+        if not _is_open(file, range(start, end)) and (has_head_only or not is_inside):
+            break
+        end = line + 1
+    return span_of(file, range(decorators_start(file, start) if has_head_only else start, end))
+
+
+def is_definition(file: CodeFile, line: int) -> bool:
+    return file.language.is_source and _DEFINITION.match(file.lines[line]) is not None
+
+
+def _is_open(file: CodeFile, lines: range) -> bool:
+    code = "".join(file.signatures[lines.start : lines.stop])
+    return code.count("(") + code.count("[") > code.count(")") + code.count("]")
+
+
+def cited_span(file: CodeFile, citation: CodeCitation) -> CodeSpan | None:
+    """Return the code at the cited lines. With a fingerprint, return the nearest code that has it."""
+    if not citation.fingerprint:
+        return extent_of(file, range(citation.first - 1, citation.last)) if citation.first else None
+    wanted = int(citation.fingerprint, 16)
+    # A formatter may have wrapped the code since, so this doesn't rely on its extent.
+    most_lines = min(citation.last - citation.first + 2 * MAX_EXTENT, len(file.signatures))
+    starts = sorted(file.code_lines(range(len(file.signatures))), key=lambda line: abs(line + 1 - citation.first))
+    for start in starts[: _MAX_COMPARED_RUNS // most_lines]:
+        checksum = 0
+        for end, signature in enumerate(file.signatures[start : start + most_lines], start + 1):
+            checksum = zlib.crc32(signature.encode(), checksum)
+            if checksum & _FINGERPRINT_MASK == wanted:
+                return span_of(file, range(start, end))
+    return None
+
+
+def moved_span(file: CodeFile, citation: CodeCitation) -> CodeSpan | None:
+    """Return the code with the citation's fingerprint in another file than the cited one.
+
+    Only whole extents are compared, because the short fingerprint would fit one of many more candidates by chance.
+    """
+    size = citation.last - citation.first + 1
+    starts = file.code_lines(range(len(file.signatures)))[: _MAX_COMPARED_RUNS // size]
+    spans = (extent_of(file, range(start, start + size)) for start in starts)
+    return next((span for span in spans if span and span.fingerprint == citation.fingerprint), None)

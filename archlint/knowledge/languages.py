@@ -1,0 +1,36 @@
+"""The rows of `languages.tsv`: which language a file is in, and how it marks comments."""
+
+from __future__ import annotations
+
+from functools import cache
+
+from archlint.knowledge.parsing import rows_of
+from archlint.records import NamedTuple
+
+
+class Language(NamedTuple):
+    name: str
+    is_source: bool
+    suffixes: tuple[str, ...]
+    comment_marks: tuple[str, ...]
+
+
+_OTHER = Language("other", False, (), ("#",))
+"""A Dockerfile, a Procfile or a crontab."""
+
+
+def language_of(file: str) -> Language:
+    return _languages_by_suffix().get(file.rpartition(".")[2].lower(), _OTHER)
+
+
+def is_source_code(file: str) -> bool:
+    return language_of(file).is_source
+
+
+@cache
+def _languages_by_suffix() -> dict[str, Language]:
+    languages = (
+        Language(name, kind == "source", tuple(suffixes.split()), tuple(marks.split()))
+        for name, kind, suffixes, marks in rows_of("languages.tsv")
+    )
+    return {suffix: language for language in languages for suffix in language.suffixes}

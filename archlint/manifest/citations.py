@@ -1,0 +1,129 @@
+"""The places in code that a manifest cites, such as `read pay.py:54 (code 1beb35)` or `# from pay.py:54`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from archlint.knowledge.languages import is_source_code, language_of
+from archlint.manifest.defaults import merge_defaults
+from archlint.manifest.origins import ORIGINS, holders, place_of_origin, values_named
+from archlint.manifest.text.comments import all_comments
+from archlint.manifest.text.problems import Path
+from archlint.manifest.text.reader import Document
+from archlint.records import dataclass
+
+_LINES = r":(?P<first>[0-9]{1,7})(?:-(?P<last>[0-9]{1,7}))?(?![\w/])(?: \(code (?P<fingerprint>[0-9a-f]{6})\))?"
+_FIRST_PLACE = re.compile(rf"(?:^read[:,]?(?: from| in)?|, by|^ ?from) `?(?P<file>[^\s:,`][^:,`]{{0,300}}){_LINES}")
+"""The place that directly follows the origin's keyword. Its file name may have spaces."""
+PLACE = re.compile(rf"""(?<![^\s,;`"'(])(?P<file>[^\s:,;`"'(][^\s:,;`"']{{0,300}}+){_LINES}""")
+
+
+@dataclass(frozen=True, slots=True)
+class CodeCitation:
+    """The lines `first` to `last` of a file, counted from 1 when the citation was written."""
+
+    file: str
+    first: int
+    last: int
+    fingerprint: str = ""
+
+    @property
+    def place(self) -> str:
+        lines = f"{self.first}-{self.last}" if self.last > self.first else str(self.first)
+        return f"{self.file}:{lines}"
+
+    def __str__(self) -> str:
+        return f"{self.place} (code {self.fingerprint})" if self.fingerprint else self.place
+
+
+@dataclass(frozen=True, slots=True)
+class CitedValue:
+    """One citation in the origin `text`, at the indexes `start` to `end`. The origin covers the values at `paths`.
+
+    `holder` and `route` say where the origin is under `origins`. For a `# from` comment, `comment_line` is its line,
+    and they say where an origin would override it.
+    """
+
+    citation: CodeCitation
+    text: str
+    start: int
+    end: int
+    holder: Path
+    route: str
+    paths: tuple[Path, ...]
+    comment_line: int = 0
+
+    @property
+    def is_read(self) -> bool:
+        """Return whether the code sets the value. Otherwise it leaves the value at a default."""
+        return not self.text.startswith("default")
+
+    @property
+    def has_remark(self) -> bool:
+        """Return whether the origin says more than one place, such as the arithmetic behind its value."""
+        return bool(self.text[self.end :].strip("`. "))
+
+    @property
+    def origin_path(self) -> Path:
+        return *self.holder, ORIGINS, self.route
+
+    def citing(self, citation: str) -> str:
+        """Return the origin's text with another citation in place of this one."""
+        return f"{self.text[: self.start]}{citation}{self.text[self.end :]}"
+
+
+def cited_values(document: Document) -> list[CitedValue]:
+    """Return each citation of a manifest as it is written. An entry under `origins` overrides a `# from` comment."""
+    data = merge_defaults(document.data or {})
+    values = [value for holder, fields in holders(data) for value in _in_origins(holder, fields[ORIGINS], data)]
+    if "# from " in document.text and document.data is not None:
+        overridden = {(holder, route) for holder, fields in holders(data) for route in fields[ORIGINS]}
+        values += (value for value in _in_comments(document) if (value.holder, value.route) not in overridden)
+    return values
+
+
+def citation_of(match: re.Match[str]) -> CodeCitation:
+    """Return the citation that a match of `PLACE` is."""
+    first = int(match["first"])
+    last = max(first, int(match["last"] or first))
+    return CodeCitation(match["file"], first, last, match["fingerprint"] or "")
+
+
+def _in_origins(holder: Path, origins: dict[object, object], data: dict[str, object]) -> Iterator[CitedValue]:
+    for route, text in origins.items():
+        if not isinstance(route, str) or not isinstance(text, str) or not text.startswith(("read", "default")):
+            continue
+        matches = list(_places_in(text, is_explicit=text.startswith("read")))
+        if matches and (paths := tuple(values_named(route, holder, data))):
+            for match in matches:
+                yield CitedValue(citation_of(match), text, match.start("file"), match.end(), holder, route, paths)
+
+
+def _in_comments(document: Document) -> Iterator[CitedValue]:
+    assert document.data is not None
+    for comment in all_comments(document):
+        if comment.alone or not comment.text.startswith(" from "):
+            continue
+        path = document.spans.path_on(comment.place.line)
+        if path is None or len(path) < 3 or ORIGINS in path:
+            continue
+        text = "read" + comment.text.removeprefix(" from")
+        holder, route = place_of_origin(path, document.data)
+        for match in _places_in(text, is_explicit=False):
+            start = match.start("file")
+            yield CitedValue(citation_of(match), text, start, match.end(), holder, route, (path,), comment.place.line)
+
+
+def _places_in(text: str, *, is_explicit: bool) -> Iterator[re.Match[str]]:
+    """Yield the places in an origin's text. Only the first place of an explicit `read` may be in any kind of file.
+
+    `archlint import` writes comments and defaults that cite deployment files, and a remark may name a host and port.
+    """
+    first = _FIRST_PLACE.search(text)
+    if first and (is_explicit or is_source_code(first["file"])):
+        yield first
+    for match in PLACE.finditer(text, first.end() if first else 0):
+        language = language_of(match["file"])
+        if language.is_source or (is_explicit and language.suffixes):
+            yield match

@@ -1,0 +1,48 @@
+"""Edits of code that contradict a manifest. The comparison of two revisions finds them; checks report them."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from archlint.production.blind_spots import OriginsLine
+from archlint.production.parts import Origin
+from archlint.records import dataclass
+
+CodeEdit = Literal["removed", "weakened", "random key", "replaced"]
+
+
+@dataclass(frozen=True, slots=True)
+class Stake:
+    """The worst new finding that a trial shows. `message` is empty if it may quote a secret."""
+
+    code: str
+    severity: str
+    message: str
+
+
+@dataclass(frozen=True, slots=True)
+class ChangedCode:
+    """Cited code whose safeguard is cut, or whose number is replaced, while the manifest still declares it.
+
+    `values` name the cited values, which are declared at `declared_at`. `settings` are the manifest values that the
+    code now implies, as YAML. `numbers` are the old and the new number, if they may be shown. `origin_lines` confirm
+    the code, or have `FILE:LINE` to fill in if it `is_gone`.
+    """
+
+    at: Origin
+    edit: CodeEdit
+    values: tuple[str, ...]
+    declared_at: tuple[str, ...]
+    stake: Stake
+    settings: tuple[str, ...]
+    origin_lines: tuple[OriginsLine, ...]
+    is_gone: bool
+    numbers: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class UncitedPayment:
+    """A payment without an idempotency key that a change puts in a job or retry. `citation` is its `FILE:LINE`."""
+
+    at: Origin
+    citation: str
