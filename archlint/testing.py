@@ -55,7 +55,7 @@ from archlint.engine.registry.documentation import SECTIONS, page_of
 from archlint.engine.registry.registry import Registry
 from archlint.engine.registry.selection import ALL, Layer, selected
 from archlint.engine.session import Request, check_side, check_sources
-from archlint.files.discovery import Source
+from archlint.files.discovery import Source, may_cite_code
 from archlint.files.overlay import File, Folder, Node, Overlay
 from archlint.files.tree import DISK, Tree
 from archlint.plugin import Check
@@ -199,9 +199,17 @@ def lint(
     manifest = f"{_FOLDER}/archlint.yaml"
     old_source = Source(source.name, before.content(manifest)) if before.is_file(manifest) else source
     sides = (replace(request, tree=before, before=None, allow_empty=True), [old_source]), (request, [source])
-    return compare(
-        _InMemoryDifference(before, tree), *sides, partial(check_side, settings_of, registry), settings_of
-    ).after.report
+    difference = _InMemoryDifference(
+        before, tree, changed=_changed_files(before, tree) if may_cite_code(source) else ()
+    )
+    return compare(difference, *sides, partial(check_side, settings_of, registry), settings_of).after.report
+
+
+def _changed_files(before: Tree, after: Tree) -> tuple[str, ...]:
+    """Return the paths of the in-memory files that differ. The older tree has all files of the newer."""
+    assert isinstance(before, Overlay)
+    files = filter(before.is_file, before.nodes)
+    return tuple(path for path in files if not after.is_file(path) or before.content(path) != after.content(path))
 
 
 @dataclass(frozen=True, slots=True)

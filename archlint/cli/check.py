@@ -147,7 +147,7 @@ def _as_path_if_manifest(argument: str) -> str:
 @click.option(
     "--fix",
     is_flag=True,
-    help="Record pasted answers, fix typos, and remove unused ignores and values copied from deployment files.",
+    help="Record pasted answers, fix typos, fingerprint cited code, and remove unused ignores and copied values.",
 )
 @click.option("--diff", is_flag=True, help="Show what --fix would change, without editing any files.")
 @click.option("--show-unknown", is_flag=True, help="List all questions, and the missing fields that checks need.")
@@ -253,6 +253,7 @@ def command(
         prices=settings.prices(),
         other_paths=settings.other_paths,
         tries_fixes=True,
+        audits_origins=STANDARD_INPUT not in paths,
         cache=not no_cache,
         shows_only_new=new_since is not None and not show_unknown and _WITH_OLD_FINDINGS.isdisjoint(formats),
         spares_productions=_WITH_ALL_PRODUCTIONS.isdisjoint(formats),
@@ -453,10 +454,12 @@ def _write_reports(
     stdout_output = next((output for output in outputs if output.file == STANDARD_OUTPUT), None)
     on_stdout = stdout_output is not None or all(output.format is not None for output in outputs)
     format = format if stdout_output is None else stdout_output.format or format
-    if report.not_judged and (file_options.quiet or not on_stdout or format not in TEXT_FORMATS):
+    has_open_points = report.not_judged or (report.since and report.since.code_notes)
+    if has_open_points and (file_options.quiet or not on_stdout or format not in TEXT_FORMATS):
         from archlint.report.findings.changed_files import not_judged_lines
+        from archlint.report.findings.code_notes import change_note_lines
 
-        to_stderr("\n".join(map(visible, not_judged_lines(report))))
+        to_stderr("\n".join(map(visible, (*change_note_lines(report), *not_judged_lines(report)))))
     if on_stdout and format in TEXT_FORMATS:
         to_stdout(render(report, format, options_for_terminal(color, file_options)))
         return

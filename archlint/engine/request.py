@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime
 import os
+from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -11,7 +12,7 @@ from archlint.engine.configuration.settings import CommandLine, SettingsFinder, 
 from archlint.engine.findings.other_systems import NO_OTHERS, Others
 from archlint.engine.registry.selection import Layer, split_selectors
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
-from archlint.files.discovery import STANDARD_INPUT, Source, searched_paths
+from archlint.files.discovery import STANDARD_INPUT, Source, may_cite_code, searched_paths
 from archlint.files.tree import DISK, Tree
 from archlint.records import dataclass, field, replace
 
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
     from archlint.engine.registry.registry import Registry
     from archlint.files.gitignore import Rules
     from archlint.files.inventory import ProductionPair
-    from archlint.files.revision import Revision
+    from archlint.files.revision import Difference, Revision
     from archlint.importers.importing import Asked, Imported
     from archlint.importers.selection.record import Choice
 
@@ -114,6 +115,8 @@ class Request:
     """Whether to try the values that remedies name, for a report that shows them."""
     lists_accepted: bool = False
     """Whether the report must have all accepted risks, as for an export."""
+    audits_origins: bool = False
+    """Whether a run without `new_since` lists stale citations."""
     cache: bool = False
     shows_only_new: bool = False
     """Whether the output omits the old findings and the questions. They may then come from an earlier day."""
@@ -145,6 +148,16 @@ def with_files(request: Request, files: FromFiles) -> Request:
     )
     folder = path if os.path.isdir(path) else os.path.dirname(path)
     return replace(request, from_files=files, stand_in=Source(os.path.join(folder, "archlint.yaml"), STAND_IN_MANIFEST))
+
+
+def changes_cited_code(revision: Difference, manifests: Sequence[Source], request: Request) -> bool:
+    """Return whether a change edits code that these unchanged manifests cite, or adds work to their code."""
+    own = tuple(manifest for manifest in manifests if not manifest.is_other)
+    if not revision.changed or not any(map(may_cite_code, own)):
+        return False
+    from archlint.citations.change import edits_or_adds_work
+
+    return edits_or_adds_work(revision, own, request.exclude)
 
 
 def settings_finder(request: Request, registry: Registry) -> SettingsFinder:

@@ -14,12 +14,12 @@ from archlint.engine.fixes.stage import with_tried_fixes
 from archlint.engine.linting import check_linked, check_sources, load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.reporting.causes import shared_value_cause
-from archlint.engine.request import Request, settings_finder
+from archlint.engine.request import Request, changes_cited_code, settings_finder
 from archlint.engine.suppression.admission import Admits, admit_all
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources
 from archlint.engine.trials import Linked
-from archlint.files.discovery import NoteCallback, ignore_note, is_manifest, repository_paths, shown_path
+from archlint.files.discovery import NoteCallback, ignore_note, is_manifest, may_cite_code, repository_paths, shown_path
 from archlint.files.files import Files
 from archlint.files.live_manifests import is_live
 from archlint.files.starter import is_starter
@@ -58,6 +58,10 @@ def run(request: Request, registry: Registry | None = None) -> Report:
         report = _check_or_compare(sources, request, settings_of, registry)
     if report.since is None:
         report = _with_hints_for_shared_values(report)
+        if request.audits_origins and (citing := list(filter(may_cite_code, sources))):
+            from archlint.engine.origin_audit import with_origin_audit
+
+            report = with_origin_audit(report, citing, request.tree)
     notes += request.configurations.left_out if request.configurations else []
     notes += filter(None, [note_on_age(request.today)]) if report.since is None else ()
     starters = [name for name, text in report.sources.items() if is_starter(text)]
@@ -80,8 +84,10 @@ def _with_hints_for_shared_values(report: Report) -> Report:
 def _files_named_in(report: Report, request: Request) -> Iterator[str]:
     yield from report.sources
     for finding in report.findings:
+        yield finding.file
         yield from (edit.file for edit in finding.edits)
         yield from (file for file, _ in finding.ignorable_at)
+    yield from (note.file for note in report.code_notes)
     if report.since is not None:
         yield from (verdict.file for verdict in report.since.files)
         yield from (edit.file for edit in report.since.named_edits)
@@ -221,7 +227,9 @@ def _with_accepted_risks(report: Report, sources: Sequence[Source], request: Req
 
 def _judge_for(settings_of: SettingsOf, registry: Registry, sources: Sequence[Source], request: Request) -> SideChecker:
     """Return the function that checks one side of a comparison. For live manifests it uses the cache, if allowed."""
-    if request.cache and any(map(is_live, sources)):
+    assert request.revision is not None
+    # A cached report would also answer the trials of edited code.
+    if request.cache and any(map(is_live, sources)) and not changes_cited_code(request.revision, sources, request):
         from archlint.engine.caching.reports import ReportCache
 
         return ReportCache(check_side, sources, request, settings_of, registry)

@@ -2,6 +2,7 @@
 
 HEADING_START = "### archlint: "
 PASSED = "passed"
+NEEDS_REVIEW = "needs review"
 NOTHING_TO_REPORT = "nothing to report"
 NO_FINDINGS_IN = "no findings in "
 

@@ -35,7 +35,7 @@ def footer(report: Report, options: RenderOptions, *, wraps: bool = False) -> st
     lines = [
         *lines_of(*(f"assumed: {assumption}" for assumption in report.assumptions)),
         *faults,
-        *lines_of(*other_system_lines(report), *_change_lines(report)),
+        *lines_of(*other_system_lines(report), *origin_audit_lines(report), *_change_lines(report)),
     ]
     if report.summary.no_verdict:
         lines += lines_of(counts_line(report.summary))
@@ -64,6 +64,15 @@ def _change_lines(report: Report) -> list[str]:
         *not_judged_lines(report),
         headline(report, report.since),
     ]
+
+
+def origin_audit_lines(report: Report, *, lists_all: bool = True) -> list[str]:
+    """Return the lines on the stale origins of an audit."""
+    if report.origin_audit is None:
+        return []
+    from archlint.report.findings.code_notes import stale_origin_lines
+
+    return list(stale_origin_lines(report.origin_audit, lists_all=lists_all))
 
 
 def inventory_lines(report: Report) -> list[str]:
@@ -100,7 +109,7 @@ def unread_system_lines(report: Report) -> Iterator[str]:
 def all_notes(report: Report) -> list[str]:
     """Return the report's notes and the notes of its closing lines, for formats without closing lines."""
     notes = [*report.notes, *other_system_lines(report), *unused_lines(report)]
-    return [*notes, *uncompared_lines(report), *inventory_lines(report)]
+    return [*notes, *origin_audit_lines(report), *uncompared_lines(report), *inventory_lines(report)]
 
 
 def fault_line(fault: Fault) -> str:

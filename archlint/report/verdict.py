@@ -5,9 +5,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
+from archlint.engine.running.subjects import CODE_SUBJECTS
 from archlint.phrases import as_sentence, listed
 from archlint.records import dataclass
-from archlint.report.comment_heading import PASSED
+from archlint.report.comment_heading import NEEDS_REVIEW, PASSED
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
@@ -54,7 +55,16 @@ def verdict_of(report: Report, fail_on: str) -> Verdict:
     if report.since is None and unread:
         paths = visible(listed(sorted(unread), most=_UNREAD_PATHS_NAMED))
         return Verdict("incomplete", remark=f"Not fully read: {paths}. {remark}".rstrip())
-    return Verdict(PASSED, remark=remark)
+    return Verdict(NEEDS_REVIEW if _has_code_to_review(report) else PASSED, remark=remark)
+
+
+def _has_code_to_review(report: Report) -> bool:
+    """Return whether a change edits cited code or adds work, and its author has neither confirmed nor cited that."""
+    if report.since is None:
+        return False
+    # A finding on code is worse than a note, also if it is below the fail level.
+    has_finding = any(finding.code in report.codes_visiting(*CODE_SUBJECTS) for finding in report.unsuppressed)
+    return has_finding or any(note.needs_review for note in report.since.code_notes)
 
 
 def _remark_without_failure(report: Report, fail_on: str) -> str:

@@ -1,5 +1,6 @@
 """`check --fix` removes copied values from a live manifest, and keeps those that a person read from the code."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -13,6 +14,7 @@ FILES = {
     "gunicorn.conf.py": "workers = 3\n",
     "app.py": "TIMEOUT = 30\nWORKERS = 3\n",
 }
+FINGERPRINT = re.compile(r" \(code \w+\)")
 MANIFEST = "archlint: 1\nfrom: auto\nsystem: {name: shop}\nservices:\n  web:\n    tier: critical\n    %s\n"
 
 
@@ -36,4 +38,5 @@ def test_only_what_the_importer_reads_too_is_removed(archlint, tmp_path, monkeyp
         Path(name).write_text(text)
     archlint("check", "--fix")
     without_value = MANIFEST.replace("    %s\n", "")
-    assert Path("archlint.yaml").read_text() == (MANIFEST % value if is_kept else without_value)
+    fixed = FINGERPRINT.sub("", Path("archlint.yaml").read_text())
+    assert fixed == FINGERPRINT.sub("", MANIFEST % value if is_kept else without_value)

@@ -16,6 +16,7 @@ from hypothesis import strategies as st
 from identify import identify
 
 from archlint.files.discovery import is_manifest
+from tests.support.gate.cited_code import KEY, MANIFEST, PAY
 from tests.support.packaging.pre_commit import (
     ALL,
     RISKY,
@@ -281,6 +282,18 @@ def test_the_hook_for_changes_stops_only_the_commit_that_adds_a_risk(user: User)
     stopped = shop.commit({"compose.yaml": compose.replace("4", "1")})
     assert (stopped.returncode, outcome(stopped.stdout)) == (1, "Failed"), stopped.stdout
     assert "replicas was 4" in " ".join(stopped.stdout.split())
+
+
+def test_the_hook_for_changes_follows_cited_code(user: User) -> None:
+    shop = user.with_hook({"id": "archlint-changes"})
+    assert shop.commit({"pay.py": PAY, "archlint.yaml": MANIFEST}, "--no-verify").returncode == 0
+    shifted = "import os\n" + PAY
+    assert shop.commit({"pay.py": shifted}).returncode == 0
+    stopped = shop.commit({"pay.py": shifted.replace(KEY, "")})
+    assert (stopped.returncode, outcome(stopped.stdout)) == (1, "Failed"), stopped.stdout
+    assert "pay.py:12:1: warning CHG010" in stopped.stdout
+    named = shop.commit({"pay.py": shifted.replace("key=order.id", "key=key_of(order)")})
+    assert (named.returncode, "Needs review" in named.stdout) == (0, True), named.stdout
 
 
 def test_a_deletion_alone_runs_no_hook(user: User) -> None:

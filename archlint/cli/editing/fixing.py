@@ -24,7 +24,7 @@ from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.engine.teams.coverage import without_findings_in_copies
 from archlint.engine.teams.reading import read_with_others
 from archlint.engine.texts import read_sources
-from archlint.files.discovery import Source, display_name
+from archlint.files.discovery import Source, display_name, may_cite_code
 from archlint.files.errors import UsageError
 from archlint.files.live_manifests import is_live
 from archlint.files.tree import DISK
@@ -96,6 +96,10 @@ def _changes(request: Request, verb: str) -> tuple[list[tuple[Source, Source]], 
     recordings = {source: without_printed_comments(recordings[source], questions, request) for source in recordings}
     answer_lines = {source: list(describe_recording(recordings[source], questions, verb)) for source in recordings}
     after = fixed(with_answers(before, recordings), request, check)
+    if any(map(may_cite_code, after)):
+        from archlint.editing.fingerprints import with_fingerprints
+
+        after = with_fingerprints(after, request.tree)
     change_checks = {
         name for check in registry.checks if check.subject in CHANGE_SUBJECTS for name in (check.code, check.name)
     }

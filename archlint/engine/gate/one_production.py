@@ -19,8 +19,9 @@ from archlint.engine.gate.edits.edited_sides import SideChecker, SideInput, chec
 from archlint.engine.gate.file_coverage.notes import mark_older_notes
 from archlint.engine.gate.loading.sides import system_of
 from archlint.engine.gate.suppression.new_ignores import ChangeAcceptances
+from archlint.engine.request import changes_cited_code
 from archlint.engine.suppression.marking import Suppressor, suppressed
-from archlint.files.discovery import Source
+from archlint.files.discovery import Source, may_cite_code
 from archlint.files.log import debug
 from archlint.files.old_manifests import old_manifests
 from archlint.records import replace
@@ -60,7 +61,7 @@ def compare_production(
     if authors is not None:
         authors.undo_acceptances_of_others()
     # 3. In a merge, a finding is new only if no parent has it.
-    for parent in revision.other_parents() if comparison.new else ():
+    for parent in revision.other_parents() if comparison.new or comparison.code_notes else ():
         comparison.add_parent(compare_with(parent))
     # 4. Move what is new in another system to the edit behind it. An ignore must stand there, so this comes before 5.
     report = authors.report() if authors else comparison.after.report
@@ -86,7 +87,8 @@ def compare_production(
     report = mark_older_notes(_with_older_faults(report, comparison), comparison)
     needed = _needed_systems(comparison, request.others)
     systems = tuple(comparison.matching.pair(system_of(draft)) for draft in comparison.after.drafts.values())
-    unfollowed = comparison.sides.joined.unfollowed if comparison.sides.joined else ()
+    unfollowed_loads = comparison.sides.joined.unfollowed if comparison.sides.joined else ()
+    unfollowed = *unfollowed_loads, *comparison.unfollowed_code
     return Compared(report, comparison.before, comparison.after, systems, needed, unfollowed)
 
 
@@ -110,6 +112,10 @@ def compare(
         from archlint.engine.gate.teams.lost_publishers import lost_publishers
 
         comparison.add_findings(list(lost_publishers(comparison, sides.joined)))
+    if _needs_code_review(revision, old_side[1], new_side):
+        from archlint.engine.gate.code.review import review_code
+
+        review_code(comparison)
     narrow_shared_acceptances(comparison)
     follow_older_acceptances(comparison)
     drop_repeated_findings(comparison)  # last: it needs all new findings
@@ -118,6 +124,18 @@ def compare(
 
         join_findings_of_one_edit(comparison)
     return comparison
+
+
+def _needs_code_review(revision: Difference, old: Sequence[Source], new_side: SideInput) -> bool:
+    """Return whether the change edits a manifest that cites code, or that code."""
+    request, new = new_side
+    if not all(pair.is_first for pair in request.productions):
+        return False  # all productions run the same code
+    # The older side also has the manifests outside this run. They still exist, under names that the run doesn't read.
+    names = {source.name for source in new}
+    replaced = [source for source in old if source.name in names or not revision.now.has(source.name)]
+    edited = set(replaced).symmetric_difference(new) if revision.changed else ()
+    return any(map(may_cite_code, edited)) or changes_cited_code(revision, new, request)
 
 
 def _needed_systems(comparison: Comparison, others: Others) -> tuple[Unread, ...]:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.gate.deciding.change import Compared
 from archlint.engine.gate.edits.edited_sides import SideChecker
 from archlint.engine.gate.file_coverage.notes import changed_policy, gate_notes
-from archlint.engine.gate.file_coverage.uncompared import add_uncompared, add_unfollowed_loads, add_unread_files
+from archlint.engine.gate.file_coverage.uncompared import add_uncompared, add_unfollowed, add_unread_files
 from archlint.engine.gate.loading.older_errors import with_older_errors_corrected
 from archlint.engine.gate.one_production import compare_production
 from archlint.engine.gate.teams.broken_manifests import without_broken_manifests
@@ -84,7 +84,7 @@ def check_change(
     else:
         report = add_uncompared(report, request.revision, request)
     report = add_unread_files(report, default_comparison, sources, request)
-    report = add_unfollowed_loads(report, (*unfollowed, *default_comparison.unfollowed))
+    report = add_unfollowed(report, (*unfollowed, *default_comparison.unfollowed))
     # Name what the change does to the way in which it and later changes are checked.
     policy = changed_policy(request.revision, sources, request)
     report = report.with_first_notes(map(Note, gate_notes(request.revision, sources, request, report, policy)))

@@ -15,7 +15,7 @@ from archlint.engine.findings.results import Report, Since, Summary
 from archlint.engine.gate.file_coverage.unread_files import unread_files
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.plugins import find_entry_points
-from archlint.engine.request import Request, settings_finder
+from archlint.engine.request import Request, changes_cited_code, settings_finder
 from archlint.engine.teams.paths import other_paths
 from archlint.files.discovery import is_manifest
 from archlint.files.live_manifests import is_live
@@ -57,6 +57,8 @@ def report_of_unrelated_change(request: Request) -> Report | None:
     if not all(map(revision.is_file, files)) or _changes_any(revision, [*files, *exports], request.technologies):
         return None
     if any(unread_files(revision, own, request)) or not _settings_load(request, revision, configurations):
+        return None
+    if changes_cited_code(revision, own, request):
         return None
     debug("no changed file is an input of this run, so no check runs")
     return Report((), (), Summary(), request.today, since=Since(revision.revision, has_same_systems=True))

@@ -39,7 +39,10 @@ PRODUCTION_SUBJECTS = ("Workload", "Object", "Resource", "Production")
 OR_EDITED_FIELD = " | EditedField"
 """Ends the subject of a check of changes that also visits the edits of manifests."""
 _FILE_CHANGES = ("Change[Object]", "Change[Resource]", "Change[Object | Resource]", "Revisions")
-CHANGE_SUBJECTS = (*_FILE_CHANGES, *(kind + OR_EDITED_FIELD for kind in _FILE_CHANGES), "LostPart", "LessStated")
+CODE_SUBJECTS = ("ChangedCode", "UncitedPayment")
+"""The edits of application code. Reports never quote their lines."""
+_OTHER_CHANGES = ("LostPart", "LessStated", *CODE_SUBJECTS)
+CHANGE_SUBJECTS = (*_FILE_CHANGES, *(kind + OR_EDITED_FIELD for kind in _FILE_CHANGES), *_OTHER_CHANGES)
 """These and PRODUCTION_SUBJECTS are what checks visit in the deployment files."""
 IN_FILES = "deployed"
 """The `kind` of the elements that wrap these subjects in a run."""

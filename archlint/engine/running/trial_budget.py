@@ -10,6 +10,7 @@ FOR_FIXES_IN_GATE = 4_000  # the author of the change is about to follow the Fix
 FOR_QUESTIONS = 1_200  # so many for the usual answers, and again for the occasional and the rare ones
 FOR_ADVICE = 1_000  # of one answer, such as `headroom`
 FOR_ROLLBACKS = 1_500  # of the edits of one system
+FOR_CITED_CODE = 4_000  # an edit that isn't tried only needs a review, and doesn't block
 FOR_JOINT_ROLLBACKS = 6_000  # nothing else shows which edit has caused a finding in another system
 
 MIN_TRIAL_COST = 40

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
 from archlint.report.findings.changed_files import not_judged_line
+from archlint.report.findings.code_notes import change_note_line
 from archlint.report.findings.gate_summary import documented_findings, documented_line, noted_waivers
 from archlint.report.footer import all_notes, fault_line
 from archlint.report.style import visible
@@ -35,9 +36,17 @@ def render(report: Report, options: RenderOptions) -> str:
 
 
 def _review_notices(report: Report) -> Iterator[str]:
-    """Yield a notice for each documented risk, extended or expired waiver, and caution of a change."""
+    """Yield a notice for each documented risk, extended or expired waiver, and caution of a change.
+
+    Code that needs a review gets a warning.
+    """
     if report.since is None:
         return
+    for note in report.since.code_notes:
+        file, line = note.annotated
+        yield _notice(
+            change_note_line(note), report.location_of(file), line, "warning" if note.needs_review else "notice"
+        )
     for finding in documented_findings(report.since):
         yield _notice(documented_line(finding), report.location_of(finding.file), finding.place.line)
     for waiver, text in noted_waivers(report, report.since):
@@ -46,8 +55,8 @@ def _review_notices(report: Report) -> Iterator[str]:
         yield _notice(caution.precaution.sentence, report.location_of(caution.file), caution.line)
 
 
-def _notice(text: str, file: str, line: int) -> str:
-    return _workflow_command("notice", {"file": visible(file), "line": str(line), "title": "archlint"}, visible(text))
+def _notice(text: str, file: str, line: int, level: str = "notice") -> str:
+    return _workflow_command(level, {"file": visible(file), "line": str(line), "title": "archlint"}, visible(text))
 
 
 def _not_judged_warning(verdict: FileVerdict, report: Report) -> str:

@@ -10,9 +10,11 @@ from archlint.engine.findings.fingerprint import fingerprint
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
 from archlint.report.findings.changed_files import not_judged_line
+from archlint.report.findings.code_notes import change_note_line
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
+    from archlint.engine.findings.code_notes import CodeNote
     from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
     from archlint.report import RenderOptions
 
@@ -28,6 +30,8 @@ def render(report: Report, options: RenderOptions) -> str:
         issue = _issue(finding, report, seen[finding.fingerprint])
         rows.append(f" {json.dumps(issue, ensure_ascii=False)}")
     rows += (f" {json.dumps(_not_judged_issue(verdict, report), ensure_ascii=False)}" for verdict in report.not_judged)
+    notes = report.since.code_notes if report.since else ()
+    rows += (f" {json.dumps(_code_issue(note, report), ensure_ascii=False)}" for note in notes if note.needs_review)
     return "[\n" + ",\n".join(rows) + "\n]\n" if rows else "[]\n"
 
 
@@ -39,6 +43,17 @@ def _not_judged_issue(verdict: FileVerdict, report: Report) -> dict[str, Any]:
         "fingerprint": fingerprint("not-judged", "", "", path),
         "severity": "info",
         "location": {"path": path, "lines": {"begin": 1, "end": 1}},
+    }
+
+
+def _code_issue(note: CodeNote, report: Report) -> dict[str, Any]:
+    file, line = note.annotated
+    return {
+        "description": visible(change_note_line(note)),
+        "check_name": "needs-review",
+        "fingerprint": fingerprint("needs-review", "", note.kind, f"{report.location_of(note.file)}:{note.line}"),
+        "severity": "info",
+        "location": {"path": report.location_of(file).removeprefix("./"), "lines": {"begin": line, "end": line}},
     }
 
 

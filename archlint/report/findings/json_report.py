@@ -50,6 +50,7 @@ def render(report: Report, options: RenderOptions) -> str:
         *((("notes", _rows(report.notes)),) if report.notes else ()),
         *((("uncompared_ceilings", _rows(report.uncompared_ceilings)),) if report.uncompared_ceilings else ()),
         *((("without_limits", _rows(report.without_limits)),) if report.without_limits else ()),
+        *((("stale_origins", _rows(_code_notes_json(report))),) if report.origin_audit else ()),
         *((("others", _rows(_others_json(report))),) if report.other_systems or report.unread_systems else ()),
         *((("since", _since_json(report, report.since)),) if report.since else ()),
         *((("inventory", _inventory_json(report.inventory)),) if report.inventory else ()),
@@ -82,8 +83,24 @@ def _since_json(report: Report, since: Since) -> str:
                 _precaution_json(caution.precaution) | {"file": caution.file, "line": caution.line}
                 for caution in since.cautions
             ],
+            "code": list(_code_notes_json(report)),
         }
     )
+
+
+def _code_notes_json(report: Report) -> Iterator[dict[str, object]]:
+    from archlint.report.findings.code_notes import change_note_line, stale_origin_line
+
+    for note in report.code_notes:
+        yield {
+            "kind": note.kind,
+            "file": note.file,
+            "line": note.line,
+            "paths": [value.path for value in note.values],
+            "needs_review": note.needs_review,
+            "origin_lines": [line.text for line in note.origin_lines],
+            "message": change_note_line(note) if report.since else stale_origin_line(note),
+        }
 
 
 def _unjudged_json(unjudged: UnjudgedFinding) -> dict[str, object]:

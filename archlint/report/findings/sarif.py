@@ -13,6 +13,7 @@ from urllib.parse import quote
 from archlint.engine.reporting.causes import merge_repeats
 from archlint.manifest.text.reader import Document, read
 from archlint.report.findings.changed_files import not_judged_lines
+from archlint.report.findings.code_notes import change_note_lines
 from archlint.report.findings.gate_summary import caution_line
 from archlint.report.findings.json_report import json_number
 from archlint.report.findings.notes import advice, reasons
@@ -59,6 +60,7 @@ def _invocation(report: Report, components: Components) -> Object:
         "toolExecutionNotifications": [
             *(_fault_notification(fault, components) for fault in report.faults),
             *({"level": "warning", "message": {"text": _escape_links(line)}} for line in not_judged_lines(report)),
+            *({"level": "note", "message": {"text": _escape_links(line)}} for line in change_note_lines(report)),
             *({"level": "note", "message": {"text": note}} for note in all_notes(report)),
             *({"level": "note", "message": {"text": _escape_links(caution_line(caution))}} for caution in cautions),
         ],

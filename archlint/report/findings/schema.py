@@ -9,6 +9,7 @@ import json
 from pathlib import Path
 from typing import Any, get_args
 
+from archlint.engine.findings.code_notes import CodeNoteKind
 from archlint.engine.findings.listed_edits import EditKind, EffectKind
 from archlint.files.inventory import Role
 from archlint.fix import Harm
@@ -47,6 +48,7 @@ def report_schema(draft: Draft = "2020-12") -> Schema:
             without_limits=_list("Components whose technology or plan has no known limits", {"type": "string"}),
             notes=_list("What was skipped, or checked differently from what the files specify", {"type": "string"}),
             others=_list("Other teams' systems. Unread systems that a change needs are listed in `since`", _OTHER),
+            stale_origins=_list("Citations that are stale or can't be verified, without --new-since", _CODE_NOTE),
             inventory=_INVENTORY,
             since=_SINCE,
         ),
@@ -349,6 +351,17 @@ _SINCE = _with_optional(
     edits=_list("Edits that the change makes to the systems", _LISTED_EDIT),
     no_longer_judged=_list("Warnings and errors that disappeared because a value was deleted or relaxed", _UNJUDGED),
 )
+_CODE_NOTE = _closed_object(
+    "A place in application code",
+    kind={"description": "What happened to it", "enum": list(get_args(CodeNoteKind))},
+    file=_text("The file"),
+    line=_count("Line number, or where the deleted code was"),
+    paths=_list("Paths of the values that cite it; empty for new work", {"type": "string"}),
+    needs_review={"description": "False if the author has confirmed it, or deleted its origin", "type": "boolean"},
+    origin_lines=_list("Lines that confirm the code when pasted at the end of the manifest", {"type": "string"}),
+    message=_text("The line of the text report"),
+)
+_SINCE = _with_optional(_SINCE, code=_list("Edits of cited code that are no findings, and uncited work", _CODE_NOTE))
 
 _OTHER = _closed_object(
     "A system, or a path listed in `others`",

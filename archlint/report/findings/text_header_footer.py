@@ -17,6 +17,7 @@ from archlint.report.footer import (
     fault_line,
     not_checked_lines,
     offer_to_fix,
+    origin_audit_lines,
     other_system_lines,
     severity_counts,
     uncompared_lines,
@@ -52,6 +53,8 @@ def last_lines(report: Report, options: RenderOptions) -> Iterator[str]:
         yield from not_checked_lines(report, options) if options.show_unknown else ()
         yield paint(visible(verdict_line(report, options.fail_on)), "strong", options.color)
         return
+    for text in origin_audit_lines(report, lists_all=options.show_unknown):
+        yield from _paragraph(text, options)
     yield from _not_checked(report, options)
     for text in _not_read(report) if report.summary.no_verdict else ():
         yield from _paragraph(text, options)

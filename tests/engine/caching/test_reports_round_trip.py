@@ -14,6 +14,7 @@ import pytest
 
 from archlint.engine import session
 from archlint.engine.caching.encoding import from_json_data, to_json_data
+from archlint.engine.findings.code_notes import OriginAudit
 from archlint.engine.findings.results import Report, Summary, TriedFix
 from archlint.engine.findings.scope import Scope
 from archlint.engine.request import Request
@@ -39,12 +40,13 @@ FROM_THE_RUN = {
     (Report, "other_systems"): "is added after caching",
     (Report, "unread_systems"): "is added after caching",
     (Report, "accepted"): "is added after caching",
+    (Report, "origin_audit"): "is added after caching",
 }
 
 
 def example_fields(record_class, path, parents=()):
     """Return a non-default value for each field. Values depend on their path, so swapped fields differ."""
-    hints = get_type_hints(record_class, localns={"Contents": Contents})
+    hints = get_type_hints(record_class, localns={"Contents": Contents, "OriginAudit": OriginAudit})
     values = {}
     for field in dataclasses.fields(record_class):
         hint = hints[field.name]

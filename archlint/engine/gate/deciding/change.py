@@ -51,7 +51,7 @@ class Compared:
     needed: tuple[Unread, ...] = ()
     """The systems that were not read, and that the change may harm."""
     unfollowed: tuple[FileVerdict, ...] = ()
-    """The manifests in which the load that the change adds was not followed to its end."""
+    """The manifests in which added load was not followed to its end, and the files whose citations were not."""
 
 
 class JudgedChange:

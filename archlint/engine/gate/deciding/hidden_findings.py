@@ -118,6 +118,11 @@ def _first_edit(comparison: Comparison, name: str) -> Origin:
     return line_origin(comparison, name, min((*file.replaced, *file.deleted.values()), default=1))
 
 
+def unquoted_origin(name: str, line: int) -> Origin:
+    """Return the start of a line in a file, without any of the file's text."""
+    return Origin(_UnparsedFile(name, "\n" * line), line - 1, line - 1)
+
+
 def line_origin(comparison: Comparison, name: str, line: int) -> Origin:
     """Return the start of a line in the newer state of a file."""
     file = comparison.file(name)

@@ -6,15 +6,12 @@ from collections.abc import Container, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import fingerprint, route_steps
-from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import Edit
 from archlint.engine.gate.deciding.hidden_findings import findings_on, line_origin
 from archlint.engine.gate.edits.fields import rollback_of
 from archlint.engine.gate.edits.lines import common_prefix_length
 from archlint.engine.gate.loading.values import as_text
 from archlint.engine.gate.matching.findings import Matching
-from archlint.engine.reporting.causes import distinct_findings
-from archlint.plugin import WARNING
 from archlint.production.blind_spots import LessStated, OriginsLine
 from archlint.production.changes import Revisions
 from archlint.production.edited_fields import EditedField
@@ -26,7 +23,6 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.deciding.new_findings import Comparison
     from archlint.engine.gate.edits.stated_edits import JudgedEdit
-    from archlint.engine.gate.loading.sides import Side
 
 _Group = tuple["ListedEdit", list["JudgedEdit"]]
 
@@ -40,9 +36,9 @@ class ManifestFindings:
 
     def findings(self, reported: Container[str]) -> list[ReportedFinding]:
         """Return the findings. `reported` are the manifests of which a finding says already that they hide a risk."""
-        return [*self._on_edited_fields(), *self._on_hidden_risks(reported)]
+        return [*self.on_edited_fields(), *self._on_hidden_risks(reported)]
 
-    def _on_edited_fields(self) -> Iterator[ReportedFinding]:
+    def on_edited_fields(self) -> Iterator[ReportedFinding]:
         judged = [edit for edit in self._edits.stated if edit.has_effect("weakened", "cut", "replaced")]
         groups = self._comparison.edit_list.grouped(edit for edit in judged if not self._comparison.is_advised(edit))
         shown = self._shown_by_worst_values(groups)
@@ -81,7 +77,7 @@ class ManifestFindings:
             return {}
         with_old_values = Matching(sides.after_with_old_values, with_worst_values)
         shown: dict[ListedEdit, str] = {}
-        for finding in self._new_only_in(with_worst_values):
+        for finding in self._comparison.new_only_in(with_worst_values):
             if not with_old_values.existed_before(finding):
                 nearest = max(tried, key=lambda group: max(_nearness(edit, finding) for edit in group[1]))
                 shown.setdefault(nearest[0], finding.message)
@@ -93,7 +89,7 @@ class ManifestFindings:
         messages: dict[ListedEdit, list[str]] = {}
         hiding: dict[ListedEdit, list[JudgedEdit]] = {}
         with_old_values = comparison.sides.after_with_old_values
-        for finding in self._new_only_in(with_old_values) if with_old_values else ():
+        for finding in self._comparison.new_only_in(with_old_values) if with_old_values else ():
             edits = comparison.edits_that_remove_finding(finding)
             listed, _ = comparison.edit_list.grouped(edits)[0]
             messages.setdefault(listed, []).append(finding.message)
@@ -122,20 +118,7 @@ class ManifestFindings:
 
     def _hide_a_risk(self, edits: Sequence[JudgedEdit]) -> bool:
         reverted = self._comparison.sides.after_with([rollback_of(edit.change, edit.pair) for edit in edits])
-        return reverted is not None and bool(self._new_only_in(reverted))
-
-    def _new_only_in(self, trial: Side) -> list[ReportedFinding]:
-        """Return the new warnings and errors of a trial that the change itself neither shows nor has accepted."""
-        comparison = self._comparison
-        as_written = Matching(trial, comparison.after)
-        seen = {
-            old.fingerprint
-            for finding in comparison.after.report.findings
-            if (old := as_written.old.get(finding.fingerprint))
-            if finding.suppressed or (finding.severity >= WARNING and comparison.is_new(finding))
-        }
-        new = (finding for finding in comparison.new_in(trial) if finding.harm and finding.severity >= WARNING)
-        return sorted(distinct_findings(finding for finding in new if finding.fingerprint not in seen), key=by_urgency)
+        return reverted is not None and bool(self._comparison.new_only_in(reverted))
 
     def _run_checks_on(self, listed: ListedEdit, edit: JudgedEdit, *arguments: object) -> Iterator[ReportedFinding]:
         """Yield the findings on a subject, each at the field of its edit."""

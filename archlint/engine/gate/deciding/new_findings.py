@@ -9,9 +9,11 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import (
     Caution,
     EvidenceRow,
+    FileVerdict,
     Report,
     ReportedFinding,
     Since,
@@ -23,8 +25,10 @@ from archlint.engine.gate.deciding.reasons import Reason, why_not_new
 from archlint.engine.gate.deciding.waiver_dates import WaiverDates
 from archlint.engine.gate.edits.edited_sides import Sides
 from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.matching.findings import Matching
 from archlint.engine.gate.matching.risks import is_worse_for_gate
 from archlint.engine.reporting.causes import distinct_findings
+from archlint.engine.running.subjects import CODE_SUBJECTS
 from archlint.engine.suppression.worsened_findings import Accepted
 from archlint.notes import Note
 from archlint.plugin import ERROR, WARNING
@@ -32,6 +36,7 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
+    from archlint.engine.findings.code_notes import CodeNote
     from archlint.engine.gate.spread.newly_affected import Affected
     from archlint.engine.request import Request
     from archlint.files.revision import Difference
@@ -46,6 +51,8 @@ class Comparison(JudgedChange):
     def __init__(self, revision: Difference, sides: Sides, request: Request, settings_of: SettingsOf) -> None:
         super().__init__(revision, sides, request, settings_of)
         self._reasons: dict[str, Reason | None] = {}
+        self.code_notes: tuple[CodeNote, ...] = ()
+        self.unfollowed_code: tuple[FileVerdict, ...] = ()
 
     @property
     def new(self) -> list[ReportedFinding]:
@@ -54,11 +61,13 @@ class Comparison(JudgedChange):
         return [finding for finding in findings if finding.code not in MANIFEST_ERRORS and not self._reason(finding)]
 
     def add_parent(self, other: Comparison) -> None:
-        """Mark as not new the findings that are not new for another parent of a merge."""
+        """Mark as not new the findings and the edits of code that are not new for another parent of a merge."""
         new_for_parent = {finding.fingerprint for finding in other.new}
         self.in_other_parents |= {finding.fingerprint for finding in self.new} - new_for_parent
         for fingerprint in self.in_other_parents:
             self._reasons.pop(fingerprint, None)
+        noted = {(note.kind, note.file, note.line) for note in other.code_notes}
+        self.code_notes = tuple(note for note in self.code_notes if (note.kind, note.file, note.line) in noted)
 
     def count_as_new(self, finding: ReportedFinding) -> None:
         """Let a finding count as new, whatever the older revision has."""
@@ -89,9 +98,25 @@ class Comparison(JudgedChange):
             findings.append(replace(finding, earlier=(*finding.earlier, old.fingerprint)) if old else finding)
         return replace(report, findings=tuple(findings))
 
+    def with_other_after(self, trial: Side) -> Comparison:
+        """Return the comparison of a change that leads to this trial instead."""
+        return Comparison(self.revision, self.sides.with_other_after(trial), self.request, self.settings_of)
+
+    def new_only_in(self, trial: Side) -> list[ReportedFinding]:
+        """Return the new warnings and errors of a trial that the change itself neither shows nor has accepted."""
+        as_written = Matching(trial, self.after)
+        seen = {
+            old.fingerprint
+            for finding in self.after.report.findings
+            if (old := as_written.old.get(finding.fingerprint))
+            if finding.suppressed or (finding.severity >= WARNING and self.is_new(finding))
+        }
+        new = (finding for finding in self.new_in(trial) if finding.harm and finding.severity >= WARNING)
+        return sorted(distinct_findings(finding for finding in new if finding.fingerprint not in seen), key=by_urgency)
+
     def new_in(self, trial: Side) -> list[ReportedFinding]:
         """Return the findings that would be new if the newer revision were this trial."""
-        comparison = Comparison(self.revision, self.sides.with_other_after(trial), self.request, self.settings_of)
+        comparison = self.with_other_after(trial)
         # A trial has lost the comments of its manifests, so the older revision says what these accept.
         older = comparison.matching_as_written.old
         return [new for new in comparison.new if not (new.fingerprint in older and older[new.fingerprint].suppressed)]
@@ -150,6 +175,7 @@ class Comparison(JudgedChange):
             prolonged_waivers=tuple(waivers.prolonged),
             expired_waivers=tuple(waivers.expired),
             cautions=cautions,
+            code_notes=self.code_notes,
             fails_if_not_judged=self.request.fail_on_not_judged,
         )
         # A file that was broken before stops no change.
@@ -203,6 +229,8 @@ class Comparison(JudgedChange):
         """Return an unsuppressed finding with the edits that it follows from."""
         if finding.suppressed is not None or finding.code in MANIFEST_ERRORS or finding.edits or finding.elsewhere:
             return finding
+        if finding.code in self.codes_of_changes and finding.code in self.after.report.codes_visiting(*CODE_SUBJECTS):
+            return finding  # an edit would quote the code
         edits = self.edits(finding.system).to_show(finding, is_of_change=finding.code in self.codes_of_changes)
         return replace(finding, edits=edits)
 

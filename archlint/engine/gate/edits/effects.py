@@ -83,6 +83,13 @@ def safeguards_in(change: ChangedField) -> set[str]:
     return {row.name or ".".join((*keys, *below)) for row, below, _ in found if row.kind == "weakened"}
 
 
+def worst_value(field: Field) -> object:
+    """Return the value that a safeguard has without its protection, or None if the field is no safeguard."""
+    owner = owner_of(field.path)
+    rows = (row for row, below, _ in _safeguard_rows(field, owner.kind, owner.keys) if not below)
+    return next((_worst_value(row, field) for row in rows), None)
+
+
 def is_never_a_blank(change: ChangedField) -> bool:
     """Return whether giving an unset field this value adds work or overrides a safe default."""
     rows = _fitting_rows(*_owner_and_keys(change), _UNSTATED, _level(change.new))

@@ -15,6 +15,7 @@ from archlint.engine.gate.file_coverage.disabled_checks import Easing, find_easi
 from archlint.engine.gate.file_coverage.dropped_plugins import dropped_plugins, edited_configurations
 from archlint.engine.gate.suppression.new_ignores import added_waivers
 from archlint.engine.registry.plugins import find_entry_points
+from archlint.engine.running.subjects import CODE_SUBJECTS
 from archlint.engine.suppression.marking import with_findings
 from archlint.files.discovery import shown_path
 from archlint.manifest.text.credentials import without_credentials
@@ -63,7 +64,8 @@ def _is_required(easing: Easing) -> bool:
     check = easing.check
     if check is None or easing.is_adopted:
         return False
-    return Trait.NOT_IGNORABLE in check.traits and check.severity >= WARNING
+    # The checks of cited code take a confirmation in place of an ignore, and most manifests don't get them.
+    return Trait.NOT_IGNORABLE in check.traits and check.severity >= WARNING and check.subject not in CODE_SUBJECTS
 
 
 def _is_about_unused_waiver(finding: ReportedFinding, checks: Container[str]) -> bool:

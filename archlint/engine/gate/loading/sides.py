@@ -49,7 +49,7 @@ class Side:
         systems = analyses.systems.values() if analyses else ()
         # With `--set`, they are not what the manifests state.
         self._linked = {system.document.name: system for system in systems if not request.is_what_if}
-        self._version_of = cache(self._read_version)
+        self.version_of = cache(self._read_version)
 
     @cached_property
     def versions(self) -> dict[str, Version]:
@@ -66,7 +66,7 @@ class Side:
         # The change may have moved a manifest of the older side.
         changed = set(map(shown_path, self.request.revision.changed if self.request.revision else ()))
         sources = (source for source in self.sources if not near or source.name in near or source.name in changed)
-        files = [load_document(self._version_of(source).document) for source in sources]
+        files = [load_document(self.version_of(source).document) for source in sources]
         return link_files(files, self.request, load_catalogue(self.request)).analyses
 
     def versions_unlike(self, other: Side, left_out: Container[str] = ()) -> dict[str, Version]:
@@ -94,7 +94,7 @@ class Side:
 
     def _by_name(self, sources: Sequence[Source]) -> dict[str, Version]:
         versions: dict[str, Version] = {}
-        for version in map(self._version_of, sources):
+        for version in map(self.version_of, sources):
             versions.setdefault(version.name, version)
         return versions
 

@@ -23,7 +23,7 @@ pytestmark = [pytest.mark.tier("ci"), pytest.mark.usefixtures("repository")]
 NOTES = "decisions.md"
 ROOT = Path(__file__).parents[4]
 IGNORE = re.compile(r"ignore\[([^]]+)\]")
-NOT_IGNORABLE = {*MANIFEST_ERRORS, *(f"MAN0{number}" for number in range(11, 17))}
+NOT_IGNORABLE = {*MANIFEST_ERRORS, *(f"MAN0{number}" for number in range(11, 17)), "CHG010", "CHG011"}
 RISKY = [case for case in all_cases() if case.fires and case.code not in NOT_IGNORABLE]
 
 

@@ -1,0 +1,88 @@
+"""Adds fingerprints to the citations of a manifest. It never confirms a change of the code."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from archlint.citations.audit import Audit, Audited, audited_citations
+from archlint.citations.citing import citation_for
+from archlint.citations.following import Followed
+from archlint.citations.locating import Locator
+from archlint.citations.numbers import shows
+from archlint.citations.spans import CodeSpan, cited_span, span_of
+from archlint.editing.edits import Edit, with_edits
+from archlint.files.discovery import UNNAMED_INPUT, Source
+from archlint.files.tree import Tree
+from archlint.manifest.citations import CitedValue, CodeCitation
+from archlint.manifest.defaults import supplied_by
+from archlint.manifest.text.reader import Document, read
+from archlint.manifest.text.tree import value_at
+from archlint.records import replace
+
+
+def with_fingerprints(manifests: Sequence[Source], tree: Tree) -> list[Source]:
+    """Return the manifests with a fingerprint on each citation whose code hasn't changed since it was written."""
+    audit = Audit(tree)
+    return [_with_fingerprints(source, audit) for source in manifests]
+
+
+def _with_fingerprints(source: Source, audit: Audit) -> Source:
+    document = read(source.content, source.name)
+    if document.problems or source.name == UNNAMED_INPUT:
+        return source
+    locator = audit.locator(document)
+    # Aliases and `defaults` give several values the same text.
+    edits = {edit.start: edit for edit in _edits(locator)}
+    edited = with_edits(source, list(edits.values()))
+    # A new file name may have characters that need quotes in YAML.
+    return source if read(edited.content, edited.name).problems else edited
+
+
+def _edits(locator: Locator) -> Iterator[Edit]:
+    document = locator.document
+    for audited in audited_citations(locator):
+        value = audited.value
+        span = _accepted_code(audited, locator)
+        if span is None or (value.citation.fingerprint and _leads_to(value.citation, span, value, locator)):
+            continue
+        citation = replace(value.citation, fingerprint=span_of(span.file, span.lines).fingerprint)
+        # Lines shift too often to renumber them. Only a citation that would lead elsewhere gets a new place.
+        if not _leads_to(citation, span, value, locator):
+            citation = citation_for(span, value, locator)
+        old_text = value.text[value.start : value.end]
+        start, end = _extent_of_origin(value, document)
+        earlier_copies = value.text.count(old_text, 0, value.start)
+        index = start - 1
+        for _ in range(earlier_copies + 1):
+            index = document.text.find(old_text, index + 1, end)
+        if index >= 0:
+            yield Edit(document.name, index, index + len(old_text), str(citation))
+
+
+def _accepted_code(audited: Audited, locator: Locator) -> CodeSpan | None:
+    """Return the cited code if it is unchanged, or if the value was updated to the code's number or to `none`."""
+    result = audited.result
+    if not isinstance(result, Followed) or result.new is None:
+        return None
+    if result.is_same:
+        return result.new
+    span = result.new
+    has_number = any(shows(span, number) for number in locator.numbers_of(audited.value))
+    is_none = all(value_at(locator.data, path) == "none" for path in audited.value.paths)
+    return span if audited.is_updated and (has_number or is_none) else None
+
+
+def _leads_to(citation: CodeCitation, span: CodeSpan, value: CitedValue, locator: Locator) -> bool:
+    """Return whether the citation finds the span without any history."""
+    found = cited_span(locator.file_of(value), citation)
+    return found is not None and found.file.path == span.file.path and found.lines.start == span.lines.start
+
+
+def _extent_of_origin(value: CitedValue, document: Document) -> tuple[int, int]:
+    """Return the indexes at which the origin's text starts and ends in the manifest."""
+    spans = document.spans
+    if value.comment_line:
+        start = document.text.index("# from ", spans.lines.begin(value.comment_line))
+        return start, start + len("# from") + len(value.text)
+    node = spans.node(supplied_by(document.data or {}, value.origin_path) or value.origin_path)
+    return (0, 0) if node is None else spans.extent(spans.nodes.targets.get(node, node))

@@ -1,0 +1,84 @@
+"""What a report says about cited code and new work, apart from findings."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Literal
+
+from archlint.production.blind_spots import OriginsLine
+from archlint.records import dataclass, replace
+
+CodeNoteKind = Literal[
+    "changed",
+    "replaced",
+    "removed",
+    "unreadable",
+    "new-work",
+    "no-code",
+    "no-number",
+    "no-history",
+    "confirmed",
+    "dropped",
+]
+
+
+@dataclass(frozen=True, slots=True)
+class CitingValue:
+    """A value that cites code: its `path`, its name in reports, and the `file` and `line` that declare it."""
+
+    path: str
+    label: str
+    file: str
+    line: int
+
+
+@dataclass(frozen=True, slots=True)
+class CodeNote:
+    """One place in code, and the `values` that cite it. It holds no text of that code, which may be a secret.
+
+    `detail` is the kind of new work, or why a file is unreadable. `numbers` are a replaced number and its replacement.
+    `origin_lines` confirm the code when they are pasted. `is_untried` means that its trial couldn't finish.
+    """
+
+    kind: CodeNoteKind
+    file: str
+    line: int
+    values: tuple[CitingValue, ...] = ()
+    detail: str = ""
+    numbers: tuple[str, ...] = ()
+    origin_lines: tuple[OriginsLine, ...] = ()
+    is_untried: bool = False
+
+    @property
+    def needs_review(self) -> bool:
+        """Return whether nobody has decided on it yet. The author has on a confirmation or a deleted origin."""
+        return self.kind not in ("confirmed", "dropped")
+
+    @property
+    def annotated(self) -> tuple[str, int]:
+        """Return the file and line at which a pull request shows the note: in the manifest, if the code isn't there."""
+        if self.values and (self.detail or self.kind in ("no-code", "no-number", "dropped")):
+            return self.values[0].file, self.values[0].line
+        return self.file, self.line
+
+
+def merged_notes(notes: Iterable[CodeNote]) -> tuple[CodeNote, ...]:
+    """Return one note for each place and kind, with all its values. Notes to review come first, in file order."""
+    merged: dict[CodeNote, CodeNote] = {}
+    for note in notes:
+        key = replace(note, values=(), origin_lines=())
+        first = merged.get(key, key)
+        values = tuple(dict.fromkeys((*first.values, *note.values)))
+        lines = tuple(dict.fromkeys((*first.origin_lines, *note.origin_lines)))
+        merged[key] = replace(note, values=values, origin_lines=lines)
+    return tuple(
+        sorted(merged.values(), key=lambda note: (not note.needs_review, not note.values, note.file, note.line))
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class OriginAudit:
+    """The `notes` on the citations that are stale or can't be verified, out of `total`."""
+
+    total: int
+    notes: tuple[CodeNote, ...]

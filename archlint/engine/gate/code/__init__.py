@@ -1,0 +1,1 @@
+"""Compares application code with the manifests that cite it. `review.py` lists the steps."""

@@ -1,0 +1,113 @@
+"""Reports the edits of cited code: as a finding if a trial shows harm, and otherwise as a note."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.code_notes import CodeNote, CodeNoteKind
+from archlint.engine.findings.fingerprint import fingerprint
+from archlint.engine.gate.code.trials import CodeTrials
+from archlint.engine.gate.code.values import citing_value
+from archlint.engine.gate.deciding.hidden_findings import findings_on
+from archlint.engine.gate.edits.owners import owner_of
+from archlint.engine.gate.loading.values import as_text
+from archlint.production.cited_code import ChangedCode, Stake
+from archlint.records import replace
+from archlint.system.build import COMPONENT_SECTIONS
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.code.edited import EditedValue
+    from archlint.engine.gate.code.manifests import CitingManifests
+
+
+def report_edits(edited: Sequence[EditedValue], manifests: CitingManifests) -> Iterator[ReportedFinding | CodeNote]:
+    """Yield one finding or note for each place and kind of edit."""
+    groups: dict[Hashable, dict[str, EditedValue]] = {}
+    for value in edited:
+        # A new value that fits the code is for the other checks.
+        if not value.is_updated or (value.implied and not value.confirmation):
+            groups.setdefault(_group_key(value), {}).setdefault(citing_value(value.field).path, value)
+    trials = CodeTrials(manifests.comparison)
+    for group in groups.values():
+        yield from _report(list(group.values()), manifests, trials)
+
+
+def _group_key(value: EditedValue) -> Hashable:
+    followed = value.touched.followed
+    place = followed.file.path, followed.line, value.field.version.name
+    if value.confirmation:
+        return *place, "confirmed"
+    return (*place, value.implied.edit, value.implied.numbers) if value.implied else place
+
+
+def _report(
+    group: Sequence[EditedValue], manifests: CitingManifests, trials: CodeTrials
+) -> Iterator[ReportedFinding | CodeNote]:
+    first = group[0]
+    if first.confirmation or first.implied is None:
+        yield _note(group, manifests)
+        return
+    findings = trials.new_findings([rewrite for value in group if value.implied for rewrite in value.implied.rewrites])
+    if findings:
+        yield from _findings(group, findings[0], manifests)
+    else:
+        yield replace(_note(group, manifests), is_untried=findings is None)
+
+
+def _note(group: Sequence[EditedValue], manifests: CitingManifests) -> CodeNote:
+    first = group[0]
+    followed = first.touched.followed
+    is_open = followed.new is not None and first.confirmation is None
+    return CodeNote(
+        _kind_of_note(first),
+        manifests.shown(followed.file.path),
+        1 if followed.file.problem else followed.line,
+        tuple(citing_value(value.field) for value in group),
+        detail="" if first.confirmation else followed.file.problem or "",
+        numbers=first.implied.numbers if first.implied and is_open else (),
+        origin_lines=tuple(dict.fromkeys(value.origin_line for value in group if is_open)),
+    )
+
+
+def _kind_of_note(value: EditedValue) -> CodeNoteKind:
+    followed = value.touched.followed
+    if value.confirmation:
+        return "confirmed"
+    if followed.file.problem:
+        return "unreadable"
+    if followed.new is None:
+        return "removed"
+    return "replaced" if value.implied and value.implied.numbers else "changed"
+
+
+def _findings(
+    group: Sequence[EditedValue], worst: ReportedFinding, manifests: CitingManifests
+) -> Iterator[ReportedFinding]:
+    first = group[0]
+    implied = first.implied
+    assert implied is not None
+    followed = first.touched.followed
+    version = first.field.version
+    values = [citing_value(value.field) for value in group]
+    rewrites = [rewrite for value in group if value.implied for rewrite in value.implied.rewrites]
+    settings = (f"{'.'.join(owner_of(rewrite.spot.path).keys)}: {as_text(rewrite.data)}" for rewrite in rewrites)
+    subject = ChangedCode(
+        at=manifests.origin_at(followed.file.path, followed.line),
+        edit=implied.edit,
+        values=tuple(value.label for value in values),
+        declared_at=tuple(dict.fromkeys(f"{value.file}:{value.line}" for value in values)),
+        stake=Stake(worst.selector, worst.severity.label, "" if implied.may_be_secret else worst.message),
+        settings=() if implied.may_be_secret else tuple(dict.fromkeys(settings)),
+        origin_lines=tuple(dict.fromkeys(value.origin_line for value in group)),
+        is_gone=followed.new is None,
+        numbers=implied.numbers,
+    )
+    path = values[0].path
+    component = str(first.field.path[1]) if first.field.path[0] in COMPONENT_SECTIONS else ""
+    for finding in findings_on(manifests.comparison, (subject,), version.name, version.document.name, path):
+        key = first.touched.value.citation.file
+        yield replace(
+            finding, path=path, component=component, fingerprint=fingerprint(finding.code, version.name, path, key)
+        )

@@ -1,0 +1,140 @@
+"""Finds the cited values whose code a change edits, and whether the author has updated or confirmed each."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.citations.citing import citation_for
+from archlint.citations.following import Followed
+from archlint.citations.locating import Written
+from archlint.citations.numbers import declared_numbers, shows
+from archlint.engine.gate.code.implied import Implied, implied_by
+from archlint.engine.gate.code.values import fields_citing, has_same_value, newer_field
+from archlint.manifest.origins import place_of_origin
+from archlint.manifest.pasted.origin_lines import origin_line
+from archlint.production.blind_spots import OriginsLine
+from archlint.records import dataclass, replace
+
+if TYPE_CHECKING:
+    from archlint.citations.change import Touched
+    from archlint.citations.spans import CodeSpan
+    from archlint.engine.gate.code.manifests import Citing, CitingManifests
+    from archlint.engine.gate.loading.values import Field
+    from archlint.manifest.citations import CitedValue
+
+_PLACEHOLDER = "FILE:LINE"
+
+
+@dataclass(frozen=True, slots=True)
+class EditedValue:
+    """A `field` of the newer revision whose cited code is edited. `origin_line` would confirm it.
+
+    `confirmation` is the new citation with which the author has done so. `is_updated` means that the value changes
+    too, or that the code returns to it.
+    """
+
+    touched: Touched
+    field: Field
+    implied: Implied | None
+    is_updated: bool
+    confirmation: CitedValue | None
+    origin_line: OriginsLine
+
+
+@dataclass(frozen=True, slots=True)
+class NewPlace:
+    """The `span` to cite in place of the older citation `value`, or after it. None is a place to fill in."""
+
+    value: CitedValue
+    span: CodeSpan | None
+    is_added: bool = False
+
+
+def edited_values(all_touched: Sequence[Touched], older: Citing, manifests: CitingManifests) -> Iterator[EditedValue]:
+    for touched in all_touched:
+        yield from _values_citing(touched, _new_places(touched, all_touched), older, manifests)
+
+
+def _values_citing(
+    touched: Touched, places: Sequence[NewPlace], older: Citing, manifests: CitingManifests
+) -> Iterator[EditedValue]:
+    """Yield the fields that cited this code, and that the manifest still has. Deleting the origin changes nothing."""
+    for old in fields_citing(touched.value, older.version):
+        new = newer_field(old, manifests.comparison.sides.edits.pairing)
+        if new is None:
+            continue
+        newer = manifests.newer.get(new.version.name)
+        values = manifests.now_citing(new)
+        old_citations = {value.citation for value in older.values_covering(old)}
+        is_recited = all(value.citation != touched.value.citation for value in values)
+        added = (value for value in values if value.citation not in old_citations)
+        confirming = (value for value in added if newer and _confirms(value, newer, touched, is_recited=is_recited))
+        yield EditedValue(
+            touched,
+            new,
+            implied_by(touched, old, new),
+            is_updated=not has_same_value(old, new) or _restores_number(touched, new),
+            confirmation=next(confirming, None),
+            origin_line=confirming_line(touched.value, places, new, older, values),
+        )
+
+
+def _restores_number(touched: Touched, field: Field) -> bool:
+    """Return whether the code is again as it was cited, with the declared number."""
+    span = touched.followed.new
+    if span is None or span.signature != touched.cited.signature:
+        return False
+    return any(shows(span, number) for number in declared_numbers(field.path, field.data))
+
+
+def _confirms(value: CitedValue, newer: Citing, touched: Touched, *, is_recited: bool) -> bool:
+    """Return whether a new citation is of the edited code as it is now, or of another place instead."""
+    located = newer.locator.locate(value)
+    if not isinstance(located, Followed) or not located.is_same or located.new is None:
+        return False
+    edited = touched.followed.new
+    if edited is not None and located.new.overlaps(edited):
+        return True
+    # The fingerprint of deleted code also fits a twin elsewhere in the file.
+    written = newer.locator.written(value)
+    has_history = isinstance(written, Written) and bool(written.commit)
+    is_same_code = located.new.signature == touched.followed.old.signature
+    is_at_cited_line = value.citation.first - 1 in located.new.lines
+    is_other_place = value.citation.place != touched.value.citation.place or not is_same_code
+    return is_recited and is_other_place and (has_history or is_at_cited_line)
+
+
+def _new_places(touched: Touched, all_touched: Sequence[Touched]) -> list[NewPlace]:
+    """Return the edited places of one origin. A pasted line replaces the whole origin, so it has to cover them all."""
+    same_origin = (other for other in all_touched if other.value.origin_path == touched.value.origin_path)
+    return [
+        NewPlace(other.value, other.followed.new, is_added=other.is_related)
+        for other in same_origin
+        if other is touched or other.followed.new is not None
+    ]
+
+
+def confirming_line(
+    value: CitedValue, places: Sequence[NewPlace], field: Field, older: Citing, now_cited: Sequence[CitedValue]
+) -> OriginsLine:
+    """Return the line to paste that gives the origin of `value` its new places. `now_cited` are the field's."""
+    current = {other.citation.place: other for other in reversed(now_cited)}
+    if origin := current.get(value.citation.place):
+        holder = origin.holder
+        route = origin.route
+    else:
+        origin = value
+        holder, route = place_of_origin(field.path, field.version.merged)
+    citations: dict[CitedValue, str] = {}
+    for place in places:
+        cited = current.get(place.value.citation.place, place.value)
+        citation = str(citation_for(place.span, place.value, older.locator)) if place.span else _PLACEHOLDER
+        if place.is_added and place.span:
+            citation = f"{citations.get(cited, cited.citation)}, {citation}"
+        if cited.text == origin.text:
+            citations[cited] = citation
+    text = origin.text
+    for cited in sorted(citations, key=lambda cited: -cited.start):
+        text = replace(cited, text=text).citing(citations[cited])
+    return OriginsLine(origin_line(holder, route, text), field.version.document.name)

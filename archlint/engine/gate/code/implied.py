@@ -1,0 +1,90 @@
+"""Works out which manifest values an edit of cited code implies: a safeguard's worst value, or another number."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from archlint.citations.numbers import declared_numbers, is_declared_as, replacement
+from archlint.citations.safeguards import cut_of
+from archlint.citations.signs import has_sign, signs_of
+from archlint.engine.gate.edits.effects import worst_value
+from archlint.engine.gate.edits.owners import owner_of
+from archlint.engine.gate.edits.secrets import secret_lines
+from archlint.engine.gate.loading.rewriting import Rewrite, Spot
+from archlint.engine.gate.loading.values import Field, field_at
+from archlint.manifest.text.credentials import names_a_secret
+from archlint.records import dataclass, replace
+
+if TYPE_CHECKING:
+    from archlint.citations.change import Touched
+    from archlint.production.cited_code import CodeEdit
+
+_CALLING = ("calls", "publishes")
+
+
+@dataclass(frozen=True, slots=True)
+class Implied:
+    """The `rewrites` that would make the manifest match an edit. `numbers` are empty if they may be a secret."""
+
+    edit: CodeEdit
+    rewrites: tuple[Rewrite, ...]
+    numbers: tuple[str, ...] = ()
+
+    @property
+    def may_be_secret(self) -> bool:
+        return self.edit == "replaced" and not self.numbers
+
+
+def implied_by(touched: Touched, old: Field, new: Field) -> Implied | None:
+    """Return what the manifest would have to say instead of `new`, or None if the edit doesn't show that."""
+    if not touched.value.is_read or touched.is_one_of_several_uses:
+        return None
+    found = [*_cuts(touched, new), *_replaced_numbers(touched, old, new)]
+    if not found:
+        return None
+    # The origin of a whole call or retry policy may cover several values that are edited at once.
+    rewrites = {rewrite.spot: rewrite for implied in reversed(found) for rewrite in implied.rewrites}
+    first = next((implied for implied in found if implied.may_be_secret), found[0])
+    return replace(first, rewrites=tuple(reversed(rewrites.values())))
+
+
+def _cuts(touched: Touched, field: Field) -> Iterator[Implied]:
+    owner = owner_of(field.path)
+    # `idempotency.key` stands for its whole safeguard.
+    if len(owner.keys) > 1 and not field.is_mapping and not field.is_number and worst_value(field) is None:
+        field = field_at(field.version, field.path[:-1])
+    for safeguard, worst in _safeguards_in(field):
+        path = safeguard.path
+        # Without its number, the code has a library's default, which is unknown.
+        is_count = type(worst) is int
+        is_shown = safeguard is field or has_sign(touched.followed.old.signature, signs_of(path))
+        if is_count or not is_shown:
+            continue
+        if cut := cut_of(touched.followed, path, safeguard.data, is_on_call=owner.kind in _CALLING):
+            yield Implied(cut, (Rewrite(Spot(field.version, path), worst),))
+
+
+def _safeguards_in(field: Field) -> Iterator[tuple[Field, object]]:
+    """Yield the field if it is a safeguard, or else those inside it. Each comes with its worst value."""
+    worst = worst_value(field)
+    if worst is not None:
+        yield field, worst
+        return
+    for inner in field.inner.values():
+        yield from _safeguards_in(inner)
+
+
+def _replaced_numbers(touched: Touched, old: Field, new: Field) -> Iterator[Implied]:
+    span = touched.followed.new
+    if span is None:
+        return
+    now_declared = {number.path[len(new.path) :]: number for number in declared_numbers(new.path, new.data)}
+    for number in declared_numbers(old.path, old.data):
+        declared = now_declared.get(number.path[len(old.path) :])
+        replaced = replacement(number, touched.cited, touched.followed.old, span)
+        if declared is None or replaced is None or is_declared_as(replaced, declared):
+            continue
+        is_secret = any(map(names_a_secret, replaced.words)) or replaced.line + 1 in secret_lines(span.file.lines)
+        rewrite = Rewrite(Spot(new.version, declared.path), replaced.value)
+        yield Implied("replaced", (rewrite,), () if is_secret else (replaced.before, replaced.after))

@@ -1,0 +1,91 @@
+"""The manifests of a comparison that cite code."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from archlint.citations.change import CodeChange
+from archlint.citations.locating import Locator
+from archlint.citations.source_files import CodeFile, Unreadable
+from archlint.engine.gate.code.values import fields_citing
+from archlint.engine.gate.deciding.hidden_findings import unquoted_origin
+from archlint.files.discovery import may_cite_code, shown_path
+from archlint.records import NamedTuple
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.gate.loading.values import Field
+    from archlint.engine.gate.loading.versions import Version
+    from archlint.manifest.citations import CitedValue
+    from archlint.production.parts import Origin
+
+
+class Citing(NamedTuple):
+    """A valid manifest in one revision, and its citations."""
+
+    version: Version
+    locator: Locator
+
+    def values_covering(self, field: Field) -> list[CitedValue]:
+        """Return the citations of the field, of a value inside it, or of the mapping around it."""
+        return [
+            value
+            for value in self.locator.values
+            for other in fields_citing(value, self.version)
+            if other.path[: len(field.path)] == field.path[: len(other.path)]
+        ]
+
+
+class CitingManifests:
+    """Both revisions of the run's own manifests that cite code, and the `change` of that code."""
+
+    def __init__(self, comparison: Comparison) -> None:
+        self.comparison = comparison
+        self.change = CodeChange(comparison.revision)
+        outside = comparison.before.outside_of(comparison.after)
+        older = (version for version in _citing_versions(comparison.before) if version.document.name not in outside)
+        self.older = [Citing(version, self.change.older(version.manifest)) for version in older]
+        newer = _citing_versions(comparison.after)
+        self.newer = {version.name: Citing(version, self.change.newer(version.manifest)) for version in newer}
+
+    @cached_property
+    def _old_places(self) -> set[tuple[str, str]]:
+        return {_field_and_place(value) for citing in self.older for value in citing.locator.values}
+
+    def is_new(self, value: CitedValue) -> bool:
+        """Return whether the change cites this place for this field. Adding a fingerprint doesn't count."""
+        return _field_and_place(value) not in self._old_places
+
+    def now_citing(self, field: Field) -> list[CitedValue]:
+        """Return the citations that cover a field of the newer revision."""
+        newer = self.newer.get(field.version.name)
+        return newer.values_covering(field) if newer else []
+
+    def is_checked(self, subject: type, version: Version) -> bool:
+        """Return whether a check of this subject is selected for a manifest."""
+        checks = self.comparison.settings_of(version.document.name).checks
+        return any(check.subject == subject.__name__ for check in checks)
+
+    def shown(self, path: str) -> str:
+        """Return how reports name the file at a path from the root."""
+        return shown_path(f"{self.change.root}/{path}")
+
+    def shown_citation(self, value: CitedValue, file: CodeFile) -> str:
+        """Return how reports name a cited file. One outside the repository keeps the name that it is cited by."""
+        return value.citation.file if file.problem is Unreadable.OUTSIDE else self.shown(file.path)
+
+    def origin_at(self, path: str, line: int) -> Origin:
+        return unquoted_origin(self.shown(path), line)
+
+
+def _field_and_place(value: CitedValue) -> tuple[str, str]:
+    # The rest of the route changes when a component is renamed.
+    return value.route.rpartition("]")[2], value.citation.place
+
+
+def _citing_versions(side: Side) -> Iterator[Version]:
+    versions = map(side.version_of, filter(may_cite_code, side.written))
+    return (version for version in versions if version.system is not None)

@@ -1,0 +1,106 @@
+"""Reports the origins that a change adds or deletes, and those whose changed code can't be followed."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.citations.locating import Lost
+from archlint.citations.spans import cited_span
+from archlint.engine.findings.code_notes import CodeNote, CodeNoteKind
+from archlint.engine.findings.results import FileVerdict
+from archlint.engine.gate.code.edited import NewPlace, confirming_line
+from archlint.engine.gate.code.values import citing_value, fields_citing, has_same_value, newer_field
+from archlint.files.git import FETCH_ALL
+from archlint.production.blind_spots import OriginsLine, how_to_paste
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.citations.change import Unfollowed
+    from archlint.engine.gate.code.manifests import Citing, CitingManifests
+    from archlint.engine.gate.loading.values import Field
+    from archlint.manifest.citations import CitedValue, CodeCitation
+
+_REASONS = {
+    Lost.NO_HISTORY: "its origin has no fingerprint, and this clone lacks the commit that wrote it",
+    Lost.NOT_IN_HISTORY: "its origin has no fingerprint, and git has no version of the file from when it was cited",
+    Lost.NO_MATCH: "no code has the fingerprint of its origin",
+}
+
+
+def wrong_new_origins(
+    newer: Citing, manifests: CitingManifests, confirming: Container[CitedValue]
+) -> Iterator[CodeNote]:
+    """Yield a note for each new citation that points at no code, or at code without the declared number."""
+    for value in filter(manifests.is_new, newer.locator.values):
+        fields = fields_citing(value, newer.version)
+        if fields and value not in confirming and (kind := _mistake_in(value, newer)):
+            file = newer.locator.file_of(value)
+            values = tuple(map(citing_value, fields))
+            yield CodeNote(
+                kind, manifests.shown_citation(value, file), value.citation.first, values, file.problem or ""
+            )
+
+
+def _mistake_in(value: CitedValue, newer: Citing) -> CodeNoteKind | None:
+    written = newer.locator.written(value)
+    if not isinstance(written, Lost):
+        # `archlint import` writes comments for numbers that it has computed.
+        return "no-number" if not value.comment_line and newer.locator.lacks_number(value, written.span) else None
+    if written is Lost.UNREADABLE:
+        return "unreadable"
+    return "no-code" if written in (Lost.NO_CODE, Lost.NO_MATCH) else None
+
+
+def dropped_origins(older: Citing, manifests: CitingManifests, reported: Container[CitedValue]) -> Iterator[CodeNote]:
+    """Yield a note for each value that stays, and no longer has an origin."""
+    pairing = manifests.comparison.sides.edits.pairing
+    values = older.locator.values if older.version.name in pairing.old else ()
+    for value in (value for value in values if value not in reported):
+        for old in fields_citing(value, older.version):
+            new = newer_field(old, pairing)
+            if new is None or not has_same_value(old, new) or new.version.is_drafted(new.path):
+                continue
+            has_origin = new.origin is not None or any(leaf.origin for _, leaf in new.leaves())
+            if not has_origin and not manifests.now_citing(new):
+                file = manifests.shown_citation(value, older.locator.file_of(value))
+                yield CodeNote("dropped", file, value.citation.first, (citing_value(new),))
+
+
+def report_unfollowed(
+    citations: Sequence[Unfollowed], older: Citing, manifests: CitingManifests
+) -> Iterator[CodeNote | FileVerdict]:
+    """Yield what to say about the citations whose file changes, unless the change removes or replaces them."""
+    lines_by_file: dict[tuple[str, Lost], list[OriginsLine]] = {}
+    for lost in citations:
+        file = manifests.shown(lost.file.path)
+        for old in fields_citing(lost.value, older.version):
+            new = newer_field(old, manifests.comparison.sides.edits.pairing)
+            if new is None:
+                continue
+            if citation := _usable_new_citation(old, new, older, manifests):
+                yield CodeNote("confirmed", file, citation.first, (citing_value(new),))
+            elif lost.why is Lost.UNREADABLE:
+                yield CodeNote("unreadable", file, 1, (citing_value(new),), lost.file.problem or "")
+            else:
+                span = cited_span(manifests.change.after(lost.file.path), replace(lost.value.citation, fingerprint=""))
+                line = confirming_line(lost.value, [NewPlace(lost.value, span)], new, older, manifests.now_citing(new))
+                lines_by_file.setdefault((file, lost.why), []).append(line)
+    for (file, why), lines in lines_by_file.items():
+        yield FileVerdict(file, "not-judged", _REASONS[why], _how_to_follow(why, lines))
+
+
+def _usable_new_citation(old: Field, new: Field, older: Citing, manifests: CitingManifests) -> CodeCitation | None:
+    """Return a citation that the change gives the field, and that points at code."""
+    old_citations = {value.citation for value in older.values_covering(old)}
+    for value in manifests.now_citing(new):
+        locator = manifests.newer[new.version.name].locator
+        if value.citation not in old_citations and not isinstance(locator.written(value), Lost):
+            return value.citation
+    return None
+
+
+def _how_to_follow(why: Lost, lines: Sequence[OriginsLine]) -> str:
+    if why is Lost.NO_HISTORY:
+        return f"{FETCH_ALL}. To keep using shallow clones, run `archlint check --fix` once in a full clone"
+    return f"if the cited lines are still right, {how_to_paste(lines)}. Otherwise cite the right ones"

@@ -1,0 +1,50 @@
+"""The steps that compare a change's code with the manifests that cite it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from archlint.citations.change import Touched, Unfollowed
+from archlint.engine.findings.code_notes import CodeNote, merged_notes
+from archlint.engine.findings.results import FileVerdict, ReportedFinding
+from archlint.engine.gate.code.cited import report_edits
+from archlint.engine.gate.code.edited import EditedValue, edited_values
+from archlint.engine.gate.code.manifests import CitingManifests
+from archlint.engine.gate.code.origins import dropped_origins, report_unfollowed, wrong_new_origins
+from archlint.engine.gate.code.uncited import report_new_work
+from archlint.production.cited_code import ChangedCode, UncitedPayment
+
+if TYPE_CHECKING:
+    from archlint.engine.gate.deciding.new_findings import Comparison
+
+_Result = ReportedFinding | CodeNote | FileVerdict
+
+
+def review_code(comparison: Comparison) -> None:
+    """Add the findings, notes and unchecked files of the change's code to the comparison."""
+    results = list(_results(CitingManifests(comparison)))
+    findings = {result.fingerprint: result for result in results if isinstance(result, ReportedFinding)}
+    comparison.add_findings(list(findings.values()))
+    comparison.code_notes = merged_notes(result for result in results if isinstance(result, CodeNote))
+    comparison.unfollowed_code = tuple(result for result in results if isinstance(result, FileVerdict))
+
+
+def _results(manifests: CitingManifests) -> Iterator[_Result]:
+    # 1. Follow the citations of the older side, so that deleting an origin hides nothing.
+    affected = {older: list(manifests.change.touched(older.locator)) for older in manifests.older}
+    edited: list[EditedValue] = []
+    for older, items in affected.items():
+        if manifests.is_checked(ChangedCode, older.version):
+            edited += edited_values([item for item in items if isinstance(item, Touched)], older, manifests)
+            yield from report_unfollowed([item for item in items if isinstance(item, Unfollowed)], older, manifests)
+            yield from dropped_origins(older, manifests, {item.value for item in items})
+    # 2. Try what each edit implies, unless the author has confirmed the code.
+    yield from report_edits(edited, manifests)
+    # 3. Check the new citations, and look for new work that has none.
+    confirming = {value.confirmation for value in edited if value.confirmation}
+    for newer in manifests.newer.values():
+        if manifests.is_checked(ChangedCode, newer.version):
+            yield from wrong_new_origins(newer, manifests, confirming)
+        if manifests.is_checked(UncitedPayment, newer.version):
+            yield from report_new_work(newer, manifests, [item for items in affected.values() for item in items])

@@ -1,0 +1,49 @@
+"""Tries the manifest values that edited code implies, to see what is at stake."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.gate.deciding.manifest_findings import ManifestFindings
+from archlint.engine.running.trial_budget import FOR_CITED_CODE, TrialBudget
+from archlint.plugin import WARNING
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.deciding.new_findings import Comparison
+    from archlint.engine.gate.loading.rewriting import Rewrite
+
+
+class CodeTrials:
+    def __init__(self, comparison: Comparison) -> None:
+        self._comparison = comparison
+        self._budget = TrialBudget(FOR_CITED_CODE)
+
+    def new_findings(self, rewrites: Sequence[Rewrite]) -> list[ReportedFinding] | None:
+        """Return the warnings and errors that these edits of the manifest would add, worst first.
+
+        Return None if the trial can't finish.
+        """
+        comparison = self._comparison
+        report = comparison.after.report
+        if not self._budget.spend(report.summary.components):
+            return None
+        trial = comparison.sides.after_with(rewrites)
+        if (
+            trial is None
+            or trial.report.faults
+            or _manifest_errors(trial.report.findings) > _manifest_errors(report.findings)
+        ):
+            return None
+        if findings := comparison.new_only_in(trial):
+            return findings
+        # Some safeguards, such as an outbox, block only when an edit weakens them.
+        known = {finding.fingerprint for finding in report.findings}
+        weakenings = ManifestFindings(comparison.with_other_after(trial)).on_edited_fields()
+        return [finding for finding in weakenings if finding.severity >= WARNING and finding.fingerprint not in known]
+
+
+def _manifest_errors(findings: Sequence[ReportedFinding]) -> int:
+    return sum(finding.code in MANIFEST_ERRORS for finding in findings)

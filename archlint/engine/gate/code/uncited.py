@@ -1,0 +1,87 @@
+"""Reports the jobs, schedules, retries and provider writes that a change adds without citing them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.citations.change import Touched, Unfollowed
+from archlint.citations.citing import path_from_manifest
+from archlint.citations.following import Followed
+from archlint.citations.new_work import Work, WorkKind
+from archlint.engine.findings.code_notes import CodeNote
+from archlint.engine.gate.deciding.hidden_findings import findings_on
+from archlint.production.cited_code import UncitedPayment
+
+if TYPE_CHECKING:
+    from archlint.citations.spans import CodeSpan
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.engine.gate.code.manifests import Citing, CitingManifests
+
+
+def report_new_work(
+    newer: Citing, manifests: CitingManifests, reported: Sequence[Touched | Unfollowed]
+) -> Iterator[ReportedFinding | CodeNote]:
+    """Yield a finding for each unsafe payment, and a note for other work. `reported` is the cited code that changes."""
+    comparison = manifests.comparison
+    names = [source.name for source in comparison.after.written if not source.is_other]
+    works = manifests.change.new_work(newer.locator, names, comparison.request.exclude)
+    if not works:
+        return
+    spans = list(_newly_cited_spans(manifests))
+    cited = [work for work in works if any(map(work.is_cited_by, spans))]
+    works = [
+        work for work in works if work not in cited and not any(_is_part_of(work, item, works) for item in reported)
+    ]
+    works = [work for work in works if not _is_imported_schedule(work, manifests)]
+    unsafe = [
+        work for work in works if work.kind is WorkKind.UNSAFE_PAYMENT and not _is_covered(work, cited, manifests)
+    ]
+    for work in unsafe:
+        citation = f"{path_from_manifest(work.file.path, newer.locator)}:{work.line + 1}"
+        subject = UncitedPayment(manifests.origin_at(work.file.path, work.line + 1), citation)
+        yield from findings_on(comparison, (subject,), newer.version.name, newer.version.document.name, citation)
+    # A payment is a write too, and each line is named once.
+    named = {(work.file, work.line) for work in unsafe}
+    for work in works:
+        if (work.file, work.line) not in named:
+            named.add((work.file, work.line))
+            kind = WorkKind.PAYMENT if work.kind is WorkKind.UNSAFE_PAYMENT else work.kind
+            yield CodeNote("new-work", manifests.shown(work.file.path), work.line + 1, detail=kind)
+
+
+def _newly_cited_spans(manifests: CitingManifests) -> Iterator[CodeSpan]:
+    """Yield the code of each citation that the change adds. An older one says nothing about a retry around its code."""
+    for newer in manifests.newer.values():
+        for located in map(newer.locator.locate, filter(manifests.is_new, newer.locator.values)):
+            if isinstance(located, Followed) and located.new is not None:
+                yield located.new
+
+
+def _is_part_of(work: Work, reported: Touched | Unfollowed, works: Sequence[Work]) -> bool:
+    """Return whether the work is an edit of cited code, or may be one."""
+    is_unsafe = work.kind is WorkKind.UNSAFE_PAYMENT
+    if isinstance(reported, Unfollowed):
+        # Without any new work around it, the payment has lost its key. That may be the line which is cited.
+        is_alone = all(other.kind is WorkKind.UNSAFE_PAYMENT for other in works if other.file is work.file)
+        return is_unsafe and is_alone and reported.file.path == work.file.path
+    edit = reported.followed
+    is_in_edit = edit.new is not None and work.line in edit.new.lines
+    return edit.file.path == work.file.path and (is_in_edit or (is_unsafe and edit.line - 1 in work.lines))
+
+
+def _is_imported_schedule(work: Work, manifests: CitingManifests) -> bool:
+    """Return whether the work is in a deployment file that a live manifest reads, like a CronJob."""
+    drafts = manifests.comparison.after.drafts.values()
+    return not work.file.language.is_source and any(manifests.shown(work.file.path) in draft.files for draft in drafts)
+
+
+def _is_covered(payment: Work, cited: Sequence[Work], manifests: CitingManifests) -> bool:
+    """Return whether the manifest describes the payment's retry, or an importer has read the payment itself."""
+    if any(work.kind is WorkKind.RETRY and work.file is payment.file and payment.line in work.lines for work in cited):
+        return True
+    findings = manifests.comparison.after.report.with_subsumed
+    file = manifests.shown(payment.file.path)
+    places = [(finding.file, finding.place.line) for finding in findings]
+    places += ((other.file, other.place.line) for finding in findings for other in finding.related)
+    return any(name == file and line - 1 in payment.lines for name, line in places)

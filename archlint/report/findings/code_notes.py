@@ -1,0 +1,103 @@
+"""Writes the lines about cited code, new work and stale origins."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.phrases import counted, first_few, listed
+from archlint.production.blind_spots import how_to_paste
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.code_notes import CodeNote, OriginAudit
+    from archlint.engine.findings.results import Report
+
+_STALE_NAMED = 3
+_NEW_WORK = {
+    "job": "a new job ({place}). If it writes anywhere, describe it and cite this line.",
+    "schedule": "a new schedule ({place}). Describe its job, and cite this line.",
+    "retry": "a new retry ({place}). Declare its attempts, and cite this line.",
+    "write": "a new write to another service ({place}). Describe the call, and cite this line.",
+    "payment": "a new payment ({place}). Describe the call and its idempotency key, and cite this line.",
+}
+_OF_A_CHANGE = {
+    "changed": "Code changed: {place}, the origin of {values}. Check the value ({declared_at}).",
+    "replaced": "Code changed: {place}, the origin of {values}, changes from {before} to {after}. "
+    "Update {declared_at}.",
+    "removed": "Code removed: {place}, the origin of {values}. Update {declared_at}, or cite the code's new place.",
+    "unreadable": "Code not read: {file} {detail}, so the origin of {values} can't be followed ({declared_at}).",
+    "no-code": "Wrong origin: {place}, cited for {values}, has no such code ({declared_at}).",
+    "no-number": "Wrong origin: {place}, cited for {values}, doesn't have that number ({declared_at}). "
+    "Cite the line that sets it, or add the arithmetic after a comma.",
+    "confirmed": "Confirmed: {values} still holds after {place} changed, according to the author.",
+    "dropped": "Origin deleted: {values} no longer cites {file}, so changes to that code aren't checked.",
+}
+_STALE = {
+    "changed": "{place} changed",
+    "removed": "the code at {place} is gone",
+    "unreadable": "{file} {detail}",
+    "no-code": "{place} has no code",
+    "no-history": "{place} has neither a fingerprint nor a history",
+}
+
+
+def change_note_line(note: CodeNote) -> str:
+    if note.kind == "new-work":
+        return f"Not in the manifest: {_filled(_NEW_WORK[note.detail], note)}"
+    untried = " archlint couldn't finish testing the effect." if note.is_untried else ""
+    return _filled(_OF_A_CHANGE[note.kind], note) + untried + _how_to_confirm(note)
+
+
+def change_note_lines(report: Report) -> Iterator[str]:
+    return map(change_note_line, report.since.code_notes if report.since else ())
+
+
+def stale_origin_line(note: CodeNote) -> str:
+    (value,) = note.values
+    label = "Unverified" if note.kind == "no-history" else "Stale"
+    advice = _how_to_confirm(note) or " Check the value, and cite the line that sets it now."
+    return f"{label} origin of {value.label} ({value.file}:{value.line}): {_why_stale(note)}.{advice}"
+
+
+def stale_origin_lines(audit: OriginAudit, *, lists_all: bool) -> Iterator[str]:
+    """Yield a line for each stale origin of an audit, or else one line that counts them."""
+    stale = [note for note in audit.notes if note.kind != "no-history"]
+    if lists_all:
+        yield from map(stale_origin_line, stale)
+    elif stale:
+        reasons = first_few(list(dict.fromkeys(map(_why_stale, stale))), _STALE_NAMED, "; ")
+        yield f"Stale origins: {len(stale):,} of {audit.total:,} ({reasons}). `--show-unknown` lists all."
+    if unverified := len(audit.notes) - len(stale):
+        yield (
+            f"Unverified origins: {unverified:,} of {audit.total:,} have neither a fingerprint nor a git history. "
+            "Run `archlint check --fix` once in a full clone."
+        )
+
+
+def review_counts(notes: Sequence[CodeNote]) -> list[str]:
+    """Return the non-zero counts of a change's notes on code, such as "2 code changes to review"."""
+    to_review = sum(note.needs_review for note in notes)
+    confirmed = sum(note.kind == "confirmed" for note in notes)
+    counts = [f"{counted(to_review, 'place')} in the code to check"] if to_review else []
+    return [*counts, f"{counted(confirmed, 'code change')} confirmed"] if confirmed else counts
+
+
+def _why_stale(note: CodeNote) -> str:
+    return _filled(_STALE[note.kind], note)
+
+
+def _filled(template: str, note: CodeNote) -> str:
+    before, after = note.numbers or ("", "")
+    return template.format(
+        place=f"{note.file}:{note.line}",
+        file=note.file,
+        detail=note.detail,
+        values=listed([value.label for value in note.values] or [""]),
+        declared_at=", ".join(dict.fromkeys(f"{value.file}:{value.line}" for value in note.values)),
+        before=before,
+        after=after,
+    )
+
+
+def _how_to_confirm(note: CodeNote) -> str:
+    return f" If it still holds, {how_to_paste(note.origin_lines)}." if note.origin_lines else ""

@@ -1,0 +1,160 @@
+"""Reports a change of application code that the manifest doesn't follow."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from archlint.fix import Alternative, Fix
+from archlint.phrases import listed, listed_fields
+from archlint.plugin import WARNING, Trait, check
+from archlint.production.blind_spots import how_to_paste
+from archlint.production.cited_code import ChangedCode, UncitedPayment
+from archlint.production.findings import FileFinding
+
+_EDITS = {
+    "removed": "was removed",
+    "weakened": "was cut",
+    "random key": "now makes a different key on each attempt",
+    "replaced": "has another number",
+}
+
+
+@check("CHG010", "cited-code-changed", severity=WARNING, harm=3, when=3, traits=(Trait.NOT_IGNORABLE,))
+def cited_code_changed(code: ChangedCode) -> Iterator[FileFinding]:
+    """A change cuts code that the manifest cites, or replaces its number.
+
+    What it finds: with `--new-since`, an edit of the code behind an origin such as `read pay.py:54`, while the manifest
+    still declares the old value:
+
+    - A safeguard's code is deleted or switched off, a guard loses its `return`, or an idempotency key becomes random.
+    - The declared number is replaced by another.
+
+    archlint tries the value that the code now implies. It only warns if that adds a warning or an error. Any other edit
+    of cited code is named, and makes the verdict "Needs review". Formatting, comments, logging and moves don't count.
+
+    Why it matters: the other checks trust the manifest. If it declares a safeguard that the code has lost, they pass a
+    system that is at risk.
+
+    At 3 AM: customers are charged twice, although the manifest declares an idempotency key.
+
+    How to fix: restore the code, or update the value in the manifest.
+
+    When it is wrong: the safeguard has moved or is provided in another way. Paste the printed `origins` line at the end
+    of the manifest, and run `archlint check --fix`. Ignore comments don't apply.
+
+    Sources: archlint's own
+
+    Risky:
+        archlint: 1
+        system: {name: shop}
+        services:
+          web:
+            calls: [{to: cards, access: write, retries: {attempts: 3}, idempotency: {key: order_id}}]
+            origins: {"calls[cards].idempotency": "read pay.py:2"}
+        externals: {cards: {duplicates: harmful}}
+        --- # pay.py, before
+        def pay(order):
+            return session.post(URL, json=order.data, idempotency_key=order.id)
+        --- # pay.py
+        def pay(order):
+            return session.post(URL, json=order.data)
+
+    Safe:
+        archlint: 1
+        system: {name: shop}
+        services:
+          web:
+            calls: [{to: cards, access: write, retries: {attempts: 3}, idempotency: {key: order_id}}]
+            origins: {"calls[cards].idempotency": "read pay.py:2"}
+        externals: {cards: {duplicates: harmful}}
+        --- # pay.py, before
+        def pay(order):
+            return session.post(URL, json=order.data, idempotency_key=order.id)
+        --- # pay.py
+        def pay(order):
+            return session.post(URL, json=order.details, idempotency_key=order.id)
+    """
+    values = listed(code.values)
+    edit = "changes from {} to {}".format(*code.numbers) if code.numbers else _EDITS[code.edit]
+    old_value = "another value" if code.edit == "replaced" else "it"
+    stake = code.stake
+    consequence = f". {stake.message}" if stake.message else ""
+    yield FileFinding(
+        at=code.at,
+        summary=f"the code for {values} {edit}",
+        message=f"The code for {values} {edit}, but the manifest still declares {old_value} "
+        f"({', '.join(code.declared_at)}). If it no longer holds: {stake.code} ({stake.severity}){consequence}",
+        remedy=_ways_to_match(code),
+    )
+
+
+def _ways_to_match(code: ChangedCode) -> Fix:
+    update = f"set {listed_fields(code.settings)}" if code.settings else "set the new value"
+    condition = "If it moved to FILE:LINE," if code.is_gone else "If it still holds,"
+    return Fix(
+        (
+            Alternative("Restore the code."),
+            Alternative(f"If it no longer holds, {update} in the manifest."),
+            Alternative(f"{condition} {how_to_paste(code.origin_lines)}."),
+        )
+    )
+
+
+@check("CHG011", "uncited-code", severity=WARNING, harm=4, when=3, traits=(Trait.NOT_IGNORABLE,))
+def uncited_code(payment: UncitedPayment) -> Iterator[FileFinding]:
+    """A change adds a retried payment without an idempotency key, and the manifest doesn't cite it.
+
+    What it finds: with `--new-since`, a Stripe or Braintree payment that the change puts in a job or a retry, with no
+    idempotency key in its file. Other new jobs, schedules, retries and provider writes are named, and make the verdict
+    "Needs review". The check only applies if the manifest cites code, and only to the languages that it cites.
+
+    Why it matters: if the response is lost, the job runs again and charges the customer twice. The other checks can't
+    report that, because the manifest doesn't have the call.
+
+    At 3 AM: the provider was slow for ten minutes, and hundreds of customers have paid twice.
+
+    How to fix: send an idempotency key that is derived from the record's ID. Then add the call to the manifest, with an
+    origin that cites it.
+
+    When it is wrong: a wrapper in another file adds the key, or the job is never retried. Declare the call as it is,
+    and cite its line. Ignore comments don't apply.
+
+    Sources: the patterns in archlint/knowledge/work_in_code.tsv
+
+    Risky:
+        archlint: 1
+        system: {name: shop}
+        services:
+          web: {timeout: 30s, origins: {timeout: "read gunicorn.conf.py:1"}}
+        --- # gunicorn.conf.py
+        timeout = 30
+        --- # fees.py, before
+        import stripe
+        --- # fees.py
+        import stripe
+        @app.task(autoretry_for=(OSError,))
+        def collect(fee):
+            stripe.Charge.create(amount=fee.cents)
+
+    Safe:
+        archlint: 1
+        system: {name: shop}
+        services:
+          web: {timeout: 30s, origins: {timeout: "read gunicorn.conf.py:1"}}
+        --- # gunicorn.conf.py
+        timeout = 30
+        --- # fees.py, before
+        import stripe
+        --- # fees.py
+        import stripe
+        @app.task(autoretry_for=(OSError,))
+        def collect(fee):
+            stripe.Charge.create(amount=fee.cents, idempotency_key=fee.id)
+    """
+    yield FileFinding(
+        at=payment.at,
+        summary="a retried payment has no idempotency key",
+        message="This payment runs in a job or a retry with no idempotency key, so a retry may charge twice",
+        remedy="Send the same idempotency key on every attempt. Then add the call to the manifest, "
+        f"with the origin `read {payment.citation}`.",
+    )
