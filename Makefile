@@ -84,6 +84,7 @@ bench: $(VENV)/.dev ## benchmark against other tools; BENCH=--check fails if a t
 	$(BIN)/python -m benchmarks.workloads $(BENCH)
 	$(BIN)/python -m benchmarks.waiting $(BENCH)
 	$(BIN)/python -m benchmarks.teams $(BENCH)
+	$(BIN)/python -m benchmarks.citations $(BENCH)
 
 lab: $(VENV)/.run ## compare predictions with real servers on loopback (an hour); LAB=04b runs one experiment
 	$(PIP) install --editable ".[lab]"

@@ -14,7 +14,7 @@ import yaml
 from archlint.cli.main import main
 from archlint.engine.session import Request, run
 from archlint.manifest.loading import load
-from benchmarks import productions
+from benchmarks import citations, productions
 from benchmarks.gate import GATE, edit
 from benchmarks.generate import TODAY
 from benchmarks.run import ORDINARY, ORDINARY_SERVICES
@@ -102,3 +102,16 @@ def test_the_benchmark_runs() -> None:
     result = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
     assert result.returncode == 0, result.stderr
     assert "| archlint check |" in result.stdout
+
+
+@pytest.mark.tier("ci")
+def test_the_cases_with_citations_pass_or_block_as_without_them(tmp_path: Path) -> None:
+    folders = tmp_path / "cited", tmp_path / "plain"
+    citations.write_repository(folders[0], cites_code=True, commits=2)
+    citations.write_repository(folders[1], cites_code=False, commits=2)
+    have_findings = []
+    for *edits, _ in citations.CASES.values():
+        for folder, change in zip(folders, edits, strict=True):
+            citations.apply(change, folder)
+            have_findings.append(b"PRM070" in check(folder, *citations.GATE).output)
+    assert have_findings == [False, False, False, False, True, True]
