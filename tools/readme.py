@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -49,10 +50,23 @@ def _comment(archlint: str) -> str:
     return "".join(f"> {line}".rstrip() + "\n" for line in comment.splitlines())
 
 
+def _cut_code(archlint: str) -> str:
+    """Return the gate's finding on a commit that deletes the cited idempotency key of an example, without its fix."""
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(shutil.copytree(ROOT / "examples" / "checkout", Path(name, "checkout")))
+        for step in ("init --initial-branch=main", "add .", "commit --message=Checkout"):
+            _paragraphs(*GIT, *step.split(), folder=folder)
+        code = folder / "pay.py"
+        code.write_text(re.sub(".*Idempotency-Key.*\n", "", code.read_text(encoding="utf-8")), encoding="utf-8")
+        finding = _paragraphs(archlint, "check", "--new-since", "main", folder=folder)[0]
+    return finding.partition("  Fix:")[0]
+
+
 BLOCKS: dict[str, Callable[[str], str]] = {
     "payments": lambda _: (PAYMENTS / "archlint.yaml").read_text(encoding="utf-8"),
     "screen": _screen,
     "comment": _comment,
+    "code": _cut_code,
 }
 
 

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
 
 MANIFEST = "archlint.yaml"
 SCHEMA = "archlint.schema.json"
+_ASSISTANT_NOTE = "note: to have a coding assistant add what is in your code, give it `archlint explain assistant`"
 
 
 @click.command("init")
@@ -69,6 +70,7 @@ def command(
                 "Add `slo: 99.9%` under `system` for the same effect as `--objective 99.9%`"
             )
         to_stdout(visible(f"wrote {target}; answer its questions, then: archlint check {shell_words(target)}") + "\n")
+        to_stderr(_ASSISTANT_NOTE)
         return exit_codes.CLEAN
     return _write_copied_manifest(folder, target, sources, empty, name, objective)
 
@@ -138,6 +140,7 @@ def _write_copied_manifest(
     to_stdout(visible(f"wrote {target}{remark}; next: archlint check {shell_words(target)}") + "\n")
     if text:
         to_stderr("note: this snapshot goes stale as your files change; `archlint init --live` stays in sync")
+    to_stderr(_ASSISTANT_NOTE)
     return exit_codes.CLEAN
 
 

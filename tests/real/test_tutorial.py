@@ -37,7 +37,8 @@ def test_from_a_repository_to_a_first_wall(program, tmp_path):
     (tmp_path / "archlint").symlink_to(ROOT)
     with socket.create_server(("127.0.0.1", 0)) as probe:
         port = probe.getsockname()[1]
-    steps = "".join(script(without=["install", "what if", "gate", "a risky change", "pull request"]))
+    with_commits = ["gate", "a risky change", "pull request", "cite", "cut the code", "switch back"]
+    steps = "".join(script(without=["install", "what if", *with_commits]))
     steps = "trap 'kill $! 2>/dev/null' EXIT\n" + steps.replace("kill $!", "true") + weekly_job()
     environment = {
         "ARCHLINT_TODAY": os.environ["ARCHLINT_TODAY"],

@@ -80,7 +80,7 @@ def copy_example(name: str) -> None:
 
 def test_each_example_is_followed() -> None:
     examples = {path.name for path in (ROOT / "examples").iterdir()}
-    without_findings = {"archlint-example-plugin", "teams"}
+    without_findings = {"archlint-example-plugin", "checkout", "teams"}
     assert examples - EDITS.keys() == without_findings
 
 
