@@ -9,7 +9,7 @@ from functools import cache
 from archlint.citations.alignment import Alignment
 from archlint.citations.snapshots import Snapshot
 from archlint.citations.source_files import CodeFile, Unreadable
-from archlint.citations.spans import MAX_EXTENT, CodeSpan, extent_of, is_definition, overlap, span_of
+from archlint.citations.spans import MAX_EXTENT, CodeSpan, definition_around, extent_of, overlap, span_of
 from archlint.knowledge.languages import language_of
 from archlint.records import dataclass
 
@@ -85,7 +85,7 @@ class Follower:
 
     def _moved(self, span: CodeSpan, file: CodeFile) -> Followed | None:
         """Return the span where it, or the definition around it, newly appears in this file or another."""
-        definition = _definition_around(span)
+        definition = _head_of_definition(span)
         parent = _parents(span.file, span.lines.start)[:1]
         words = [_longest_word(part) for part in (span, definition) if part]
         others = (other for other in self._files_like(span.file) if other.path != file.path)
@@ -127,12 +127,7 @@ def _only_copy(span: CodeSpan, file: CodeFile) -> range | None:
 
 
 def _parents(file: CodeFile, line: int) -> list[str]:
-    """Return the signature of each line that opens a block around this one, the innermost first."""
-    signatures = []
-    while (parent := file.parent(line)) is not None:
-        signatures.append(file.signatures[parent])
-        line = parent
-    return signatures
+    return [file.signatures[parent] for parent in file.parents(line)]
 
 
 def _in_place(span: CodeSpan, alignment: Alignment) -> Followed | None:
@@ -190,11 +185,8 @@ def is_argument(span: CodeSpan) -> bool:
     return follows_separator or ends_with_comma or span.signature.startswith((".", "->"))
 
 
-def _definition_around(span: CodeSpan) -> CodeSpan | None:
-    """Return the first line of the innermost function or class around the span, or None."""
-    line = span.file.parent(span.lines.start)
-    while line is not None and not is_definition(span.file, line):
-        line = span.file.parent(line)
+def _head_of_definition(span: CodeSpan) -> CodeSpan | None:
+    line = definition_around(span.file, span.lines.start)
     return None if line is None else span_of(span.file, range(line, line + 1))
 
 

@@ -11,7 +11,7 @@ from itertools import islice
 
 from archlint.citations.signs import has_sign, signs_of
 from archlint.citations.source_files import CodeFile, Unreadable, decorators_start
-from archlint.citations.spans import CodeSpan, extent_of, is_definition, overlap
+from archlint.citations.spans import CodeSpan, definition_around, extent_of, is_definition, overlap
 from archlint.knowledge.languages import Language
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.words import word_set
@@ -158,13 +158,8 @@ def _covering_lines(kind: WorkKind, file: CodeFile, line: int) -> range:
 
 def _definitions_around(file: CodeFile, line: int) -> list[range]:
     """Return the lines of each function or class around a line, with its decorators. The innermost comes first."""
-    definitions = []
-    parent = file.parent(line)
-    while parent is not None:
-        if is_definition(file, parent) or file.indent(parent) == 0:
-            definitions.append(range(decorators_start(file, parent), file.block(parent).stop))
-        parent = file.parent(parent)
-    return definitions
+    heads = (parent for parent in file.parents(line) if is_definition(file, parent) or file.indent(parent) == 0)
+    return [range(decorators_start(file, head), file.block(head).stop) for head in heads]
 
 
 def _unsafe_payments(file: CodeFile, works: Sequence[Work]) -> list[Work]:
@@ -194,9 +189,7 @@ def _repeated_lines(file: CodeFile, works: Sequence[Work]) -> set[int]:
 
 def _function_name(file: CodeFile, line: int) -> str:
     """Return the name of the function around a line, or ""."""
-    parent = file.parent(line)
-    while parent is not None and not is_definition(file, parent):
-        parent = file.parent(parent)
+    parent = definition_around(file, line)
     name = None if parent is None else re.search(r"\b(\w++)\s*+(?:\((?!\w+ \*?\w+\) \w+\()|$)", file.lines[parent])
     return name[1] if name else ""
 

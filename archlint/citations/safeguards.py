@@ -111,9 +111,7 @@ def _is_set_elsewhere(followed: Followed, alignment: Alignment, signs: Sequence[
 
 
 def _outermost_parent(alignment: Alignment, line: int) -> int:
-    while (parent := alignment.new.parent(line)) is not None:
-        line = parent
-    return line
+    return min(alignment.new.parents(line), default=line)
 
 
 def _cut_of_arguments(old: CodeSpan, new: CodeSpan, signs: Sequence[str], *, has_number: bool) -> CodeEdit | None:

@@ -104,6 +104,12 @@ class CodeFile:
                 return above
         return None
 
+    def parents(self, line: int) -> Iterator[int]:
+        """Yield each line that opens a block around this one, the innermost first."""
+        while (parent := self.parent(line)) is not None:
+            yield parent
+            line = parent
+
     def block(self, line: int) -> range:
         """Return a line with the decorated definition, arguments or block that follows it."""
         end = line + 1

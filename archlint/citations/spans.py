@@ -76,6 +76,11 @@ def is_definition(file: CodeFile, line: int) -> bool:
     return file.language.is_source and _DEFINITION.match(file.lines[line]) is not None
 
 
+def definition_around(file: CodeFile, line: int) -> int | None:
+    """Return the first line of the innermost function or class around a line, or None."""
+    return next((parent for parent in file.parents(line) if is_definition(file, parent)), None)
+
+
 def _is_open(file: CodeFile, lines: range) -> bool:
     code = "".join(file.signatures[lines.start : lines.stop])
     return code.count("(") + code.count("[") > code.count(")") + code.count("]")
