@@ -110,10 +110,12 @@ class CodeChange:
         if not followed.is_same:
             yield Touched(value, cited, followed)
             return
+        if not value.is_read:
+            return
         files = [file for file in self._edited if file.path in older.served]
         signs = [sign for path in value.paths for sign in signs_of(path)]
         related = [*uses_of(span, signs, files), *definitions_of(span, older.numbers_of(value), files)]
-        results = [follower.follow(other) for other in related if value.is_read]
+        results = [follower.follow(other) for other in related]
         still_using = {result.old.file for result in results if result.is_same}
         for result in results:
             if not result.is_same:
