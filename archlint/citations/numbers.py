@@ -11,12 +11,12 @@ from archlint.citations.signs import arguments_with, signs_of
 from archlint.citations.source_files import CLOSING
 from archlint.citations.spans import CodeSpan
 from archlint.knowledge.words import word_list
+from archlint.manifest.grammar import DURATIONS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import leaves
 from archlint.records import NamedTuple, dataclass
 
 _NUMBER = re.compile(r"([0-9][0-9_]{0,18}(?:\.[0-9]{1,9})?)([A-Za-z%/]*)")
-_SECONDS = {"us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600, "d": 86_400, "w": 604_800}
 _TIME_SCALES = (1, 1e-3, 60, 3600, 86_400)
 """The units that a bare number in code may have, in seconds."""
 _COUNTS_FIRST_ATTEMPT = ("attempts", "max_deliveries", "retries")
@@ -74,8 +74,8 @@ def is_declared_as(replaced: Replacement, declared: DeclaredNumber) -> bool:
     number = next(iter(declared_numbers(declared.path, replaced.value)), None)
     if number is None:  # too large to be written without an exponent
         return False
-    if number.unit in _SECONDS and declared.unit in _SECONDS:
-        return math.isclose(number.number * _SECONDS[number.unit], declared.number * _SECONDS[declared.unit])
+    if number.unit in DURATIONS and declared.unit in DURATIONS:
+        return math.isclose(number.number * DURATIONS[number.unit], declared.number * DURATIONS[declared.unit])
     return number == declared
 
 
@@ -106,9 +106,9 @@ def replacement(declared: DeclaredNumber, cited: CodeSpan, old: CodeSpan, new: C
 def _reading(literal: _Literal, declared: DeclaredNumber) -> tuple[float, int] | None:
     """Return the factor and offset that turn a number in code into the declared one, or None if there are none."""
     readings: list[tuple[float, int]] = [(1, 0)]
-    if declared.unit in _SECONDS:
-        scales = [_SECONDS[literal.unit]] if literal.unit in _SECONDS else _TIME_SCALES
-        readings = [(scale / _SECONDS[declared.unit], 0) for scale in scales]
+    if declared.unit in DURATIONS:
+        scales = [DURATIONS[literal.unit]] if literal.unit in DURATIONS else _TIME_SCALES
+        readings = [(scale / DURATIONS[declared.unit], 0) for scale in scales]
     elif declared.path[-1] in _COUNTS_FIRST_ATTEMPT:
         readings.append((1, 1))
     fitting = (pair for pair in readings if math.isclose(literal.number * pair[0] + pair[1], declared.number))
@@ -120,16 +120,16 @@ def _value_for(after: _Literal, original: _Literal, declared: DeclaredNumber) ->
     reading = _reading(original, declared)
     assert reading is not None
     if after.unit != original.unit:
-        are_times = {after.unit, original.unit, declared.unit} <= _SECONDS.keys()
+        are_times = {after.unit, original.unit, declared.unit} <= DURATIONS.keys()
         return after.text if are_times else None
     factor, offset = reading
     number = round(after.number * factor + offset, 9)
     if not declared.unit:
         return int(number) if number.is_integer() else number
-    if declared.unit in _SECONDS and not number.is_integer():
+    if declared.unit in DURATIONS and not number.is_integer():
         from archlint.manifest.formatting import format_duration
 
-        return format_duration(number * _SECONDS[declared.unit])
+        return format_duration(number * DURATIONS[declared.unit])
     return f"{number:.15g}{declared.unit}"
 
 
