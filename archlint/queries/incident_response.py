@@ -9,6 +9,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.cascade import Cascade, answers_after, overloaded_in
 from archlint.analysis.cascades.workers import Needed
 from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.load.connections.poolers import keeps_sessions
 from archlint.analysis.primitives.cold_caches import cold_reads
 from archlint.analysis.requests.paths import Entry
 from archlint.manifest.formatting import rounded_down
@@ -98,16 +99,23 @@ def containment_steps(
     for pool in end.ejected.values():
         limit, network = show(pool.balancer.timeout, "s"), pool.balancer.network.label
         yield f"time out calls from '{pool.component.label}' within {limit}, or disable ejection on '{network}'"
-    yield from _pool_advice(end)
+    if not end.loss.slow:
+        yield from dict.fromkeys(_pool_advice(end))
     yield from _shedding_advice(analyses, end)
 
 
 def _pool_advice(end: Cascade) -> Iterator[str]:
-    """Yield the rate above which to refuse calls, for each pool that moved load has filled."""
+    """Yield the connection limit or the rate limit that relieves each full pool."""
     # A larger pool would pass the load on to a store that may not tolerate it.
-    for call, pool in end.full_pools.items() if not end.loss.slow else ():
-        max_rate = rounded_down(pool.rate * pool.size / pool.demand)
-        yield f"reject calls from '{call.caller.label}' to {name_targets(call)} above {show(max_rate, '/s')}"
+    for call, pool in end.full_pools.items():
+        server = pool.server
+        if server is not None and pool.size and (not pool.wait or keeps_sessions(server)):
+            # Idle connections count towards this limit, so a lower rate wouldn't free any.
+            most = show(pool.size, "connections")
+            yield f"limit the client pools that connect to '{server.label}' to {most} in total"
+        elif max_rate := pool.rate * pool.size / pool.demand:
+            most = show(rounded_down(max_rate), "/s")
+            yield f"reject calls from '{call.caller.label}' to {name_targets(call)} above {most}"
 
 
 def _shedding_advice(analyses: Analyses, end: Cascade) -> Iterator[str]:

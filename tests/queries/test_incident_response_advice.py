@@ -165,3 +165,32 @@ def test_enough_is_no_promise_while_a_part_is_not_known(ask):
     known, not_known = (" ".join(ask("slo", text=text).split()) for text in (PARTS, open_edge))
     assert re.search(r"'psp' needs \S+% availability \(currently 99%\)", known)
     assert re.search(r"'psp' needs at least \S+% availability \(currently 99%\)", not_known)
+
+
+POOLED = """\
+archlint: 1
+system: {name: shop}
+flows: {buy: {entry: web, peak: 80/s}}
+networks: {proxy: {kind: pooler, technology: pgbouncer, nodes: 2, %s}}
+services:
+  web: {replicas: 4, calls: [{to: db, through: [proxy], timeout: 1s, pool: 20}]}
+  idle: {replicas: 3, calls: [{to: db, through: [proxy], timeout: 1s, pool: 10}]}
+datastores: {db: {technology: postgresql}}
+"""
+
+
+@pytest.mark.parametrize(
+    "limit", ["pool_mode: transaction, connections: {clients: 80}", "pool_mode: session, connections: {max: 80}"]
+)
+def test_idle_connections_get_a_connection_limit_that_helps(ask, limit):
+    command = "impact --down proxy:1 --format json"
+    (step,) = ask(command, text=POOLED % limit)["first"]
+    assert re.findall(r"\d+\S*", step) == ["80"]
+    assert not ask(command, "services.web.calls[db].pool=12", text=POOLED % limit)["failed"]
+
+
+def test_a_caller_without_load_gets_no_rate_limit(ask):
+    text = POOLED % "pool_mode: transaction, connections: {max: 5}"
+    pool = "services.web.calls[db].pool={size: 20, hold: 100ms}"
+    (step,) = ask("impact --down proxy:1 --format json", pool, text=text)["first"]
+    assert re.findall(r"\d+\S*", step) == ["50/s"]
