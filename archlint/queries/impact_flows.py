@@ -92,8 +92,9 @@ class FlowStates:
         edges = (edge for part in answers.touched for edge in part.incoming)
         if any(edge.kind == "backed_by" or providers(edge, fully=True) != providers(edge) for edge in edges):
             self._full = answers_after(figures, cascade.loss, cascade.refused, fully=True, pools=cascade.full_pools)
-        self._paths, self._paths_if_hanging = FailingPaths(losses, answers), FailingPaths(losses, waiting.answers)
-        self._paths_of_reduced = FailingPaths(losses, self._full)
+        self._paths = FailingPaths(answers)
+        self._paths_if_hanging = FailingPaths(waiting.answers)
+        self._paths_of_reduced = FailingPaths(self._full)
         self._units = units_of(next(iter(analyses.systems.values())))
         self._unhandled = cache(partial(unhandled_after, analyses, answers))
         self._needed = Needed(losses.graph)
@@ -278,12 +279,14 @@ class FlowStates:
         effects: dict[Element | None, _Effect] = {}
         decided = 0
         for step, origins in self._work:
-            for effect, consume in self._effects_on(step) if origins & ~decided else ():
+            for (state, path, reason), consume in self._effects_on(step) if origins & ~decided else ():
                 for entry in self._units.origins.named(origins & ~decided):
+                    flow = entry if isinstance(entry, Flow) else None
                     # Further on, `in` may keep the messages of a flow away from what is lost.
-                    if consume and isinstance(entry, Flow) and answers.failing_messages(consume, entry) <= SLIGHT:
+                    if consume and flow and answers.failing_messages(consume, flow) <= SLIGHT:
                         continue
-                    effects[entry] = effect
+                    onward = self._paths.below(answers.message_root(consume, flow)) if consume else ()
+                    effects[entry] = state, path + self._labels(onward), reason
                     decided |= self._units.origins.of(entry)
         return effects
 
@@ -296,19 +299,20 @@ class FlowStates:
             if target not in self._cascade.answers.touched or not is_background_work(step):
                 continue
             source = step.source.component
-            path = self._labels((source, *self._paths.of(target)))
             for entry in self._units.origins.named(origins):
-                if entry not in effects and self._fails_for(step, entry):
+                flow = entry if isinstance(entry, Flow) else None
+                if entry not in effects and self._fails_for(step, flow):
+                    onward = self._paths.below(self._cascade.answers.root_in_flow(target, flow))
+                    path = self._labels((source, *onward))
                     effects[entry] = "late", path, f"background work of '{source.label}' waits for '{path[-1]}'"
         return effects
 
-    def _fails_for(self, step: Step, entry: Element | None) -> bool:
-        """Return whether the entry's work fails at the step's target and at each of its alternatives."""
+    def _fails_for(self, step: Step, flow: Flow | None) -> bool:
+        """Return whether the flow's work fails at the step's target and at each of its alternatives."""
         answers = self._cascade.answers
         options = [step.end.component]
         if isinstance(step.item, Call) and step.link is not None:
             options = [*step.link.targets, *filter(None, step.item.fallbacks)]
-        flow = entry if isinstance(entry, Flow) else None
         return all(answers.failing_in_flow(option, flow) > SLIGHT for option in options)
 
     def _effects_on(self, step: Step) -> Iterator[tuple[_Effect, Consume | None]]:
@@ -330,11 +334,10 @@ class FlowStates:
     def _effects_of_consumers(
         self, consumes: Iterable[Consume], before: tuple[Component, ...]
     ) -> Iterator[tuple[_Effect, Consume]]:
-        """Yield the effect on the messages of each consume that leaves some unhandled."""
+        """Yield the effect on the messages of each consume that leaves some unhandled. Its path ends at the topic."""
         for consume in consumes:
             if messages := self._unhandled(consume):
-                path = self._labels((*before, *self._paths.of(consume.consumer)))
-                yield _unhandled_effect(messages, path), consume
+                yield _unhandled_effect(messages, self._labels(before)), consume
 
     def _slowest(self, entry: Entry) -> tuple[float, list[Component]]:
         """Return the longest wait of a request in seconds, and the path to the component that it waits for."""

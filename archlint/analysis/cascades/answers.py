@@ -86,6 +86,8 @@ class Message:
 Node: TypeAlias = LossNode | Message | InTime | Alone | Refusal | Gone | AnyOf | Idle | Connection | _NodeForFlow
 Asked: TypeAlias = Flow | Component | AnyOf
 Late: TypeAlias = Mapping[Call | Flow | Component | tuple[Flow, Call], float]
+Root: TypeAlias = tuple[Chances[Node], Node]
+"""A solver, and its node for some requests or messages. Both their failing share and its cause come from here."""
 
 GONE = Gone()
 
@@ -125,7 +127,7 @@ class FailureRates:
         self._lost = lost
         self._refused = refused
         self._fully = fully
-        self._failing: dict[Asked | Node, float] = {}
+        self._failing: dict[Asked, float] = {}
 
     def failing(self, asked: Asked) -> float:
         """Return the share of the requests to a flow or a component that get no answer."""
@@ -141,34 +143,43 @@ class FailureRates:
         if consumer not in self.touched or not self._flow_specific_components:
             return self.failing(consumer)
         if flow is not None:
-            return self._failing_message(consume, flow)
+            return _failing_share(self.message_root(consume, flow))
         units = units_of(consume.system)
         work = units.work_at(Unit(consumer, consume))
         flows = units.flows_in(work)
         shares = [(self.failing_messages(consume, flow), flow.spec.peak) for flow in flows]
         if work & NO_FLOW or not flows:
-            shares.append((self._failing_message(consume, None), None))
+            shares.append((_failing_share(self.message_root(consume, None)), None))
         if not all(peak for _, peak in shares):
             return max(share for share, _ in shares)
         return sum(share * given(peak) for share, peak in shares) / sum(given(peak) for _, peak in shares)
-
-    def _failing_message(self, consume: Consume, flow: Flow | None) -> float:
-        consumer = consume.consumer
-        edges = tuple(edge for edge in consumer.outgoing if may_make(edge.item, flow, consume))
-        return self._failing_node(Message(consumer, edges), consumer, flow)
 
     def failing_in_flow(self, component: Component, flow: Flow | None) -> float:
         """Return the share of one flow's requests to the component that fail; without a flow, of all its requests."""
         if flow is None or component not in self.touched:
             return self.failing(component)
-        return self._failing_node(component, component, flow)
+        return _failing_share(self.root_in_flow(component, flow))
 
-    def _failing_node(self, node: Node, component: Component, flow: Flow | None) -> float:
-        if flow is not None:
-            node = _NodeForFlow(self._losses.graph.same.first(flow, component), node)
-        if node not in self._failing:
-            self._failing[node] = 1.0 - self._solver(flow).of(node)
-        return self._failing[node]
+    def root(self, subject: Asked) -> Root:
+        """Return the root for all requests to a flow or a component."""
+        if isinstance(subject, Flow) and self._needs_own_solution(subject):
+            return self._solver(subject), _NodeForFlow(subject, subject)
+        return self._solver(None), subject
+
+    def message_root(self, consume: Consume, flow: Flow | None) -> Root:
+        """Return the root for the messages that a flow sends to a consumer."""
+        consumer = consume.consumer
+        if not self._flow_specific_components:
+            return self.root(consumer)
+        edges = tuple(edge for edge in consumer.outgoing if may_make(edge.item, flow, consume))
+        return self.root_in_flow(Message(consumer, edges), flow)
+
+    def root_in_flow(self, node: Component | Message, flow: Flow | None) -> Root:
+        """Return the root for a node as one flow uses it; without a flow, as any flow does."""
+        if flow is None:
+            return self._solver(None), node
+        component = node.consumer if isinstance(node, Message) else node
+        return self._solver(flow), _NodeForFlow(self._losses.graph.same.first(flow, component), node)
 
     def none_of(self, components: Sequence[Component]) -> float:
         """Return the share of requests that none of the components answers."""
@@ -257,8 +268,7 @@ class FailureRates:
         is_network_hit = isinstance(subject, Flow) and any(network in self.touched for network in passed_by(subject))
         if not is_network_hit and any(start is not None and start not in self.touched for start in starts):
             return 0.0
-        flow = subject if isinstance(subject, Flow) and self._needs_own_solution(subject) else None
-        return 1.0 - self._solver(flow).of(subject if flow is None else _NodeForFlow(flow, flow))
+        return _failing_share(self.root(subject))
 
     def _solver(self, flow: Flow | None) -> Chances[Node]:
         solver_key = flow if flow is not None and self._is_small else None
@@ -395,6 +405,24 @@ class FailureRates:
         for group in self._losses.groups[store]:
             if group.alternatives[0] in self._lost and group not in self._losses.read_groups[store]:
                 yield Group((GONE, *group.alternatives[1:]))
+
+
+def _failing_share(root: Root) -> float:
+    solver, node = root
+    return 1.0 - solver.of(node)
+
+
+def component_of(node: Node) -> Component | None:
+    """Return the component that a node stands for, or None for a failure such as a refusal."""
+    if isinstance(node, _NodeForFlow):
+        node = node.node
+    if isinstance(node, Flow):
+        return node.entry
+    if isinstance(node, Message):
+        return node.consumer
+    if isinstance(node, StoreLeader | Alone):
+        return node.of
+    return node if isinstance(node, Component) else None
 
 
 def _process_of(service: Component) -> Message:

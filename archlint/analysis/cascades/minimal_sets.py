@@ -434,7 +434,7 @@ def _add_cascades(
         if not end.failed:
             continue
         stops = {stop.entry: stop for stop in stops_by_set.get((element,), ())}
-        paths = FailingPaths(figures.losses, end.answers)
+        paths = FailingPaths(end.answers)
         shares = ((entry, end.answers.failing(entry)) for entry in entries)
         worse = {
             entry: Stops(entry, share, _overload_behind(figures, end, paths, entry))

@@ -6,57 +6,70 @@ A thousand flows may share a thousand components, so each component is examined 
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import partial
 
-from archlint.analysis.availability.losses import Losses
-from archlint.analysis.cascades.answers import FailureRates
+from archlint.analysis.cascades.answers import FailureRates, Node, Root, component_of
 from archlint.analysis.cascades.delays import Delays
 from archlint.analysis.cascades.workers import start_of
-from archlint.analysis.replication.leaders import StoreLeader
-from archlint.analysis.requests.paths import Entry, only_provider
-from archlint.system.elements import Component, Dependency
+from archlint.analysis.formulas.requirements import Group
+from archlint.analysis.requests.paths import Entry, passed_by, store_for_misses
+from archlint.system.elements import Component, Flow
 
 SLIGHT = 1e-6
 """A share of requests below this is a rounding error."""
 
 
 class FailingPaths:
-    """From an entry to the component that does not answer, by what every step cannot do without."""
+    """The paths to the causes of failures, read from the solvers that computed the failing shares."""
 
-    def __init__(self, losses: Losses, answers: FailureRates) -> None:
-        self._losses, self._answers = losses, answers
-        self._for_all: dict[Component, list[Component]] = {}
+    def __init__(self, answers: FailureRates) -> None:
+        self._answers = answers
+        self._causes: dict[Root, list[tuple[Node, Component | None]]] = {}
 
     def of(self, entry: Entry) -> list[Component]:
-        """Return the path from an entry, along required dependencies, to the component that does not answer."""
-        failing_networks = (
-            network for network in getattr(entry, "through", ()) if self._answers.failing(network) > SLIGHT
-        )
-        return _follow_path(
-            next(failing_networks, start_of(entry)[0]), self._for_all, partial(self._worst_first, entry)
-        )
+        """Return the path from an entry, or from a failing network before it, to the cause of its failures."""
+        path = self.below(self._answers.root(entry))
+        if isinstance(entry, Flow) and len(path) > 1 and path[1] in passed_by(entry):
+            return path[1:]
+        return path
 
-    def _worst_first(self, entry: Entry, component: Component) -> list[Component]:
-        """Return the failing components that a component needs directly, the highest failing share first."""
-        (start, flow), ways, answers = start_of(entry), self._losses.graph, self._answers
-        edges = () if answers.is_down(component) else ways.out_of(component, flow, entered=component is start)
-        provider_lists = filter(None, (self._providers(edge) for edge in edges))
-        failing = sorted(
-            ((answers.none_of(providers), providers[0]) for providers in provider_lists), key=lambda pair: -pair[0]
-        )
-        needed = [first for share, first in failing if share > SLIGHT or answers.has_no_leader(first)]
-        if ways.are_for_all(component):
-            self._for_all[component] = needed
-        return needed
+    def below(self, root: Root) -> list[Component]:
+        """Return the path from a root, along the worst failures, to a component that fails by itself."""
+        solver, start = root
+        path: list[Component] = []
+        visited = set()
+        to_visit = [(start, component_of(start), 0)]
+        while to_visit:
+            node, component, depth = to_visit.pop()
+            if node in visited:
+                continue
+            visited.add(node)
+            del path[depth:]  # backtrack from a cycle of calls
+            if component is None:
+                break
+            path.append(component)
+            if (solver, node) not in self._causes:
+                self._causes[solver, node] = list(map(self._cause_in, solver.failing_groups(node)))
+            for cause, owner in reversed(self._causes[solver, node]):
+                to_visit.append((cause, owner, depth + 1))
+        return _without_loops(path)
 
-    def _providers(self, edge: Dependency) -> list[Component]:
-        """Return the components that can serve an edge. The leader of a store counts as the store."""
+    def _cause_in(self, group: Group[Node]) -> tuple[Node, Component | None]:
+        """Return the alternative to blame for a failing group, with its component."""
+        components = list(map(component_of, group.alternatives))
+        first = components[0]
         # A cache that is down is not to blame if requests would bypass it.
-        if self._answers.is_down(edge.targets[0]) and (needed := only_provider(edge)):
-            return [needed]
-        return [
-            provider.of if isinstance(provider, StoreLeader) else provider for provider in self._answers.providers(edge)
-        ]
+        if first and (store := store_for_misses(first)) and store in components and self._answers.is_down(first):
+            return group.alternatives[components.index(store)], store
+        return group.alternatives[0], first
+
+
+def _without_loops(path: list[Component]) -> list[Component]:
+    kept: dict[Component, None] = {}
+    for component in path:
+        while component in kept:
+            kept.popitem()
+        kept[component] = None
+    return list(kept)
 
 
 class SlowPaths:

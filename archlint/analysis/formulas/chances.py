@@ -98,6 +98,16 @@ class Chances(Generic[N]):
                     )
         return self._works[node]
 
+    def failing_groups(self, node: N) -> list[Group[N]]:
+        """Return the groups that make the node fail, worst first. The order treats alternatives as independent."""
+        if self.of(node) >= 1:
+            return []
+        shares = {
+            group: math.prod(1.0 - self.of(alternative) for alternative in group.alternatives)
+            for group in self._groups[node]
+        }
+        return sorted(filter(shares.__getitem__, shares), key=shares.__getitem__, reverse=True)
+
     def _explore(self, start: N) -> None:
         """Read the new nodes below `start`: which are certain, and which variables the others depend on."""
         graph: Graph[N] = Graph(() if start in self._groups else (start,))

@@ -104,13 +104,13 @@ def only_provider(edge: Dependency, *, with_timers: bool = False) -> Component |
     options = alternatives(edge, with_timers=with_timers)
     if len(options) <= 1:
         return options[0] if options else None
-    store = _store_for_misses(options[0])
-    if store in options and all(store in (option, _store_for_misses(option)) for option in options):
+    store = store_for_misses(options[0])
+    if store in options and all(store in (option, store_for_misses(option)) for option in options):
         return store
     return None
 
 
-def _store_for_misses(cache: Component) -> Component | None:
+def store_for_misses(cache: Component) -> Component | None:
     """Return the store that a cache can't work without, or None if it is no cache or serves stale entries."""
     return cache.backed_by if isinstance(cache, Cache) and cache.spec.on_error != "serve-stale" else None
 
