@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from itertools import takewhile
 from typing import Literal
 
 from archlint.analysis.cascades.cascade import Cascade, Loss, OutageModel, cascade
@@ -16,7 +17,7 @@ from archlint.analysis.replication.rotation import dead_share, is_unprobed, remo
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
 from archlint.analysis.values import Known
 from archlint.records import dataclass, replace
-from archlint.system.elements import Component, stated
+from archlint.system.elements import Component, Flow, stated
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +55,13 @@ class Timeline:
     @property
     def events(self) -> list[Event]:
         return [event for moment in self.moments for event in moment.events]
+
+    def interruption(self, flow: Flow) -> float:
+        """Return the longest known time of the automatic recovery in seconds, or 0 if the flow works throughout."""
+        events = (event for moment in self.moments if moment.by == "automatic" for event in moment.events)
+        seconds = max((event.seconds or 0.0 for event in events), default=0.0)
+        earlier = takewhile(lambda moment: moment.by != "automatic", self.moments)
+        return seconds if seconds and any(moment.end.answers.failing(flow) for moment in earlier) else 0.0
 
 
 def timeline(figures: OutageModel, loss: Loss) -> Timeline:
@@ -169,6 +177,15 @@ def _removals(figures: OutageModel, initial: Cascade) -> Iterator[Event]:
             yield Event("removal", component, response_time(component.system), automatic=False)
         else:
             yield Event("removal", component, None, automatic=None)
+
+
+def removal_time(figures: OutageModel, component: Component, lost: int) -> float:
+    """Return the seconds for which dead instances fail requests, or 0 if unknown. This solves no cascade."""
+    count = figures.capacity.most_at_peak(component)
+    if not isinstance(count, Known) or not dead_share(component, lost, count.value):
+        return 0.0
+    removal = removal_of(component, count.value, lost, hangs=False)
+    return 0.0 if removal is None else removal.seconds or 0.0
 
 
 def _expiries(figures: OutageModel, now: Cascade) -> Iterator[tuple[float, tuple[Event, ...]]]:

@@ -31,7 +31,7 @@ from archlint.queries.obligations.dependencies import dependency_claims
 from archlint.queries.obligations.failing import split_failing
 from archlint.queries.obligations.fingerprints import with_fingerprints
 from archlint.queries.obligations.limits import LOAD_SECONDS, Limits
-from archlint.queries.obligations.losses import loss_claims
+from archlint.queries.obligations.losses import loss_claims, with_recovery_times
 from archlint.queries.obligations.methods import can_lose_its_primary, failover_command, lose_primary, restore_backup
 from archlint.queries.obligations.model import TRIALS, Obligation, with_experiment_dates
 from archlint.queries.obligations.safeguards import safeguard_claims
@@ -68,7 +68,8 @@ def obligations(analyses: Analyses) -> list[Obligation]:
 def all_claims(analyses: Analyses) -> list[Obligation]:
     """Return the obligations in the same order, with those that the manifest shows to fail."""
     claims = [claim for system in analyses.own_systems for claim in with_fingerprints(_system_claims(system, analyses))]
-    return sorted(claims, key=_order)
+    # Computed times stay out of the fingerprints, so a change to the model never invalidates a recorded test.
+    return sorted(with_recovery_times(claims, analyses), key=_order)
 
 
 def _order(claim: Obligation) -> tuple[int, int, str, float, str]:

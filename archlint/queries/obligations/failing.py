@@ -23,8 +23,7 @@ WORK = 200 * 200
 
 def split_failing(claims: list[Obligation], analyses: Analyses) -> tuple[list[Obligation], list[Obligation]]:
     """Return the claims that can pass, and those that cannot. A test whose result still counts wins over the model."""
-    size = sum(len(system.components) for system in analyses.systems.values())
-    follows = size * sum(1 for claim in claims if _losses_of(claim)) <= WORK
+    follows = can_follow_cascades(claims, analyses)
     possible, failing = [], []
     for claim in claims:
         has_result = claim.state(analyses.today) in (State.PROVEN, State.FAILED)
@@ -33,6 +32,11 @@ def split_failing(claims: list[Obligation], analyses: Analyses) -> tuple[list[Ob
         else:
             possible.append(claim)
     return possible, failing
+
+
+def can_follow_cascades(claims: list[Obligation], analyses: Analyses) -> bool:
+    size = sum(len(system.components) for system in analyses.systems.values())
+    return size * sum(1 for claim in claims if losses_of(claim)) <= WORK
 
 
 def left_out_note(failing: list[Obligation]) -> str:
@@ -47,7 +51,7 @@ def _is_shown_to_fail(claim: Obligation, analyses: Analyses, *, follows: bool) -
         return reads is not None and reads.is_too_much
     if isinstance(claim.at, Call | DependsOn) and not all(map(works, claim.at.fallback_steps)):
         return False  # it fails because a test did, and only a new test can change that
-    losses, subject = _losses_of(claim), _judged_by(claim, analyses)
+    losses, subject = losses_of(claim), _judged_by(claim, analyses)
     if subject is None:
         return False
     if not follows:
@@ -56,7 +60,7 @@ def _is_shown_to_fail(claim: Obligation, analyses: Analyses, *, follows: bool) -
     return any(outage_after(related.outages, loss).answers.failing(subject) > SLIGHT for loss in losses)
 
 
-def _losses_of(claim: Obligation) -> list[Loss]:
+def losses_of(claim: Obligation) -> list[Loss]:
     """Return what the experiment takes away, if its claim is that requests still succeed."""
     trial, limits, components = claim.trial.name, claim.limits, claim.at.system.components
     if limits is None or limits.may_fail:

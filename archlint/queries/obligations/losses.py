@@ -3,19 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import cache
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.loss import Loss, guests_of
+from archlint.analysis.cascades.zone_capacity import growth_time
 from archlint.analysis.evidence import latest, of_rehearsals
 from archlint.analysis.machines import is_managed
 from archlint.analysis.operations.allowances import allowance_of
+from archlint.analysis.operations.outage_timeline import removal_time, timeline
 from archlint.analysis.operations.platforms import offers, platform_of
 from archlint.analysis.operations.survived_zones import survived_zones
 from archlint.analysis.replication.counts import keeps_data, least_instances
 from archlint.analysis.replication.failover import provider_fails_over
+from archlint.analysis.replication.rotation import balancers_of
 from archlint.analysis.values import Known
 from archlint.phrases import listed_names
 from archlint.plugin import show
 from archlint.queries.obligations.criteria import flow_condition, recovery
+from archlint.queries.obligations.failing import can_follow_cascades, losses_of
 from archlint.queries.obligations.limits import Limits
 from archlint.queries.obligations.methods import stop_instance
 from archlint.queries.obligations.model import TRIALS, Obligation, with_experiment_dates
@@ -24,7 +30,7 @@ from archlint.system.elements import NONE, Component, Flow, Service, System, Top
 
 NAMED = 3
 BLIP = 5.0
-"""Seconds for which requests may fail when an instance is killed: those in flight, and until balancers know."""
+"""The fewest seconds for which requests may fail when an instance is killed, to allow for those in flight."""
 
 
 def loss_claims(system: System, analyses: Analyses) -> Iterator[Obligation]:
@@ -106,7 +112,7 @@ def _survival_claim(
         Obligation(
             claim=f"the '{flow.name}' flow survives losing {lost}",
             method=method,
-            passes=f"after {show(after, 's')}, {flow_condition(flow)}",
+            passes=_pass_condition(flow, after),
             trial=TRIALS[scenario],
             target=f"{system.name}-{part}" if part else system.name,
             at=flow,
@@ -116,6 +122,39 @@ def _survival_claim(
             hits=tuple(hits),
             limits=replace(Limits.of_flow(flow), after=after),
         )
+    )
+
+
+def _pass_condition(flow: Flow, after: float) -> str:
+    return f"after {show(after, 's')}, {flow_condition(flow)}"
+
+
+def with_recovery_times(claims: list[Obligation], analyses: Analyses) -> Iterator[Obligation]:
+    """Yield the claims. Each one that a flow survives a loss allows at least the recovery time of `impact`."""
+    follows = can_follow_cascades(claims, analyses)
+    timeline_of = cache(lambda related, loss: timeline(related.outages, loss))
+
+    def seconds(flow: Flow, loss: Loss) -> float:
+        related = analyses.among_related(flow.system)
+        if follows or loss.domains:
+            return timeline_of(related, loss).interruption(flow)
+        return removal_time(related.outages, *loss.instances[0])
+
+    for claim in claims:
+        flow = claim.at
+        if isinstance(flow, Flow) and claim.limits is not None:
+            after = max((seconds(flow, loss) for loss in losses_of(claim) if _may_take_time(loss)), default=0.0)
+            if after > claim.limits.after:
+                yield replace(claim, passes=_pass_condition(flow, after), limits=replace(claim.limits, after=after))
+                continue
+        yield claim
+
+
+def _may_take_time(loss: Loss) -> bool:
+    """Return whether recovery may wait for a failover, a health check or autoscaling. This avoids most cascades."""
+    return bool(loss.domains) or any(
+        not isinstance(part, Service) or balancers_of(part) or guests_of(part) or growth_time(part)
+        for part, _ in loss.instances
     )
 
 
