@@ -13,6 +13,11 @@ def name_targets(call: Call) -> str:
     return listed_names([target.label for target in call.targets] or [call.name], "or")
 
 
+def instance_label(label: str) -> str:
+    """Return the label for the loss of one instance of a component."""
+    return f"1 instance of {label}"
+
+
 def name_flows(names: Sequence[str], most: int | None = None) -> str:
     """Return `the 'buy' flow`, or `the flows 'buy', 'browse' and 2 more`."""
     if len(names) == 1:

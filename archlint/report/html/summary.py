@@ -128,7 +128,7 @@ def _fix_first_list(review: Review) -> Iterator[Html]:
         first.append(of_loss)
     if first:
         yield tag("ol", (_fix_item(review, finding, is_of_loss=finding is of_loss) for finding in first), class_="fix")
-    # Capacity findings don't record a lost instance, so one of them may cover such a failure.
+    # A finding on high utilisation names no loss, but its fix may cover a lost instance.
     if of_loss is None and review.worst_loss is not None and not review.worst_loss[0].instance_of:
         yield tag("p", _unreported_loss_text(review.worst_loss[0]), class_="soft")
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
@@ -14,6 +15,7 @@ from archlint.plugin import (
     INFO,
     WARNING,
     Clear,
+    Component,
     Evidence,
     Finding,
     Known,
@@ -28,6 +30,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import replace
+from archlint.system.naming import instance_label
 
 
 def _is_in_several_zones(service: Service) -> bool:
@@ -160,8 +163,26 @@ def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Fi
         formula="capacity left = (replicas at peak - replicas in the largest zone) x rate per replica",
         clears=tuple(replace(clear, severity=severity) for clear in _zone_loss_clears(loss)) if known else (),
         remedy=_zone_loss_remedy(loss),
-        lost=(name,),
+        lost=overloading_losses(loss.service, loss.offered / (loss.count * loss.rate_of_one), analyses),
     )
+
+
+def overloading_losses(component: Component, used: float, analyses: Analyses) -> tuple[str, ...]:
+    """Return the labels of the losses that overload a component which can't spare its largest zone.
+
+    `used` is its utilisation with all instances. A region counts if the component has only one zone in it.
+    """
+    count = analyses.capacity.most_at_peak(component)
+    total = count.value if isinstance(count, Known) else len(possible_zones(component))
+    by_zone = placement(component, total)
+    largest = max(by_zone.values(), default=0)
+    spare = total * (1 - used)
+    sizes = Counter[str]()
+    for zone, instances in by_zone.items():
+        for domain in analyses.single_failures.losses.topologies.around(component.system, zone):
+            sizes[domain.label] += instances
+    sizes[instance_label(component.label)] = 1
+    return tuple(label for label, size in sizes.items() if size == largest or (size < largest and exceeds(size, spare)))
 
 
 def _zone_loss_remedy(loss: ZoneLoss) -> Remedy:

@@ -232,3 +232,25 @@ datastores: {sessions: {nodes: 1}}
     assert "sessions" in column
     assert FOR_THE_WORST not in column
     assert "No open finding covers the worst failure (web)" in column
+
+
+@pytest.mark.parametrize(
+    "placement",
+    [
+        "replicas: 4, zones: [a, b, c]",
+        "replicas: 4, zones: {a: 1, b: 1, c: 2}",
+        "replicas: 4, zones: [b, a]",
+        "replicas: 3, zones: [a, b, c]",
+        "replicas: 4, zones: [us-east-1a, eu-west-1a]",
+    ],
+)
+def test_a_capacity_finding_covers_the_loss_that_overloads(tmp_path: Path, reviewed: Reviewed, placement: str) -> None:
+    text = f"""
+flows: {{view: {{entry: web, peak: 260/s, slo: 99.9%}}}}
+services: {{web: {{{placement}, capacity: {{per_replica: 100/s}}}}}}
+"""
+    assert FOR_THE_WORST in fix_first(text, tmp_path, reviewed)
+    review = reviewed(tmp_path / "archlint.yaml")
+    (finding,) = (finding for finding in review.report.findings if finding.code == "LAW125")
+    assert review.worst_loss[1].name in finding.lost
+    assert "web" not in finding.lost
