@@ -514,3 +514,40 @@ def test_the_keys_of_lost_cache_nodes_are_read_from_the_store(ask, command, call
     text += f"caches: {{c: {{technology: memcached, nodes: 4, zones: [a, b], backed_by: db, hit_ratio: 90%{cache}}}}}\n"
     text += f"datastores: {{db: {{nodes: 1, zones: [b], capacity: {{reads: {reads}/s}}}}}}\n"
     assert [one["component"] for one in ask(f"{command} --format json", text)["failed"]] == overloaded
+
+
+def quorum_store(fields):
+    return f"""{TWO}
+services:
+  web:
+    replicas: 3
+    zones: [a, b, c]
+    calls: [{{to: db, access: write, in: [buy]}}, {{to: db, access: read, reads_from: replicas, in: [look]}}]
+datastores: {{db: {{nodes: 3, zones: [a, b, c], {fields}}}}}
+"""
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("loss", ["--down db:1", "--zone a"])
+@pytest.mark.parametrize("technology", ["postgresql", "mysql", "aurora", "mongodb"])
+@pytest.mark.parametrize("replication", ["quorum", "{mode: sync, write_quorum: 2}"])
+@pytest.mark.parametrize(("automatic", "by"), [("true", "automatic"), ("false", "person")])
+def test_quorum_commit_does_not_hide_a_failover(ask, loss, technology, replication, automatic, by):
+    fields = f"technology: {technology}, replication: {replication}, failover: {{automatic: {automatic}, time: 45s}}"
+    now, later = ask(f"{loss} --format json", quorum_store(fields))["timeline"]
+    assert [flow["flow"] for flow in now["flows"] if flow["failing"]] == ["buy"]
+    assert (later["by"], later["after"]) == (by, 45)
+
+
+@pytest.mark.parametrize(
+    "store",
+    [
+        "technology: cassandra, replication: quorum",
+        "technology: mariadb, replication: multi-leader",
+        "technology: postgresql, replication: quorum, primary: b",
+    ],
+)
+def test_a_quorum_that_loses_no_primary_keeps_writing(ask, store):
+    answer = ask("--zone a --format json", quorum_store(store + ", failover: {automatic: true, time: 45s}"))
+    assert not answer["timeline"]
+    assert not any(flow["failing"] for flow in answer["flows"])

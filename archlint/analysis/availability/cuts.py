@@ -314,7 +314,7 @@ class SingleFailures:
             redundancy, share = self.losses.redundancy(component), self.losses.shares(component).get(domain)
             if not isinstance(redundancy, Known) or share is None or share.whole:
                 return False
-            if redundancy.value.leader and not holds_too_many_voters(redundancy.value, share):
+            if redundancy.value.needs_promotion and not holds_too_many_voters(redundancy.value, share):
                 return False
         return True
 
@@ -479,7 +479,7 @@ class SingleFailures:
     def _may_hold_leader(self, component: Component, domain: Domain) -> bool:
         """Return whether the domain matters only because the leader may be in it, as no `primary` is stated."""
         redundancy, share = self.losses.redundancy(component), self.losses.shares(component).get(domain)
-        if not isinstance(redundancy, Known) or not redundancy.value.leader or share is None or share.whole:
+        if not isinstance(redundancy, Known) or not redundancy.value.needs_promotion or share is None or share.whole:
             return False
         return stated(component.spec, "primary") is None
 

@@ -64,10 +64,12 @@ def fate_in(
         has_no_place = share.whole and share.total != 0
         return fate_of_total_loss(component, reach_of(domain)) if has_no_place else SURVIVES
     lost = _copies_in(size.value, share)
-    leader = size.value.leader and primary_stands_in(component, domain, topologies)
+    leader = size.value.needs_promotion and primary_stands_in(component, domain, topologies)
     if leader and holds_too_many_voters(size.value, share):
         return fate_of_total_loss(component, reach_of(domain))
-    rule = size.value if leader == size.value.leader else Redundancy(size.value.copies, size.value.needed, leader)
+    rule = (
+        size.value if leader == size.value.needs_promotion else Redundancy(size.value.copies, size.value.needed, leader)
+    )
     fate = _fate_after_losing(component, rule, lost, reach_of(domain))
     if fate.unknown == ("failover.scope",):  # no scope helps where the controller is lost too
         for controller in failover_controllers(component):
@@ -121,7 +123,7 @@ def _fate_after_losing(component: Component, size: Redundancy, lost: int, reach:
     """Return the fate of a component that loses `lost` copies; `reach` is the size of the loss in REACH."""
     if size.copies - lost < size.needed:
         return fate_of_total_loss(component, reach)
-    return _fate_of_lost_leader(component, reach) if size.leader and lost else SURVIVES
+    return _fate_of_lost_leader(component, reach) if size.needs_promotion and lost else SURVIVES
 
 
 def fate_of_total_loss(component: Component, reach: int) -> Fate:

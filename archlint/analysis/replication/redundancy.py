@@ -17,7 +17,7 @@ from archlint.analysis.replication.counts import (
     replication_of,
 )
 from archlint.analysis.replication.elections import assumed_voters, voters_on_nodes
-from archlint.analysis.replication.failover import coordinates, fails_over_itself
+from archlint.analysis.replication.failover import coordinates, fails_over_itself, has_two_failovers
 from archlint.analysis.replication.members import (
     copies_that_writes_need,
     is_classic_queue,
@@ -48,13 +48,20 @@ COPIES_OF_A_QUORUM_QUEUE = 3
 class Redundancy:
     """`needed` of `copies` must be left. With `leader`, one copy accepts the writes, and another must take over.
 
-    If `voters` run on the same nodes, that takeover needs a majority of them.
+    If `voters` run on the same nodes, that takeover needs a majority of them. With `elects`, it succeeds whenever
+    `needed` copies are left, so losing the leader only interrupts writes.
     """
 
     copies: int
     needed: int
     leader: bool = False
     voters: int = 0
+    elects: bool = False
+
+    @property
+    def needs_promotion(self) -> bool:
+        """Return whether the component survives the loss of its leader only if its `failover` works."""
+        return self.leader and not self.elects
 
 
 @once
@@ -130,7 +137,11 @@ def _store_redundancy(store: Component, nodes: int) -> Known[Redundancy] | Unkno
         return _known_redundancy(awaited, awaited)
     quorum = _quorum_redundancy(store, nodes, factor, mode)
     if quorum is not None:
-        return Known(replace(quorum, leader=_leaves_leader_to_failover(store)), "derived")
+        if _leaves_leader_to_failover(store):
+            quorum = replace(quorum, leader=True)
+        elif mode != "multi-leader" and _fails_over_its_primary(store):
+            quorum = replace(quorum, leader=True, elects=True)
+        return Known(quorum, "derived")
     return _redundancy_without_quorum(store, nodes, factor)
 
 
@@ -152,6 +163,20 @@ def _redundancy_without_quorum(store: Component, nodes: int, factor: int) -> Kno
         # Fewer voters tolerate no failure, wherever they run.
         return Known(Redundancy(factor, 1, leader=True, voters=voters if voters >= LEAST_THAT_ELECT else 0), "derived")
     return Unknown("replication.mode")
+
+
+def _fails_over_its_primary(store: Component) -> bool:
+    """Return whether one member of a quorum takes all writes, which pause for a failover if it is lost."""
+    failover = stated(store.spec, "failover")
+    if failover == NONE or not behaves(store, "has-one-leader"):
+        return False
+    if has_two_failovers(store):
+        return True
+    if behaves(store, "elects-by-majority"):
+        # An election is brief, unless the manifest gives its time.
+        return bool(stated(failover, "time")) and not stated(failover, "to")
+    # A manual failover to another component is about the loss of all members.
+    return not stated(failover, "to") or stated(failover, "automatic") is not False
 
 
 def _leaves_leader_to_failover(store: Component) -> bool:

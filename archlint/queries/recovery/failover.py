@@ -67,13 +67,13 @@ def _has_primary_and_standby(component: Component) -> bool:
     if not isinstance(component, Datastore | Cache | Broker | Network):
         return False
     copies = redundancy(component)
-    return isinstance(copies, Known) and copies.value.leader
+    return isinstance(copies, Known) and copies.value.needs_promotion
 
 
 def can_promote_any_node(component: Component) -> bool:
     """Return whether any single node can serve alone once someone promotes it."""
     copies = redundancy(component)
-    return isinstance(copies, Known) and copies.value.leader and copies.value.needed == 1
+    return isinstance(copies, Known) and copies.value.needs_promotion and copies.value.needed == 1
 
 
 def wait_step(component: Component, commands: Commands) -> Step:

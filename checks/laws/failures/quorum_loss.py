@@ -114,7 +114,7 @@ def quorum_lost_with_a_domain(component: Component, analyses: Analyses) -> Itera
     if not is_own(component) or not failures.is_used(component) or not isinstance(size, Known):
         raise NotApplicable
     quorum = election_of(size.value)
-    if quorum.leader or quorum.needed < 2 or quorum.needed == quorum.copies:
+    if quorum.needs_promotion or quorum.needed < 2 or quorum.needed == quorum.copies:
         raise NotApplicable
     missing_fields: list[str] = []
     points: list[SinglePoint] = []

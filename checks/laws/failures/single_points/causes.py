@@ -362,7 +362,7 @@ def weakness_of(component: Component) -> Weakness:
         return Weakness.ONE_INSTANCE
     if replication_of(component).most_copies == 1:
         return Weakness.UNREPLICATED_DATA
-    if need(component, redundancy(component)).leader:
+    if need(component, redundancy(component)).needs_promotion:
         return _weakness_of_leader(component)
     return Weakness.NO_SPARE_MEMBER
 

@@ -98,7 +98,7 @@ def _names_in_remedy(components: Sequence[Component]) -> str:
 
 def _has_leader(component: Component) -> bool:
     size = redundancy(component)
-    return isinstance(size, Known) and size.value.leader
+    return isinstance(size, Known) and size.value.needs_promotion
 
 
 def _needs_three_zones(component: Component) -> bool:
