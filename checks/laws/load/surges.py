@@ -20,6 +20,7 @@ from archlint.analysis.load.instances import (
     rate_of_one,
     scale,
     servers,
+    shared_capacities,
 )
 from archlint.analysis.load.overload.mitigations import refuses_excess, sheds_load
 from archlint.analysis.load.rate_limits import admitted_in_a_second
@@ -281,14 +282,15 @@ def surge_not_survivable(component: Component, analyses: Analyses) -> Iterator[F
 
     - Services: capacity is the maximum replica count x per-replica throughput, or less if replicas share state or
       serial work (LAW032, LAW040).
-    - Datastores and caches: utilisation is reads / `capacity.reads` + writes / `capacity.writes`.
+    - Datastores and caches: utilisation is reads / `capacity.reads` + writes / `capacity.writes`. DynamoDB has separate
+      read and write limits, so only the busier one counts.
     - Networks, brokers and vendors: the limits are `capacity.rate`, `capacity.throughput` and a vendor's `rate_limit`,
       unless its period is a day or longer.
 
-    Utilisation above 100% is an error. It is a warning if load shedding, a rate limit or a bounded queue rejects the
-    excess, so that only some requests fail. It is also a warning if per-replica throughput is estimated as concurrency
-    / latency, or if a pool is exhausted only during the surge. A rate limit or load shedding protects the components
-    behind it. LAW130 reports overload without a surge.
+    Utilisation above 100% is an error. It is a warning if a vendor, load shedding, a rate limit or a bounded queue
+    rejects the excess, so that only some requests fail. It is also a warning if per-replica throughput is estimated as
+    concurrency / latency, or if a pool is exhausted only during the surge. A rate limit or load shedding protects the
+    components behind it. LAW130 and LIM009 report overload without a surge.
 
     A declared `burst` above twice the capacity is reported as info, unless the component rejects the excess. It is a
     warning if one second of the burst takes over ten seconds to process, or if a vendor rejects it.
@@ -339,7 +341,7 @@ def surge_not_survivable(component: Component, analyses: Analyses) -> Iterator[F
         if missing:
             raise Unknown(*missing)
         return
-    refuses = refuses_excess(component)
+    refuses = isinstance(component, External) or refuses_excess(component)
 
     rejection_note = f", so it rejects {show(1 - 1 / (busy * factor), 'fraction')} of requests" if refuses else ""
     clears = tuple(_surge_replica_clears(component, factor, analyses))
@@ -421,7 +423,7 @@ def _surge_remedy(
         return f"Raise `{field}` on '{component.label}' before the surge."
     unit = "B/s" if field.endswith("throughput") else "/s"
     rates = {field: rate}
-    # Reads and writes share the store, so more of one capacity alone is not enough.
+    # Reads and writes both rise, so more of one capacity alone may not be enough.
     other = {"capacity.reads": "writes", "capacity.writes": "reads"}.get(field)
     if (
         other
@@ -476,7 +478,8 @@ def _usage_by_limit(component: Component, analyses: Analyses) -> Iterator[tuple[
     if isinstance(component, Service):
         yield replica_count_field(component), _service_usage(component, analyses)
     elif isinstance(component, Datastore | Cache):
-        yield _fullest_capacity_field(component, analyses), _store_usage(component, analyses)
+        for fields in shared_capacities(component):
+            yield _fullest_capacity_field(component, fields, analyses), _store_usage(component, fields, analyses)
     if (limit := _total_rate_limit(component)) is not None:
         yield limit[0], _rate_limit_usage(component, limit[1], analyses)
     if throughput := stated(component.spec, "capacity.throughput"):
@@ -526,8 +529,8 @@ def _rate_limit_usage(component: Component, limit: float, analyses: Analyses) ->
     return offered / limit, (Evidence("peak load", offered, "/s"), Evidence("capacity", limit, "/s")), tuple(missing)
 
 
-def _store_usage(store: Component, analyses: Analyses) -> _Busy:
-    """Return the share of the store's capacity that known reads and writes use, its evidence and the missing fields."""
+def _store_usage(store: Component, fields: tuple[str, ...], analyses: Analyses) -> _Busy:
+    """Return the share of these shared capacities that the known load uses, its evidence and the missing fields."""
     busy, figures, missing = 0.0, [], []
     for access in ("reads", "writes"):
         load = analyses.load.reads(store) if access == "reads" else analyses.load.writes(store)
@@ -536,19 +539,22 @@ def _store_usage(store: Component, analyses: Analyses) -> _Busy:
         capacity = stated(store.spec, f"capacity.{access}")
         offered = analyses.load.access_at_least(store, access)
         missing += [*(load.fields if isinstance(load, Unknown) else ()), *([] if capacity else [f"capacity.{access}"])]
-        if capacity:
+        if capacity and f"capacity.{access}" in fields:
             busy += offered / capacity
             figures += [Evidence(access, offered, "/s"), Evidence(f"capacity for {access}", capacity, "/s")]
-    return busy + analyses.load.use_without_access(store), tuple(figures), tuple(missing)
+    # Calls without `access` count as the cheaper kind.
+    if max(("capacity.reads", "capacity.writes"), key=lambda field: stated(store.spec, field) or 0.0) in fields:
+        busy += analyses.load.use_without_access(store)
+    return busy, tuple(figures), tuple(missing)
 
 
-def _fullest_capacity_field(store: Component, analyses: Analyses) -> str:
-    """Return `capacity.reads` or `capacity.writes`, whichever the load uses the larger share of."""
+def _fullest_capacity_field(store: Component, fields: tuple[str, ...], analyses: Analyses) -> str:
+    """Return the capacity in `fields` that the load uses the larger share of."""
     used = {}
     for access in ("reads", "writes"):
         capacity = stated(store.spec, f"capacity.{access}")
         used[f"capacity.{access}"] = analyses.load.access_at_least(store, access) / capacity if capacity else 0.0
-    return max(used, key=lambda field: used[field])
+    return max(fields, key=lambda field: used[field])
 
 
 def _surge_replica_clears(component: Component, factor: float, analyses: Analyses) -> Iterator[Clear]:

@@ -68,3 +68,25 @@ def test_waits_stay_within_the_most_servers_of_the_formula(replicas: int, peak: 
     report = lint(HEAD + text, select=("LAW131",))
     assert not report.faults
     assert not report.findings
+
+
+@pytest.mark.parametrize(("technology", "exposure"), [("dynamodb", 1.2), ("postgresql", 2.1)])
+def test_reads_and_writes_add_up_in_a_surge_only_if_they_share_capacity(technology, exposure):
+    text = f"""
+flows: {{buy: {{entry: api, peak: 120/s, surge: 3x}}}}
+services: {{api: {{calls: [{{to: db, access: read}}, {{to: db, access: write}}]}}}}
+datastores: {{db: {{technology: {technology}, capacity: {{reads: 400/s, writes: 300/s}}}}}}
+"""
+    (finding,) = found("LAW135", text)
+    assert finding.path == "datastores.db.capacity.writes"
+    assert finding.exposure == pytest.approx(exposure)
+
+
+@pytest.mark.parametrize("limit", ["rate_limit: 200/s", "capacity: {rate: 200/s}"])
+def test_a_vendor_rejects_the_excess_of_a_surge(limit):
+    text = f"""
+flows: {{buy: {{entry: api, peak: 100/s, surge: 3x}}}}
+services: {{api: {{calls: [{{to: bank}}]}}}}
+externals: {{bank: {{{limit}}}}}
+"""
+    assert [finding.severity.label for finding in found("LAW135", text)] == ["warning"]
