@@ -307,7 +307,9 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     node_count = _primary_node_count(cache)
     # No number of nodes helps a key that is more than all of them answer. LAW130 reports reads that are known.
     is_beyond_all = read_capacity is not None and exceeds(cache.spec.hottest_key or 0.0, read_capacity)
-    is_beyond_all = is_beyond_all and not exceeds(analyses.load.at_least(cache), read_capacity)
+    if is_beyond_all:
+        reads = analyses.load.access_at_least(cache, "reads") + analyses.load.use_without_access(cache) * read_capacity
+        is_beyond_all = not exceeds(reads, read_capacity)
     if is_beyond_all and isinstance(node_count, Unknown):
         node_count = Known(1)
     hottest, nodes, capacity = need(
