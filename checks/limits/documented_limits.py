@@ -211,7 +211,7 @@ def near_limit(component: Component, analyses: Analyses) -> Iterator[Finding]:
     traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.SHARED_BUDGET),
     limit_kind="recommended",
     purpose=WITHIN_LIMIT,
-    rises=(Rise(4, INFO, WARNING),),
+    rises=(Rise(4, INFO, WARNING), Rise(9, INFO, WARNING)),
 )
 def beyond_recommended(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A component runs outside its technology's recommended or tested range.
@@ -220,7 +220,7 @@ def beyond_recommended(component: Component, analyses: Analyses) -> Iterator[Fin
     mode, plan or version that is not set, the value is reported only if it exceeds the limit for all of them.
 
     Two cases are reported as info: a few more voting members than recommended, and a database, shard or node that holds
-    less than twice the recommended amount of data.
+    less than twice the recommended amount of data and declares no `growth`.
 
     Why it matters: nothing enforces this limit, so the problem only appears later, during a failover, restart,
     rebalance or leader election.
@@ -285,13 +285,8 @@ def _limit_findings(component: Component, analyses: Analyses, level: Level) -> I
                 from archlint.checks.limits.limit_findings import with_nodes_for_copies
 
                 finding = with_nodes_for_copies(finding, breach, comparison.compared)
-            trade_off_multiple = (
-                _TRADE_OFF_MULTIPLES.get(limit.measure or "", 0.0)
-                if level == "beyond" and limit.direction == "max"
-                else 0.0
-            )
             is_chosen = level == "near" and limit.measure in _CHOSEN_MEASURES
-            if is_chosen or (finding.exposure or 0) < trade_off_multiple:
+            if is_chosen or (finding.exposure or 0) < _trade_off_multiple(breach):
                 clears = tuple(replace(clear, severity=INFO) for clear in finding.clears)
                 finding = replace(finding, severity=INFO, clears=clears)
             # The cause is a setting of each node, which has no line if it is a default. Raising it adds no node.
@@ -302,6 +297,19 @@ def _limit_findings(component: Component, analyses: Analyses, level: Level) -> I
         yield from map(configured_value_finding, comparison.configured)
     if comparison.unknown[level]:
         raise Unknown(*comparison.unknown[level])
+
+
+def _trade_off_multiple(breach: Breach) -> float:
+    """Return the multiple of the limit below which the breach is only a trade-off, or 0 if it never is."""
+    from archlint.analysis.limits.growth import Growth, growth_of
+
+    limit = breach.bound.limit
+    if breach.level != "beyond" or limit.direction != "max" or limit.measure not in _TRADE_OFF_MULTIPLES:
+        return 0.0
+    growth = growth_of(breach.subject.component, limit.measure)
+    if isinstance(growth, Growth) and growth.rate > 0:
+        return 0.0  # LIM005 warns until the limit is reached, and then leaves it to this check
+    return _TRADE_OFF_MULTIPLES[limit.measure]
 
 
 def _is_minimum_for_single_node(breach: Breach) -> bool:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.thresholds import Threshold, at_least, exceeds, round_down
-from archlint.analysis.limits.quotas import Quota, let_through, mean_requests, quota_of
+from archlint.analysis.limits.quotas import Quota, let_through, mean_requests, quotas_of
 from archlint.analysis.timing.retry_policy import gets_rare, retried_on
-from archlint.analysis.values import Known
+from archlint.analysis.values import Known, unless_undecided
 from archlint.checks.fixes.purposes import WITHIN_LIMIT
 from archlint.checks.limits.sentences import rate_with_noun
 from archlint.plugin import (
@@ -54,9 +54,9 @@ def _has_rate_limit(external: External) -> bool:
 def external_rate_limit_below_demand(external: External, analyses: Analyses) -> Iterator[Finding]:
     """Traffic to an external service exceeds its rate limit.
 
-    What it finds: an external service whose peak load exceeds its `rate_limit`, or its `capacity.rate` if no limit is
-    set. A quota for a day or longer (`50k/day`) is compared with the average load. Queue consumers send at most
-    `instances` x `per_instance`.
+    What it finds: an external service whose peak load exceeds its `rate_limit` or its `capacity.rate`, whichever is
+    lower. A quota for a day or longer (`50k/day`) is compared with the average load, so the other limit still applies
+    to the peak. Queue consumers send at most `instances` x `per_instance`.
 
     - Error: the load exceeds the limit.
     - Warning: the load is above 80% of the limit.
@@ -104,9 +104,17 @@ def external_rate_limit_below_demand(external: External, analyses: Analyses) -> 
         externals:
           card-network: {rate_limit: 500/s}
     """
-    quota = quota_of(external)
-    if quota is None:
+    quotas = sorted(quotas_of(external), key=lambda quota: quota.rate)
+    if not quotas:
         raise NotApplicable
+    # A daily quota doesn't limit the peak. The peak comes first, because an unknown mean ends the check.
+    if quotas[0].counts_mean and not quotas[-1].counts_mean:
+        with unless_undecided():
+            yield from (replace(finding, key="peak") for finding in _quota_findings(external, quotas[-1], analyses))
+    yield from _quota_findings(external, quotas[0], analyses)
+
+
+def _quota_findings(external: External, quota: Quota, analyses: Analyses) -> Iterator[Finding]:
     if external.spec.load is None and let_through(external) <= quota.rate:
         return
     if quota.counts_mean:

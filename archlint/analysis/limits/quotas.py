@@ -39,7 +39,12 @@ class Quota(NamedTuple):
 
 
 def quota_of(external: External) -> Quota | None:
-    """Return the lower of an external's rate limit and its capacity, or None.
+    """Return the lower of an external's rate limit and its capacity, or None."""
+    return min(quotas_of(external), key=lambda quota: quota.rate, default=None)
+
+
+def quotas_of(external: External) -> list[Quota]:
+    """Return an external's rate limit and its capacity, if they are set.
 
     A limit on something smaller than the system does not count.
     """
@@ -48,8 +53,7 @@ def quota_of(external: External) -> Quota | None:
         "rate_limit" if is_short_form else "rate_limit.rate": rate_limit(external),
         "capacity.rate": stated(external.spec, "capacity.rate"),
     }
-    quotas = [_quota_with_period(external, float(rate), field) for field, rate in rates.items() if rate is not None]
-    return min(quotas, key=lambda quota: quota.rate, default=None)
+    return [_quota_with_period(external, float(rate), field) for field, rate in rates.items() if rate is not None]
 
 
 def _quota_with_period(external: External, rate: float, field: str) -> Quota:

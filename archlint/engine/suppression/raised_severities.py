@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from archlint.engine.findings.results import ReportedFinding
 from archlint.plugin import INFO, WARNING, Rise, Severity
 
-SEVERITIES = 8
+SEVERITIES = 9
 """Counts the releases that raised a severity. A baseline stores this number if it matters for an entry."""
 FIRST_WITH_ADDRESSES = 2
 FIRST_WITH_PROJECTS = 5

@@ -193,3 +193,19 @@ def test_a_topic_may_have_all_the_partitions_that_its_plan_allows(partitions: in
     hub = f"technology: event-hubs, settings: {{tier: standard}}, topics: {{events: {{partitions: {partitions}}}}}"
     report = lint(HEAD + f"brokers: {{hub: {{{hub}}}}}\n", select=("LIM00",))
     assert [finding.code for finding in of(report)] == codes
+
+
+@pytest.mark.parametrize(("growth", "severity"), [("", "info"), (", growth: 15GB/month", "warning")])
+def test_data_beyond_the_recommendation_is_a_trade_off_unless_it_grows(growth, severity):
+    report = lint(HEAD + f"datastores: {{db: {{technology: vitess, shards: 1, size: 280GB{growth}}}}}")
+    assert [finding.severity.label for finding in of(report, "LIM004")] == [severity]
+
+
+@pytest.mark.parametrize("mean", ["", ", mean: 2/s"])
+def test_a_daily_quota_does_not_replace_the_limit_on_the_peak(mean):
+    text = f"""
+flows: {{buy: {{entry: api, peak: 1500/s{mean}}}}}
+services: {{api: {{calls: [{{to: bank}}]}}}}
+externals: {{bank: {{rate_limit: 50M/day, capacity: {{rate: 1000/s}}}}}}
+"""
+    assert [finding.path for finding in of(lint(HEAD + text), "LIM009")] == ["externals.bank.capacity.rate"]
