@@ -439,6 +439,9 @@ class Rise:
     most: Severity
 
 
+EVEN_LOAD_EXPOSURE = "exposure if spread evenly"
+"""The name of the evidence that baselines from before release 9 are compared with, because they recorded that value."""
+
 CheckFunction = Callable[..., Iterable[Finding]]
 F = TypeVar("F", bound=Callable[..., Iterable[Any]])
 

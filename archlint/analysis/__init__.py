@@ -13,6 +13,8 @@ Checks access every analysis through `Analyses`. docs/reference/figures.md defin
 - `settings/`: the values in `settings`, under any of the technology's names for them.
 - `availability/`: which failures take down a flow, how often, for how long, and how much error budget
   they use.
+- `usage/`: what survives a loss, how full each resource is, and how fast a backlog drains. `throttling.py` adds the
+  catalogue's rate limits to that.
 - `cascades/`: one failure, step by step: what waits, where the load goes, and what fails next.
 - `operations/`: recovery times, probes, buffers and changes.
 - `duplicates/`: what repeats a write, what protects it, and how harmful a duplicate is.

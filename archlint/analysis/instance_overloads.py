@@ -8,7 +8,8 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.losses import Instance
 from archlint.analysis.cascades.cascade import Cascade, Loss, cascade, has_capacities
 from archlint.analysis.cascades.lost_time import Ends
-from archlint.analysis.cascades.one_instance import without_one_instance
+from archlint.analysis.usage.resources import shortages, usages
+from archlint.analysis.usage.survivors import ONE_INSTANCE
 from archlint.analysis.values import Known
 from archlint.system.elements import Component
 
@@ -22,17 +23,18 @@ def without_spare_instance(analyses: Analyses) -> list[Component]:
 
 def _lacks_spare(analyses: Analyses, component: Component) -> bool:
     count = analyses.capacity.most_at_peak(component)
-    if not isinstance(count, Known) or count.value < 2:
-        return False
-    supplies = without_one_instance(component, analyses.load, analyses.latencies)
-    return any(supply.is_short_without_a_zone for supply in supplies)
+    return isinstance(count, Known) and count.value > 1 and needs_every_instance(analyses, component)
+
+
+def needs_every_instance(analyses: Analyses, component: Component) -> bool:
+    return bool(shortages(usages(component, analyses.load, analyses.latencies), analyses.load, ONE_INSTANCE))
 
 
 def instance_overloads(analyses: Analyses, candidates: list[Component]) -> Iterator[tuple[Component, Cascade]]:
     """Yield each candidate that stays overloaded without one instance, with the resulting state of the system."""
     for component in candidates:
         end = cascade(analyses.outages, Loss(instances=((component, 1),)))
-        if component in end.failed:
+        if component in end.failed or any(pool.server is component for pool in end.full_servers.values()):
             yield component, end
 
 

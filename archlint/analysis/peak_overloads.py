@@ -7,10 +7,10 @@ from collections.abc import Container, Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.limits import use_at_peak
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.partitions.lanes import rate_with_hot_key
 from archlint.analysis.load.rates.known_load import assumed_load
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.requests.started_work import work_started_by
+from archlint.analysis.usage.consumers import consumer_usage, has_hot_key
 from archlint.records import dataclass
 from archlint.system.elements import Component, Flow, Topic, given
 
@@ -38,11 +38,13 @@ class PeakOverloads:
     def of(self, flow: Flow, needed: Container[object]) -> Iterator[PeakOverload]:
         """Yield the flow's overloads, the fullest first. `needed` holds what its requests fail without."""
         work = work_started_by([(flow, given(flow.entry))]) if self._usage else {}
+        brokers = {part.broker for part in work if isinstance(part, Topic)}
         for component, used in sorted(self._usage.items(), key=lambda pair: -pair[1]):
             is_assumed = component not in self._declared
             is_topic = isinstance(component, Topic)
             is_needed = component in needed and not is_topic
-            is_in_background = not is_needed and component in work and (is_topic or work[component].is_later)
+            is_later = component in brokers or (component in work and (is_topic or work[component].is_later))
+            is_in_background = is_later and not is_needed
             if is_in_background or (is_needed and is_assumed):
                 yield PeakOverload(component.label, used, is_assumed, is_in_background, is_topic)
 
@@ -55,7 +57,7 @@ def _overloaded(load: Load) -> Iterator[tuple[Component, float]]:
 def _peak_usage(component: Component, load: Load) -> float:
     """Return the share of its capacity that a component or a topic's hot partition uses, or 0 if unknown."""
     if isinstance(component, Topic):
-        rates = (rate_with_hot_key(consume, load) for consume in component.consumers)
-        return max((load.at_least(component) / rate for rate in rates if rate), default=0.0)
+        groups = (consumer_usage(consume, load) for consume in component.consumers if has_hot_key(consume))
+        return max((group.used_at_peak for group in groups if group is not None and group.limit), default=0.0)
     use = use_at_peak(component, load)
     return 0.0 if use is None else use.total_share

@@ -14,12 +14,10 @@ from archlint.analysis.availability.losses import Instance
 from archlint.analysis.cascades.limits import Use, use_at_peak
 from archlint.analysis.cascades.lost_time import LostTimes
 from archlint.analysis.cascades.minimal_sets import WORK_BESIDE, overloading
-from archlint.analysis.cascades.one_instance import has_several_in_one_place, without_one_instance
 from archlint.analysis.cascades.stopping import Element, SharedFate
-from archlint.analysis.cascades.supplies import Supply, request_supplies
 from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.instance_overloads import instance_overloads, without_spare_instance
+from archlint.analysis.instance_overloads import instance_overloads, needs_every_instance, without_spare_instance
 from archlint.analysis.load.instances import fewest, greatest
 from archlint.analysis.load.overload.mitigations import fails_on_timeout
 from archlint.analysis.load.rate_limits import rate_limit
@@ -27,9 +25,11 @@ from archlint.analysis.replication.rotation import has_no_probe, stays_in_rotati
 from archlint.analysis.requests.covers import covers_of, expiry_field
 from archlint.analysis.requests.graph import reach
 from archlint.analysis.requests.units import request_makes, restriction_of
+from archlint.analysis.usage.model import Usage
+from archlint.analysis.usage.resources import held_by_requests, may_lack_spare_instance
 from archlint.analysis.values import Known
 from archlint.records import dataclass, replace
-from archlint.system.elements import Cache, Call, Component, Flow, Network, Service, Topic, given, stated
+from archlint.system.elements import Cache, Call, Component, Flow, Network, Service, Topic, given
 from archlint.system.implied_calls import ways_in
 
 Needs = Mapping[Element, float]
@@ -72,7 +72,8 @@ class UncountedRisks:
         self._tight = _tight_components(analyses)
         self._hanging = list(filter(_may_hang_unnoticed, components))
         self._throttled = list(filter(analyses.measures.is_throttled, with_topics))
-        self._exhausted = [supply for component in components for supply in _exhausted_supplies(component, analyses)]
+        held = (usage for part in components for usage in held_by_requests(part, analyses.load, analyses.latencies))
+        self._exhausted = [usage for usage in held if usage.is_overloaded]
         caches = (cache for system in analyses.systems.values() for cache in system.caches.values())
         self._open_expiries = list(filter(_has_open_expiry, caches))
         self._overloads: dict[object, list[tuple[Element, float, str]]] = {}
@@ -91,8 +92,8 @@ class UncountedRisks:
     def throttled(self, flow: Flow, needed: Needs) -> tuple[str, ...]:
         """Return the labels of the needed components whose peak exceeds a quota, hard limit, pool or concurrency."""
         components = [component for component in self._throttled if _is_needed(component, needed)]
-        exhausted = (supply for supply in self._exhausted if _needs_supply(supply, flow, needed))
-        components += (given(supply.element.component) for supply in exhausted)
+        exhausted = (usage for usage in self._exhausted if _needs_resource(usage, flow, needed))
+        components += (given(usage.element.component) for usage in exhausted)
         return tuple(dict.fromkeys(component.label for component in components))
 
     def timing_out(self, flow: Flow, needed: Needs, allowed: float) -> tuple[str, ...]:
@@ -154,7 +155,9 @@ def _has_open_expiry(cache: Cache) -> bool:
 
 def _saturated_components(analyses: Analyses) -> dict[Element, Saturated]:
     """Return the components whose load at peak reaches their capacity, the fullest first."""
-    uses = ((part, _saturated_use(part, analyses)) for part in analyses.outages.losses.components)
+    uses = (
+        (part, _saturated_use(part, analyses)) for part in analyses.outages.losses.components if part.kind != "topic"
+    )
     full = sorted(((part, use) for part, use in uses if use), key=lambda pair: -pair[1].share)
     return {part: Saturated(part.label, use.load, use.capacity, bool(use.taken)) for part, use in full}
 
@@ -168,20 +171,15 @@ def _saturated_use(component: Component, analyses: Analyses) -> Use | None:
         return use
     # The load that a component handles leaves out what its rate limit rejects.
     received = max(use.load, analyses.load.solution.arriving[component].total.value)
-    is_only_rate_limit = use.left is None and use.capacity != stated(component.spec, "capacity.rate")
+    is_only_rate_limit = use.field == "rate_limit"
     if is_only_rate_limit and not exceeds(received, use.capacity):
         return None  # a rate limit admits exactly its rate, and builds no queue
     return replace(use, load=received)
 
 
-def _exhausted_supplies(component: Component, analyses: Analyses) -> list[Supply]:
-    supplies = request_supplies(component, analyses.load, analyses.latencies)
-    return [supply for supply in supplies if exceeds(supply.used(without_a_zone=False), 1.0)]
-
-
-def _needs_supply(supply: Supply, flow: Flow, needed: Needs) -> bool:
+def _needs_resource(usage: Usage, flow: Flow, needed: Needs) -> bool:
     """Return whether some of the flow's requests fail without this pool, bulkhead or slots."""
-    owner = supply.element
+    owner = usage.element
     if isinstance(owner, Call):
         return owner.follows_request and fails_on_timeout(owner) and _share_making(owner, flow, needed) > 0
     return owner.component in needed
@@ -206,18 +204,12 @@ def _share_making(call: Call, flow: Flow, needed: Needs) -> float:
 def _tight_components(analyses: Analyses) -> list[Component]:
     """Return the components that run short if they lose one instance, in one zone or across several."""
     components = analyses.outages.losses.components
-    in_one_place = [component for component in components if _needs_every_instance(component, analyses)]
-    spread = [component for component in without_spare_instance(analyses) if not has_several_in_one_place(component)]
+    in_one_place = [
+        part for part in filter(may_lack_spare_instance, components) if needs_every_instance(analyses, part)
+    ]
+    spread = [component for component in without_spare_instance(analyses) if not may_lack_spare_instance(component)]
     room = WORK_BESIDE // max(1, len(components))
     return [*in_one_place, *(component for component, _ in instance_overloads(analyses, spread[:room]))]
-
-
-def _needs_every_instance(component: Component, analyses: Analyses) -> bool:
-    """Return whether a component with several instances in one place runs short if it loses one."""
-    if not has_several_in_one_place(component):
-        return False
-    left = without_one_instance(component, analyses.load, analyses.latencies)
-    return any(supply.is_short_without_a_zone for supply in left)
 
 
 def _may_hang_unnoticed(component: Component) -> bool:

@@ -11,9 +11,9 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING, Literal, TypeAlias
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.catching_up import brake_of
-from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.consumers import CatchUp, active_consumers, group_of, keeps_order, parallelism
+from archlint.analysis.cascades.paths import FailingPaths
+from archlint.analysis.load.consumers import CatchUp, active_consumers, keeps_order, parallelism
+from archlint.analysis.load.partitions.hot_keys import partitions_of
 from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.operations.buffers import (
@@ -25,9 +25,12 @@ from archlint.analysis.operations.buffers import (
 )
 from archlint.analysis.primitives.deliveries import deliveries_of, lease_of, usual, usual_deliveries
 from archlint.analysis.primitives.messages import expiry_of, keeps_expired
+from archlint.analysis.requests.units import flows_into
 from archlint.analysis.technology import behaves, dead_letters_at, runs
+from archlint.analysis.throttling import drain_of
 from archlint.analysis.timing.library_defaults import default_retry_period, worker_default
 from archlint.analysis.timing.retries import time_of_deliveries
+from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.values import Known
 from archlint.records import dataclass
 from archlint.system.elements import NONE, Component, Consume, Topic, given
@@ -101,7 +104,20 @@ def unhandled_after(analyses: Analyses, answers: FailureRates, consume: Consume)
     topic, share = consume.topic, answers.failing_messages(consume)
     if topic is None or share <= _NEGLIGIBLE or answers.failing(topic) >= 1:
         return None
-    return unhandled(analyses, consume, topic, share, is_running=_is_running(consume.consumer, answers))
+    is_running = _is_running(consume.consumer, answers)
+    messages = unhandled(analyses, consume, topic, share, is_running=is_running)
+    if share < 1 and messages.waiting and _blocks_partitions(consume, topic, answers):
+        return unhandled(analyses, consume, topic, is_running=is_running)
+    return messages
+
+
+def _blocks_partitions(consume: Consume, topic: Topic, answers: FailureRates) -> bool:
+    """Return whether some messages fail on every attempt, and so hold up all those behind them."""
+    if not partitions_of(topic) or not keeps_order(topic, consume.consumer):
+        return False
+    paths = FailingPaths(answers)
+    causes = (paths.below(answers.message_root(consume, flow))[-1] for flow in (None, *flows_into(consume)))
+    return any(answers.is_down(cause) or answers.has_no_leader(cause) for cause in causes)
 
 
 def unhandled(
@@ -118,14 +134,14 @@ def unhandled(
         given_up, waiting = None, True
     deadlines = sorted(filter(None, (given_up, end_of_wait if waiting else None)), key=_time)
     dead_letters = _dead_letters_of(consume, topic)
-    group = group_of(consume)
+    group = consumer_usage(consume, analyses.load)
     lag = allowed_lag(consume, analyses.objectives)
-    keeps_up = catch_up = brake = None
-    if waiting and rate and share >= 1 and isinstance(group, Known):
-        brake = brake_of(consume, analyses.load, group.value.rate, at_peak=True)
-        pace = (brake or group.value).rate
-        keeps_up = exceeds(pace, rate)
-        catch_up = CatchUp(rate, pace, 60.0).time if keeps_up else None
+    keeps_up = catch_up = limited_by = None
+    if waiting and rate and share >= 1 and group is not None and group.basis.proves_room:
+        drain = drain_of(consume, analyses, at_peak=True)
+        keeps_up = drain.keeps_up
+        limited_by = None if drain.limited_by is consume.consumer else drain.limited_by
+        catch_up = CatchUp(rate, drain.rate, 60.0).time if keeps_up else None
     return Unhandled(
         topic=topic.label,
         consumer=consume.consumer.label,
@@ -136,7 +152,7 @@ def unhandled(
         dead_letters_kept=None if dead_letters is None else _time_kept(analyses, dead_letters, rate),
         catch_up=catch_up,
         keeps_up=keeps_up,
-        held_back_by=None if brake is None else brake.component.label,
+        held_back_by=None if limited_by is None else limited_by.label,
         max_lag=lag.seconds if lag and waiting else None,
         missing=_missing_for_deadline(topic, end_of_wait, rate) if waiting else None,
     )

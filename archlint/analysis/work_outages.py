@@ -6,12 +6,11 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.downtime import Failure
 from archlint.analysis.availability.losses import Instance
-from archlint.analysis.cascades.catching_up import Brake, brake_of
 from archlint.analysis.formulas.requirements import Group
-from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.consumers import CatchUp
 from archlint.analysis.replication.recovery import RESPONSE, repair_of, response_time
 from archlint.analysis.requests.slo_scope import SloScope, window_of
+from archlint.analysis.usage.model import Usage
 from archlint.analysis.values import Derived, Known
 from archlint.system.elements import Component, Consume, Flow, Topic, given, stated
 
@@ -40,17 +39,16 @@ def arrival_rate(topic: Topic, analyses: Analyses) -> Derived[float]:
     return mean if isinstance(mean, Known) else analyses.load.of_topic(topic)
 
 
-def catch_up_after_outage(
-    consume: Consume, pace: float, arriving: float, analyses: Analyses
-) -> tuple[CatchUp, Brake | None]:
-    """Return how consumers with this pace clear the backlog of one outage, and the dependency that slows them."""
+def catch_up_after_outage(consume: Consume, group: Usage, analyses: Analyses) -> tuple[CatchUp, Component | None]:
+    """Return how a group that keeps up clears the backlog of one outage, and the dependency that slows it."""
+    from archlint.analysis.throttling import drain_of
+
     has_mean_rate = isinstance(analyses.load.mean_of_topic(given(consume.topic)), Known)
-    brake = brake_of(consume, analyses.load, pace, at_peak=not has_mean_rate)
+    drain = drain_of(consume, analyses, at_peak=not has_mean_rate)
     seconds, _ = consumer_outage(consume)
-    # The load checks report a dependency that is overloaded without any outage.
-    if brake is None or not exceeds(brake.rate, arriving):
-        return CatchUp(arriving, pace, seconds), None
-    return CatchUp(arriving, brake.rate, seconds), brake
+    if not drain.keeps_up:  # the load checks report a dependency that is overloaded without any outage
+        return CatchUp(drain.arriving, group.limit, seconds), None
+    return CatchUp(drain.arriving, drain.rate, seconds), drain.limited_by
 
 
 def tolerated_downtime(flow: Flow) -> float:

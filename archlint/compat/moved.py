@@ -13,6 +13,7 @@ MOVED: dict[str, str] = {
     "archlint.analysis.call_measures": "archlint.analysis.limits.measures.calls",
     "archlint.analysis.callers": "archlint.analysis.load.callers",
     "archlint.analysis.capacity": "archlint.analysis.load.capacity",
+    "archlint.analysis.cascades.supplies": "archlint.compat.supplies",
     "archlint.analysis.changes": "archlint.analysis.failures.changes",
     "archlint.analysis.coinciding_peaks": "archlint.analysis.load.rates.coinciding_peaks",
     "archlint.analysis.configuration": "archlint.analysis.limits.configuration",
@@ -54,6 +55,7 @@ MOVED: dict[str, str] = {
     "archlint.analysis.formulas.finite_queue": "archlint.compat.finite_queue",
     "archlint.analysis.graph": "archlint.analysis.formulas.graph",
     "archlint.analysis.gravity": "archlint.analysis.geography.gravity",
+    "archlint.analysis.growing.supply_curves": "archlint.compat.supplies",
     "archlint.analysis.growth": "archlint.analysis.limits.growth",
     "archlint.analysis.hot_keys": "archlint.analysis.load.hot_keys",
     "archlint.analysis.instances": "archlint.analysis.load.instances",
@@ -511,7 +513,10 @@ RENAMED: dict[str, dict[str, str]] = {
     },
     "archlint.analysis.load.consumers": {
         "BUSY_HOUR": "archlint.analysis.load.topics.consumer_demand.BUSY_HOUR",
-        "falls_behind_at": "archlint.compat.unused.falls_behind_at",
+        "falls_behind_at": "archlint.compat.supplies.falls_behind_at",
+        "group_of": "archlint.compat.supplies.group_of",
+        "group_without": "archlint.compat.supplies.group_without",
+        "in_zone": "archlint.compat.supplies.in_zone",
         "must_handle": "archlint.analysis.load.topics.consumer_demand.must_handle",
     },
     "archlint.analysis.load.hot_keys": {
@@ -588,7 +593,13 @@ RENAMED: dict[str, dict[str, str]] = {
         "lost_by_common_causes": "archlint.compat.unused.lost_by_common_causes"
     },
     "archlint.analysis.outages.expiry": {"in_time": "archlint.compat.unused.in_time"},
-    "archlint.analysis.outages.limits": {"refuses_excess": "archlint.analysis.cascades.limits.serves_under_overload"},
+    "archlint.analysis.outages.limits": {
+        "lost_instances": "archlint.analysis.usage.survivors.lost_instances",
+        "readers": "archlint.analysis.usage.survivors.readers",
+        "refuses_excess": "archlint.analysis.cascades.limits.serves_under_overload",
+        "without_access": "archlint.analysis.usage.capacities.without_access",
+    },
+    "archlint.analysis.outages.transitions": {"running_short": "archlint.compat.supplies.running_short"},
     "archlint.analysis.outages.minimal_sets": {
         "single_losses": "archlint.compat.unused.single_losses",
         "single_losses_later": "archlint.compat.unused.single_losses_later",
@@ -813,7 +824,6 @@ MEMBERS: dict[str, dict[str, str]] = {
         "Losses.rescuers": "failover_targets",
     },
     "archlint.analysis.availability.takeovers": {"Takeover.bearable": "allowed"},
-    "archlint.analysis.cascades.supplies": {"Supply.gives_at": "archlint.compat.unused.gives_at"},
     "archlint.analysis.formulas.graph": {"Graph.reversed": "archlint.compat.formulas.reversed_graph"},
     "archlint.analysis.formulas.queueing": {
         "MMc.mean_wait": "archlint.compat.queueing.mean_wait",

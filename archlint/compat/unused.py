@@ -12,27 +12,23 @@ from archlint.analysis.cascades.delays import Delays
 from archlint.analysis.cascades.expiry import Expired, Timely, _expired_calls, _late_answers
 from archlint.analysis.cascades.minimal_sets import MinimalSets
 from archlint.analysis.cascades.stopping import Element, SharedFate
-from archlint.analysis.cascades.supplies import Supply
 from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.cascades.zone_capacity import ZoneLoss
 from archlint.analysis.formulas.thresholds import nearest_start
 from archlint.analysis.limits.connections import pool_of_caller, pools_in
 from archlint.analysis.limits.stated_limits import Bound
 from archlint.analysis.load.connections.callers import connections_of_one
-from archlint.analysis.load.consumers import group_without
 from archlint.analysis.load.instances import greatest, scale
 from archlint.analysis.load.partition_keys import hottest_share_of
 from archlint.analysis.load.partitions.hot_keys import SPLIT
 from archlint.analysis.load.plausibility import states_order
-from archlint.analysis.load.rates.offered_load import Load
-from archlint.analysis.load.topics.consumer_demand import must_handle
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.analysis.requests.paths import Entry
 from archlint.analysis.technology import _built_in_catalogue
 from archlint.analysis.values import Derived, Known, Unknown
 from archlint.knowledge.behaviours import BehaviourName
 from archlint.renamed_parameters import old_keyword
-from archlint.system.elements import Call, Component, Consume, Dependency, Flow, Service, Topic, stated
+from archlint.system.elements import Call, Component, Dependency, Flow, Service, Topic, stated
 
 WATCHERS = frozenset(
     {
@@ -81,12 +77,6 @@ def too_few_from(service: Service, today: float, rate_of_one: float) -> ZoneLoss
         return loss_at(service, loss_at(service, today, rate_of_one).capacity, rate_of_one)
     load_multiple = nearest_start(lambda multiple: is_overloaded(today * multiple))
     return loss_at(service, today * min(load_multiple, 1e4) * (1 + 1e-6), rate_of_one)
-
-
-def falls_behind_at(consume: Consume, load: Load) -> float | None:
-    """Return the multiple of today's load at which the consumers are too slow, or None if it is unknown."""
-    group, needed = group_without(consume), must_handle(consume, load)
-    return group.rate / needed if group is not None and group.rate and needed else None
 
 
 def lost_by_common_causes(figures: OutageModel, found: FlowAvailability, needed: Mapping[Element, float]) -> float:
@@ -188,10 +178,3 @@ def is_split(spec: object) -> bool:
 def lifted(bound: Bound) -> str:
     """Return the advice to set the limit's key to the value that removes the limit."""
     return f"set `{bound.limit.key}: {bound.limit.lifted_by}`"
-
-
-def gives_at(self: Supply, *, without_a_zone: bool) -> float:
-    """Return the multiple of the load from which the supply is too small."""
-    if self.growth is None:
-        return 1 / self.used(without_a_zone=without_a_zone)
-    return nearest_start(lambda multiple: self.times(multiple)._is_exhausted(without_a_zone=without_a_zone))

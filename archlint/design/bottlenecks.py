@@ -42,6 +42,6 @@ def bottleneck_after_loss(analyses: Analyses, kind: str) -> Bottleneck | None:
     domains = {domain for component in figures.losses.components for domain in figures.losses.shares(component)}
     places = [domain for domain in domains if domain.kind == kind]
     losses = [Loss(domains=frozenset({place})) for place in places] if len(places) > 1 else [Loss()]
-    fullest = filter(None, (fullest_after(figures, loss, analyses.latencies) for loss in losses))
+    fullest = filter(None, (fullest_after(figures, loss) for loss in losses))
     parts = (Bottleneck(component.label, 1 / share) for share, component in fullest if share)
     return min(parts, key=lambda part: (part.times, part.part), default=None)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.supplies import share_used
 from archlint.analysis.load.rates.known_load import is_assumed, with_defaults
+from archlint.analysis.usage.resources import share_used
 from archlint.analysis.values import Known, Unknown
 from archlint.editing.names import Symbol
 from archlint.plugin import show

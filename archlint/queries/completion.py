@@ -5,19 +5,21 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.supplies import rate_without_backlog
+from archlint.analysis.cascades.limits import use_at_peak
 from archlint.analysis.formulas.tail import slowest_statistic
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.consumers import active_consumers, pace_in_group
+from archlint.analysis.load.consumers import pace_in_group
 from archlint.analysis.load.topics.consumer_demand import longest_wait, rate_within_lag
-from archlint.analysis.peak_overloads import PeakOverload
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.requests.started_work import work_started_by
+from archlint.analysis.throttling import drain_of
+from archlint.analysis.usage.consumers import consumer_usage
+from archlint.analysis.usage.drain import Drain
 from archlint.analysis.values import Known
 from archlint.plugin import show
 from archlint.queries.completion_outages import long_outages
 from archlint.records import dataclass
-from archlint.system.elements import Consume, Flow, Topic, stated
+from archlint.system.elements import Consume, Flow, Topic, given, stated
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,8 +43,11 @@ class _Fault:
     is_question: bool = False
 
 
-def completion_of(flow: Flow, analyses: Analyses, overloads: Iterable[PeakOverload] = ()) -> Completion | None:
-    """Return the verdict on the flow's `completion`, or None if it promises none."""
+def completion_of(flow: Flow, analyses: Analyses, overloaded: Iterable[str] = ()) -> Completion | None:
+    """Return the verdict on the flow's `completion`, or None if it promises none.
+
+    `overloaded` has the labels of the flow's components that the declared peak overloads.
+    """
     promised = stated(SloScope.objective(flow), "completion")
     if promised is None or flow.entry is None:
         return None
@@ -51,11 +56,7 @@ def completion_of(flow: Flow, analyses: Analyses, overloads: Iterable[PeakOverlo
     faults = [fault for consume in consumes for fault in _faults(consume, promised, analyses)]
     outages = long_outages(flow, work, promised, analyses)
     faults += (_Fault(False if outage.is_certain else None, outage.reason) for outage in outages)
-    faults += (
-        _Fault(None, f"'{overload.component}' is overloaded at peak")
-        for overload in overloads
-        if not overload.is_assumed and not overload.is_hot_partition  # a partition is judged by its wait, below
-    )
+    faults += (_Fault(None, f"'{name}' is overloaded at peak") for name in overloaded)
     if faults:
         worst = min(faults, key=lambda fault: (fault.met is None, fault.is_question))
         return Completion(promised, worst.met, worst.reason)
@@ -80,11 +81,10 @@ def completion_of(flow: Flow, analyses: Analyses, overloads: Iterable[PeakOverlo
 
 def _backlog_waits(consumes: list[Consume], analyses: Analyses) -> Iterator[tuple[Consume, float]]:
     """Yield each consumer that falls behind at peak, with the longest wait of a message in seconds."""
-    load = analyses.load
     for consume in consumes:
-        rate = rate_without_backlog(consume, load)
-        if consume.topic is not None and rate and exceeds(load.at_least(consume.topic), rate):
-            yield consume, longest_wait(consume.topic, load, rate)
+        drain = None if consume.topic is None else drain_of(consume, analyses, at_peak=True)
+        if drain is not None and exceeds(drain.arriving, drain.rate):
+            yield consume, longest_wait(given(consume.topic), analyses.load, drain.rate)
 
 
 def _faults(consume: Consume, promised: float, analyses: Analyses) -> Iterator[_Fault]:
@@ -94,26 +94,46 @@ def _faults(consume: Consume, promised: float, analyses: Analyses) -> Iterator[_
         yield _Fault(False, f"a message takes up to {show(step, 's')} in '{name}'")
     elif consume.topic is not None:
         yield from _faults_of_pace(consume, consume.topic, promised, analyses)
+        use = use_at_peak(consume.topic, analyses.load)
+        if analyses.measures.is_throttled(consume.topic) or (use is not None and exceeds(use.share, 1.0)):
+            yield _Fault(None, f"'{consume.topic.label}' can't accept all messages at peak")
 
 
 def _faults_of_pace(consume: Consume, topic: Topic, promised: float, analyses: Analyses) -> Iterator[_Fault]:
-    name = consume.consumer.label
-    count = active_consumers(consume)
-    each = pace_in_group(consume)
-    if not isinstance(count, Known) or each is None or not each.proves_room:
-        yield _Fault(None, f"set `per_instance` and the instance count of '{name}'", is_question=True)
-        return
-    pace = count.value * each.rate
-    fastest = count.value * each.fastest.rate
-    handles = f"'{name}' handles {show(pace, '/s')}" + (" if batches run in sequence" if each.parallel else "")
-    mean = analyses.load.mean_of_topic_at_least(topic)
-    if mean and not exceeds(pace, mean):
-        met = None if exceeds(fastest, mean) else False
-        yield _Fault(met, f"{handles}, so it never catches up with an average of {show(mean, '/s')}")
+    group = consumer_usage(consume, analyses.load)
+    is_known = group is not None and group.basis.proves_room
+    mean = drain_of(consume, analyses, at_peak=False)
+    peak = drain_of(consume, analyses, at_peak=True)
+    if mean.arriving and not mean.keeps_up and (is_known or mean.limited_by):
+        met = None if exceeds(mean.best_rate, mean.arriving) else False
+        average = show(mean.arriving, "/s")
+        yield _Fault(met, f"{_rate_text(consume, mean, analyses)}, so it never catches up with an average of {average}")
+    elif not is_known:
+        yield _Fault(None, f"set `per_instance` and the instance count of '{consume.consumer.label}'", is_question=True)
     elif not isinstance(analyses.load.of_topic(topic), Known):
         yield _Fault(None, f"set `rate` on each publisher to '{topic.label}'", is_question=True)
-    elif exceeds(needed := rate_within_lag(topic, analyses.load, promised), pace):
-        yield _Fault(None, f"{handles}, but a one-hour peak needs {show(needed, '/s')}")
+    elif exceeds(needed := rate_within_lag(topic, analyses.load, promised), peak.rate):
+        reason = f"{_rate_text(consume, peak, analyses)}, but a one-hour peak needs {show(needed, '/s')}"
+        if peak.rate:
+            reason += f", so messages wait up to {show(longest_wait(topic, analyses.load, peak.rate), 's')}"
+        yield _Fault(None, reason)
+    elif peak.limited_by not in (None, consume.consumer) and exceeds(peak.arriving, peak.rate):
+        # A dependency rejects the excess, so those messages fail instead of waiting.
+        yield _Fault(None, f"'{given(peak.limited_by).label}' is overloaded at peak")
+    elif not isinstance(analyses.load.mean_of_topic(topic), Known) and given(group).is_overloaded:
+        yield _Fault(None, f"{_rate_text(consume, peak, analyses)}, less than its peak. Set `mean` on the flow")
+
+
+def _rate_text(consume: Consume, drain: Drain, analyses: Analyses) -> str:
+    """Return how many messages the consumer's group can process, and what limits it."""
+    handles = f"'{consume.consumer.label}' handles {show(drain.rate, '/s')}"
+    if drain.limited_by is consume.consumer:
+        return f"{handles} within its replicas and pools"
+    if drain.limited_by is not None:
+        return f"{handles} (limited by '{drain.limited_by.label}')"
+    if given(consumer_usage(consume, analyses.load)).is_uneven:
+        handles += " before its busiest consumer is saturated"
+    return f"{handles} if batches run in sequence" if given(pace_in_group(consume)).parallel else handles
 
 
 def _longest_step(consume: Consume) -> float:

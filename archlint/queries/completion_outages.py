@@ -9,14 +9,20 @@ from archlint.analysis.availability.cuts import is_wide
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.losses import Instance
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.consumers import active_consumers, least_rate_in_group, sharing
+from archlint.analysis.load.consumers import sharing
 from archlint.analysis.replication.recovery import node_failover_time, repair_of
 from archlint.analysis.requests.flow_reach import FlowReach
 from archlint.analysis.requests.slo_scope import window_of
 from archlint.analysis.requests.started_work import background_steps
 from archlint.analysis.requests.units import units_of
+from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.values import Known
-from archlint.analysis.work_outages import arrival_rate, catch_up_after_outage, stopping_failure, tolerated_downtime
+from archlint.analysis.work_outages import (
+    arrival_rate,
+    catch_up_after_outage,
+    stopping_failure,
+    tolerated_downtime,
+)
 from archlint.plugin import show
 from archlint.records import dataclass
 from archlint.system.elements import Call, Component, Consume, Element, Flow, stated
@@ -93,14 +99,10 @@ def _long_backlog(consume: Consume, flow: Flow, target: float, analyses: Analyse
     """Yield an outage of all consumers that leaves messages late for longer than the error budget allows."""
     if consume.topic is None:
         return
-    count = active_consumers(consume)
-    each = least_rate_in_group(consume)
+    group = consumer_usage(consume, analyses.load)
     arriving = arrival_rate(consume.topic, analyses)
-    if not (isinstance(count, Known) and isinstance(each, Known) and isinstance(arriving, Known)):
+    if group is None or not group.basis.proves_room or not isinstance(arriving, Known) or group.limit <= arriving.value:
         return
-    pace = count.value * each.value
-    if pace <= arriving.value:
-        return
-    catch_up, _ = catch_up_after_outage(consume, pace, arriving.value, analyses)
+    catch_up, _ = catch_up_after_outage(consume, group, analyses)
     if exceeds(catch_up.later_than(target), tolerated_downtime(flow)):
         yield LongOutage(f"an outage of '{consume.consumer.label}' delays messages by {show(catch_up.outage, 's')}")

@@ -8,9 +8,9 @@ from itertools import pairwise
 from typing import TYPE_CHECKING, Literal, TypeAlias
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.supplies import share_used
 from archlint.analysis.load.rates.known_load import is_assumed, with_defaults
 from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.usage.resources import share_used
 from archlint.analysis.values import Known
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.reporting.causes import distinct_findings

@@ -7,11 +7,13 @@ from functools import partial
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.limits import use_at_peak
-from archlint.analysis.cascades.supplies import Behind, falling_behind
 from archlint.analysis.formulas.thresholds import NEAR, exceeds
 from archlint.analysis.limits.disks import disk_use, is_enlarged
 from archlint.analysis.limits.forecasts import Forecast, forecast_for
 from archlint.analysis.load.instances import scale
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.usage.consumers import first_in_group, usage_while_up
+from archlint.analysis.usage.survivors import LARGEST_ZONE, Scenario, lost_shards
 from archlint.analysis.values import Known
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import Fault
@@ -27,7 +29,7 @@ from archlint.queries.bottlenecks.of_supplies import measured_lags
 from archlint.queries.bottlenecks.sweep import Sweep
 from archlint.queries.trials import OverrideTrials
 from archlint.records import dataclass, replace
-from archlint.system.elements import Component, stated
+from archlint.system.elements import Cache, Component, stated
 
 SIZED = ("service", "datastore", "cache")
 
@@ -51,6 +53,25 @@ class Filling:
     @property
     def forecast(self) -> Forecast:
         return self._forecast
+
+
+@dataclass(frozen=True, slots=True)
+class Behind:
+    """Consumers that start to lag `at` this multiple of the `peak`.
+
+    `handled` is the topic's total messages per second at which the busiest consumer is saturated.
+    """
+
+    component: str
+    at: float
+    peak: float
+    handled: float
+    _is_uneven: bool = False
+
+    @property
+    def is_uneven(self) -> bool:
+        """Return whether a hot key or extra partitions saturate one consumer before the others."""
+        return self._is_uneven
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,7 +118,7 @@ class Headroom:
 
     @property
     def autoscaled(self) -> tuple[str, ...]:
-        """Return the components with a limit whose number of replicas varies."""
+        """Return the components whose capacity or consumers count at their maximum replicas."""
         return self._autoscaled
 
     @property
@@ -136,11 +157,15 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
     uncounted = (f"{load.description}, which no row includes" for load in moved if load.use_today is None)
     walls = all_limits(sweep, builder, zone_loss=loss is not None, moved=moved)
     walls = [replace(wall, estimated=wall.component in assumed) for wall in walls if _concerns_own(wall, analyses)]
+    walls = list(_with_omitted_work(walls, analyses.load))
     busy = [part for part in analyses.load.solution.handled if analyses.load.at_least(part)]
     limited = {wall.component for wall in walls}
+    at_maximum = {
+        wall.component for wall in walls if wall.resource in ("capacity", "consumers") and wall.code != "LAW125"
+    }
     known = dict.fromkeys(part for part in busy if part.label in limited or use_at_peak(part, analyses.load))
     exceeded_today, at_full_scale = _other_limits(sweep, walls)
-    behind = falling_behind(analyses.load, without_a_zone=loss is not None)
+    behind = _falling_behind(analyses.load, LARGEST_ZONE if loss else None)
     failed = (f"Check {fault.name} failed, so its limits may be missing" for fault in sweep.faults)
     return Headroom(
         to,
@@ -162,9 +187,17 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         behind=tuple(sorted((group for group in behind if group.at <= to), key=lambda group: group.at)),
         faults=sweep.faults,
         _at_full_scale=tuple(at_full_scale),
-        _autoscaled=tuple(part.label for part in busy if part.label in limited and _autoscales(part)),
+        _autoscaled=tuple(part.label for part in busy if part.label in at_maximum and _autoscales(part)),
         _near_limit=() if loss else tuple(_near_limit((part for part in known if part.label not in limited), sweep)),
     )
+
+
+def _falling_behind(load: Load, loss: Scenario) -> Iterator[Behind]:
+    """Yield the groups of consumers that may let messages wait, and so do not have to handle their whole peak."""
+    for consume in (consume for system in load.systems.values() for consume in system.consumes):
+        group = usage_while_up(consume, load, loss) if consume is first_in_group(consume) else None
+        if group is not None and group.limit and exceeds(group.peak, group.demand):
+            yield Behind(consume.consumer.label, group.limit / group.peak, group.peak, group.limit, group.is_uneven)
 
 
 def _near_limit(components: Iterable[Component], sweep: Sweep) -> Iterator[tuple[str, float]]:
@@ -178,6 +211,20 @@ def _near_limit(components: Iterable[Component], sweep: Sweep) -> Iterator[tuple
 def _usage(component: Component, analyses: Analyses) -> float:
     use = use_at_peak(component, analyses.load)
     return 0.0 if use is None else use.total_share
+
+
+def _with_omitted_work(walls: Iterable[CapacityLimit], load: Load) -> Iterator[CapacityLimit]:
+    """Yield the limits, with a note on the first of each service whose rows count only part of its work."""
+    notes = {}
+    for service in (service for system in load.systems.values() for service in system.services.values()):
+        name = service.label
+        if service.consumes and not load.only_consumes(service):
+            notes[name] = f"Rows of '{name}' count either its requests or its messages, but both share its replicas"
+        elif len(service.consumes) > 1:
+            notes[name] = f"Each consumer row of '{name}' counts only one topic, but all share its replicas"
+    for wall in walls:
+        is_partial = wall.resource in ("capacity", "consumers", "slots")
+        yield wall.with_note(notes.pop(wall.component, "")) if is_partial else wall
 
 
 def _other_limits(sweep: Sweep, walls: Iterable[CapacityLimit]) -> tuple[list[str], list[str]]:
@@ -243,7 +290,7 @@ def _try_advice(wall: CapacityLimit, trials: OverrideTrials) -> CapacityLimit:
     if harm is None:
         return wall
     note = f"Changing only `{wall.field}` causes or worsens an error: {harm.summary or harm.message} ({harm.code})"
-    return replace(wall, enough="", note=f"{wall.note}. {note}" if wall.note else note)
+    return replace(wall, enough="").with_note(note)
 
 
 def _is_load_partial(component: Component, analyses: Analyses) -> bool:
@@ -257,7 +304,15 @@ def _stopped_by_a_zone(analyses: Analyses) -> list[str]:
     placements = (
         (component, domain) for domain, users in losses.users.items() if domain.kind == "zone" for component in users
     )
-    return sorted({component.label for component, domain in placements if losses.is_stopped(component, domain)})
+    stopped = set()
+    for component, domain in placements:
+        # The keys of a cache's lost nodes become misses, which the row of its datastore includes.
+        is_backed = isinstance(component, Cache) and component.backed_by is not None
+        if losses.is_stopped(component, domain) and not (
+            is_backed and lost_shards(component, {domain}, losses.topologies)
+        ):
+            stopped.add(component.label)
+    return sorted(stopped)
 
 
 def _filling_disks(analyses: Analyses) -> Iterator[Filling]:

@@ -19,6 +19,7 @@ from archlint.analysis.cascades.cascade import (
     unknown_loads,
 )
 from archlint.analysis.cascades.contention import Contention
+from archlint.analysis.cascades.limits import use_at_peak
 from archlint.analysis.cascades.loss import guests_of, instances_left, loses_instances, partly_lost
 from archlint.analysis.cascades.occupancy import hold_time
 from archlint.analysis.cascades.poolers import poolers_used
@@ -87,6 +88,7 @@ def notes(analyses: Analyses, course: Timeline, unhandled: Iterable[Unhandled]) 
     """Yield the notes on an outage, the most urgent first: warnings, missing fields and assumptions."""
     end = course.lasting
     yield from _restart_warnings(end)
+    yield from _existing_overloads(analyses, end)
     yield from _missing_field_notes(analyses, end)
     yield from _recovery_notes(course)
     yield from _voter_notes(analyses, end)
@@ -104,11 +106,23 @@ def notes(analyses: Analyses, course: Timeline, unhandled: Iterable[Unhandled]) 
             yield f"'{component.label}' declares its own availability, so losing replicas doesn't change that value"
 
 
+def _existing_overloads(analyses: Analyses, end: Cascade) -> Iterator[str]:
+    """Yield the working components that are overloaded without the loss, which the flow states leave out."""
+    working = (part for part in analyses.outages.losses.components if not end.answers.is_down(part))
+    uses = ((part, use_at_peak(part, analyses.load)) for part in working if not isinstance(part, Topic))
+    if names := [part.label for part, use in uses if use is not None and exceeds(use.share, 1.0)]:
+        yield f"Even without this failure, the peak overloads {listed_names(names, most=3)}. OK only means no worse"
+
+
 def _voter_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
     """Yield the assumed voters of each cluster that is down although some of its nodes are left."""
     losses, loss = analyses.outages.losses, end.loss
     for cluster in losses.components if loss.domains else dict(loss.instances):
-        if not end.answers.is_down(cluster) or not (assumption := voters_assumption(cluster)):
+        if (
+            cluster in end.overloaded
+            or not end.answers.is_down(cluster)
+            or not (assumption := voters_assumption(cluster))
+        ):
             continue
         if not any(share.whole for domain, share in losses.shares(cluster).items() if domain in loss.domains):
             yield f"Assumes {assumption}"
@@ -120,21 +134,25 @@ def _retry_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
     names = [
         component.label
         for component, overload in end.overloaded.items()
-        if not overload.includes_retries and any(tries(call) > 1 for call in component.incoming_calls)
+        if not (overload.includes_retries or overload.last_use)
+        and any(tries(call) > 1 for call in component.incoming_calls)
     ]
+    for overload in end.overloaded.values():
+        if overload.last_use and not overload.includes_retries:
+            yield f"'{overload.component.label}' is overloaded before any retry, at {show(overload.use.load, '/s')}"
     if names:
         yield f"The load on {listed_names(names, most=3)} excludes the retries that follow the overload"
 
 
 def overload_text(overload: Overloaded) -> str:
     """Return in words how much load a component gets during a failure, and how much it can serve."""
-    use = overload.use
-    load = show(use.load, "/s")
+    use = overload.last_use or overload.use
+    load = show(use.load, "/s") + (f" of {use.kind}" if use.taken else "")
     before = show(overload.before, "/s")
     # With reads and writes, `before` may be of the other kind.
     if not use.taken and 0 < overload.before < use.load and before != load:
         load += f" (up from {before})"
-    if overload.includes_retries:
+    if overload.includes_retries or overload.last_use:
         load += ", including retries,"
     capacity = show(use.capacity, "/s") + (" alongside its other load" if use.taken else "")
     return f"'{overload.component.label}' receives {load} but can serve {capacity}"

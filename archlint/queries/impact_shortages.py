@@ -7,10 +7,9 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.cascade import Cascade, strained
 from archlint.analysis.cascades.loss import loses_instances
-from archlint.analysis.cascades.supplies import Supply, resource_title, supplies
-from archlint.analysis.cascades.transitions import running_short, shortage_after
+from archlint.analysis.cascades.transitions import shortages_in
 from archlint.analysis.load.rates.known_load import assumed_load, is_assumed
-from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.usage.model import Usage, resource_title
 from archlint.engine.findings.places import route_of
 from archlint.plugin import show
 from archlint.records import dataclass
@@ -26,8 +25,11 @@ class Shortage:
 
 
 def shortages(analyses: Analyses, end: Cascade) -> dict[Element, Shortage]:
-    declared = running_short(analyses.outages, end, analyses.latencies)
-    proven = {supply.element: Shortage(_usage_text(supply, analyses.load)) for supply in declared}
+    declared = shortages_in(analyses.outages, end, analyses.latencies, analyses.load)
+    fullest_last = sorted((usage for _, usage in declared), key=lambda usage: usage.used)
+    proven = {
+        part: Shortage(_usage_text(usage)) for usage in fullest_last for part in usage.consumes or (usage.element,)
+    }
     return proven | dict(assumed_shortages(analyses, end))
 
 
@@ -35,23 +37,21 @@ def assumed_shortages(analyses: Analyses, end: Cascade) -> Iterator[tuple[Elemen
     """Yield the consumers whose remaining instances are too few for a load that is partly assumed."""
     outages = analyses.outages
     consumers = (service for service in strained(outages, end) if isinstance(service, Service) and service.consumes)
-    smaller = [service for service in consumers if loses_instances(outages, end.loss, service)]
-    if not smaller:
+    if not any(loses_instances(outages, end.loss, service) for service in consumers):
         return
     load = assumed_load(analyses.load, for_each_message=True)
-    for service in smaller:
-        for supply in supplies(service, load, analyses.latencies):
-            topic = supply.element.topic if isinstance(supply.element, Consume) else None
-            if topic is None or not is_assumed(topic, load, analyses.load):
-                continue
-            if short := shortage_after(outages, end.loss, supply):
-                missing = tuple(route_of(publish, "share") for publish in load.assumed_for([topic]))
-                yield supply.element, Shortage(f"{_usage_text(short, load)}, based on an assumed load", missing)
+    for _, usage in shortages_in(outages, end, analyses.latencies, load):
+        topic = usage.element.topic if isinstance(usage.element, Consume) else None
+        if topic is not None and is_assumed(topic, load, analyses.load):
+            missing = tuple(route_of(publish, "share") for publish in load.assumed_for([topic]))
+            yield usage.element, Shortage(f"{_usage_text(usage)}, based on an assumed load", missing)
 
 
-def _usage_text(supply: Supply, load: Load) -> str:
-    name = given(supply.element.component).label
-    peak = show(supply.at_peak(load).used(without_a_zone=True), "fraction")
-    sustained = show(supply.used(without_a_zone=True), "fraction")
-    text = f"'{name}' needs {peak} of its {resource_title(supply.resource)} at peak"
+def _usage_text(usage: Usage) -> str:
+    name = given(usage.element.component).label
+    peak = show(usage.used_at_peak, "fraction")
+    sustained = show(usage.used, "fraction")
+    text = f"'{name}' needs {peak} of its {resource_title(usage.resource)} at peak"
+    if usage.is_uneven:
+        text = f"the busiest '{name}' consumer needs {peak} of its capacity at peak"
     return text if sustained == peak else f"{text} ({sustained} sustained)"

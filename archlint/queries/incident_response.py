@@ -131,10 +131,11 @@ def _shedding_advice(analyses: Analyses, end: Cascade) -> Iterator[str]:
     for component, share in shares.items():
         use = after.get(component, failed[component])
         # Advise a share only if the rest then fits: callers may retry refused requests.
-        if share <= MOST_REFUSED and not exceeds(use.load * (1 - share), use.capacity):
-            yield f"shed {show(share, 'fraction')} of requests to '{component.label}'"
+        fits = share <= MOST_REFUSED and not exceeds(use.load * (1 - share), use.capacity)
+        if fits and end.overloaded[component].last_use is None:
+            yield f"shed {show(share, 'fraction')} of {failed[component].kind} to '{component.label}'"
         elif most := failed[component].capacity:
-            yield f"rate-limit requests to '{component.label}' at {show(rounded_down(most), '/s')}"
+            yield f"rate-limit {failed[component].kind} to '{component.label}' at {show(rounded_down(most), '/s')}"
 
 
 def cold_caches(analyses: Analyses, end: Cascade, affected: Iterable[Entry]) -> Iterator[str]:

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import math
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, fewest
 from archlint.analysis.load.concurrency import field_of_runs
 from archlint.analysis.load.consumers import consumers, parallelism
-from archlint.analysis.load.instances import fullest_zone, greatest, instances_field, is_function, most_runs, placement
+from archlint.analysis.load.instances import greatest, instances_field, is_function, most_runs, placement
 from archlint.analysis.technology import is_log
+from archlint.analysis.usage.survivors import LARGEST_ZONE, survivors
 from archlint.analysis.values import Known
 from archlint.checks.findings.counts import edit_count
 from archlint.fix import joined, named_edit
@@ -20,7 +23,7 @@ def count_that_leaves(component: Component, busy: float) -> int | None:
     Return None if all instances are in one zone.
     """
     needed = int(at_most(busy).value) + 1
-    return fewest(lambda count: count - fullest_zone(component, count) >= needed, needed)
+    return fewest(lambda count: survivors(component, count, LARGEST_ZONE) >= needed, needed)
 
 
 def run_replicas(service: Component, needed: int, busy: float, surge: float) -> Remedy:
@@ -84,6 +87,17 @@ def add_consumers(consume: Consume, needed: int, analyses: Analyses) -> Remedy:
     if is_function(service) and runs is not None and runs < needed:
         advice += ". Also raise " + named_edit(field_of_runs(service), needed, service, of=service.label)
     return advice
+
+
+def partitions_for_survivors(consume: Consume, count: int, left: int, analyses: Analyses) -> Remedy:
+    """Return the sentence that adds partitions if `count` consumers need more, or "". It has no period.
+
+    The number divides evenly among the `left` survivors, because otherwise one of them would read twice as many.
+    """
+    topic = given(consume.topic)
+    if not is_log(topic) or is_function(consume.consumer) or count <= (topic.spec.partitions or count):
+        return ""
+    return ". Also raise " + more_partitions(topic, left * math.ceil(count / left), analyses)
 
 
 def more_partitions(topic: Component, needed: int, analyses: Analyses) -> Remedy:

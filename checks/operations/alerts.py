@@ -10,11 +10,10 @@ from archlint.analysis.availability.changes import classes_of, is_of_database
 from archlint.analysis.formulas.utilisation import BUSY
 from archlint.analysis.limits.connections import connection_limit, pools_at
 from archlint.analysis.limits.disks import disk_of, is_enlarged, share_of_a_node
-from archlint.analysis.load.consumers import group_of
-from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.operations.rollout_targets import stopped_flows
 from archlint.analysis.operations.signals import shows
 from archlint.analysis.replication.failover import has_two_failovers
+from archlint.analysis.usage.resources import throughput_used
 from archlint.phrases import counted
 from archlint.plugin import (
     INFO,
@@ -27,10 +26,8 @@ from archlint.plugin import (
     Element,
     Evidence,
     Finding,
-    Known,
     NotApplicable,
     Related,
-    Service,
     System,
     Trait,
     Unknown,
@@ -98,7 +95,7 @@ def golden_signals_missing(system: System, analyses: Analyses) -> Iterator[Findi
         component: [
             use
             for use in (
-                _peak_utilization(component, analyses),
+                throughput_used(component, analyses.load),
                 _unwatched_disk_share(component),
                 _connection_share(component),
             )
@@ -147,40 +144,6 @@ def _connection_share(store: Component) -> float | None:
         return None
     pooled = sum(pool.deploying for pool in pools_at(store))
     return max(pooled, (stated(store.spec, "connections.peak") or 0) * limit.parts) / limit.usable or None
-
-
-def _consumer_utilizations(service: Service, analyses: Analyses) -> Iterator[float]:
-    """Yield for each consumed topic its load divided by the rate of the consumer group, where both are known."""
-    for consume in service.consumes:
-        group, load = group_of(consume), None if consume.topic is None else analyses.load.of_topic(consume.topic)
-        if isinstance(group, Known) and isinstance(load, Known) and group.value.rate:
-            yield load.value / group.value.rate
-
-
-def _peak_utilization(component: Component, analyses: Analyses) -> float | None:
-    """Return the share of its capacity that the component uses at peak with all instances, or None if unknown."""
-    if isinstance(component, Service):
-        load, rate, max_instances = analyses.load.requests(component), rate_of_one(component), greatest(component)
-        if (
-            isinstance(load, Known)
-            and isinstance(rate, Known)
-            and isinstance(max_instances, Known)
-            and rate.value * max_instances.value
-        ):
-            return load.value / (rate.value * max_instances.value)
-        return max(_consumer_utilizations(component, analyses), default=None)
-    if not isinstance(component, Datastore | Cache):
-        limit = stated(component.spec, "capacity.rate")
-        topics = component.topics.values() if isinstance(component, Broker) else ()
-        loads = [*map(analyses.load.of_topic, topics)] or [analyses.load.requests(component)]
-        rates = [topic_load.value for topic_load in loads if isinstance(topic_load, Known)]
-        return sum(rates) / float(limit) if limit and rates else None
-    parts = []
-    for part, load in (("reads", analyses.load.reads(component)), ("writes", analyses.load.writes(component))):
-        capacity = stated(component.spec, f"capacity.{part}")
-        if capacity and isinstance(load, Known):
-            parts.append(load.value / float(capacity))
-    return sum(parts) if parts else None
 
 
 @check(

@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.changes import classes_of, is_of_database
 from archlint.analysis.formulas.thresholds import NEAR, at_most, exceeds, round_down
-from archlint.analysis.load.consumers import group_of
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.replication.recovery import restore_time
 from archlint.analysis.technology import behaves, keeps_objects, served_at
 from archlint.analysis.timing.retry_policy import try_limit
+from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.values import Derived, combine
 from archlint.plugin import (
     INFO,
@@ -407,9 +407,9 @@ def _free_capacity(edge: Call | Publish, target: Component, analyses: Analyses) 
     peak = _target_load(edge, target, analyses)
     load = peak.value if isinstance(peak, Known) else 0.0
     if isinstance(target, Topic):
-        rates = [group_of(consume) for consume in target.consumers]
-        known_rates = [rate.value.rate for rate in rates if isinstance(rate, Known)]
-        if not known_rates or len(known_rates) < len(rates):
+        groups = [consumer_usage(consume, analyses.load) for consume in target.consumers]
+        known_rates = [group.limit for group in groups if group is not None and group.basis.proves_room]
+        if not known_rates or len(known_rates) < len(groups):
             return Unknown("consumes.*.per_instance")
         return Known(min(known_rates) - load)
     if isinstance(target, Datastore | Cache):

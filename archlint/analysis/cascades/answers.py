@@ -14,7 +14,6 @@ from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.losses import Losses
 from archlint.analysis.availability.losses import Node as LossNode
 from archlint.analysis.availability.parts import Idle, Parts, skipping
-from archlint.analysis.cascades.limits import lost_shards
 from archlint.analysis.formulas.chances import Chances, Effort
 from archlint.analysis.formulas.requirements import Group, all_of
 from archlint.analysis.replication.leaders import StoreLeader
@@ -22,6 +21,7 @@ from archlint.analysis.requests.optional_caches import falls_back_to_store
 from archlint.analysis.requests.paths import passed_by, with_callers
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
 from archlint.analysis.requests.units import NO_FLOW, Unit, causes_of, may_make, restriction_of, units_of
+from archlint.analysis.usage.survivors import lost_shards
 from archlint.records import dataclass
 from archlint.system.elements import Broker, Call, Component, Consume, Dependency, Flow, Send, Service, given
 

@@ -14,19 +14,19 @@ from archlint.analysis.cascades.answers import Connection, FailureRates, Late
 from archlint.analysis.cascades.contention import Contention, by_call, can_fill, has_slots_or_pools
 from archlint.analysis.cascades.delays import Delays, Hanging
 from archlint.analysis.cascades.ejection import Ejected, ejected, ejecting
-from archlint.analysis.cascades.limits import Use, serves_under_overload, use_of
+from archlint.analysis.cascades.limits import Use, serves_under_overload, use_at_peak, use_of
 from archlint.analysis.cascades.loss import Loss as Loss
 from archlint.analysis.cascades.loss import OutageModel as OutageModel
 from archlint.analysis.cascades.loss import instances_left, loses_instances, refused_at_first, use_after
 from archlint.analysis.cascades.occupancy import FullPool, Occupancy
-from archlint.analysis.cascades.shifted_load import offered
+from archlint.analysis.cascades.shifted_load import offered, shifted
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.connections.callers import is_pooler
 from archlint.analysis.load.overload.mitigations import sheds_load
 from archlint.analysis.load.rates.propagation import Amount, RunningSum
 from archlint.analysis.values import Known
 from archlint.records import dataclass, field, replace
-from archlint.system.elements import NONE, Call, Component, Service, stated
+from archlint.system.elements import NONE, Broker, Call, Component, Service, Topic, stated
 
 ROUNDS = 200
 """After this many rounds, shares that still grow slightly are assumed to be settled."""
@@ -39,13 +39,17 @@ _PROBE_LOAD = Amount(RunningSum(3.0), RunningSum(1.0), RunningSum(1.0))
 
 @dataclass(frozen=True, slots=True)
 class Overloaded:
-    """A component that gets more load than it can serve. `before` is its load while all is well."""
+    """A component that gets more load than it can serve. `before` is its load while all is well.
+
+    `use` is what overloaded it. `last_use` adds the retries of the last round, if other overloads include those.
+    """
 
     component: Component
     before: float
     use: Use
     refused: float
     includes_retries: bool = False
+    last_use: Use | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,7 +114,28 @@ def cascade(figures: OutageModel, loss: Loss, *, follow: bool = True, unstated: 
         if not _next_round(figures, state):
             break
         state.answers = answers_after(figures, loss, refused, pools=state.full_pools)
+    if len(state.overloaded) > 1 and any(overload.includes_retries for overload in state.overloaded.values()):
+        _add_last_loads(figures, state)
     return state
+
+
+def _add_last_loads(figures: OutageModel, state: Cascade) -> None:
+    """Recompute the load of all overloaded components from the last round, because they failed in different ones."""
+    load = figures.capacity.load
+    # They still receive and pass on requests, and only answer too late.
+    failed = {component: 0.0 for component, overload in state.overloaded.items() if overload.refused >= 1}
+    tries = figures.amplification.relayed if state.loss.slow else figures.amplification.of_errors
+    now = shifted(
+        load,
+        state.answers,
+        tries,
+        state.refused | failed,
+        lambda part: part not in failed and state.answers.is_down(part),
+    )
+    for component, overload in state.overloaded.items():
+        use = use_after(figures, state.loss, component, lambda part: offered(load.solution, part, now.arriving[part]))
+        if use is not None and exceeds(use.load, overload.use.load):
+            state.overloaded[component] = replace(overload, last_use=use)
 
 
 def _next_round(figures: OutageModel, state: Cascade) -> bool:
@@ -179,13 +204,9 @@ def overloaded_in(figures: OutageModel, state: Cascade) -> list[Overloaded]:
 
 def uses_in(figures: OutageModel, state: Cascade) -> dict[Component, Use]:
     """Return the load and the capacity that is left of each working component that serves requests."""
-    healthy = figures.capacity.load.solution
-    arriving = Contention(figures, state.loss, state.answers, state.refused).now.arriving
-    uses = {
-        component: use_after(figures, state.loss, component, offered(healthy, component, amount))
-        for component, amount in arriving.items()
-        if _serves_requests(figures, state, component)
-    }
+    contention = Contention(figures, state.loss, state.answers, state.refused)
+    working = (component for component in contention.now.arriving if _serves_requests(figures, state, component))
+    uses = {component: use_after(figures, state.loss, component, contention.offered) for component in working}
     return {component: use for component, use in uses.items() if use is not None}
 
 
@@ -199,18 +220,30 @@ def _serves_requests(figures: OutageModel, state: Cascade, component: Component)
 
 def _find_overloads(figures: OutageModel, state: Cascade, contention: Contention) -> Iterator[Overloaded]:
     """Yield the components that the loss pushes over their capacity, or further over it."""
-    loss, healthy = state.loss, figures.capacity.load.solution
-    for component, arriving in contention.now.arriving.items():
-        if not loss.domains and not loss.gone(component) and not _has_grown(arriving, healthy.arriving.get(component)):
-            continue
+    loss = state.loss
+    load = figures.capacity.load
+    healthy = load.solution
+    affected = [
+        _shared_capacity_of(component, loss) if isinstance(component, Topic) else component
+        for component, arriving in contention.now.arriving.items()
+        if loss.domains or loss.gone(component) or _has_grown(arriving, healthy.arriving.get(component))
+    ]
+    for component in dict.fromkeys(affected):
         if not _serves_requests(figures, state, component):
             continue
-        usual = healthy.handled[component]
-        use = use_after(figures, loss, component, offered(healthy, component, arriving))
-        before = use_of(component, usual, frozenset(), None) or Use(0.0, math.inf)  # a store that was idle
-        if use is not None and exceeds(use.load, use.capacity * max(1.0, before.share)):
+        use = use_after(figures, loss, component, contention.offered)
+        if use is None or not exceeds(use.load, use.capacity):
+            continue
+        before = use_at_peak(component, load) or Use(0.0, math.inf)  # it was idle
+        if exceeds(use.load, use.capacity * before.share):
             refused = 1.0 - use.capacity / use.load if serves_under_overload(component) else 1.0
             yield Overloaded(component, before.load, use, refused, contention.gets_retries(component))
+
+
+def _shared_capacity_of(topic: Topic, loss: Loss) -> Component:
+    """Return the topic's broker, or the topic itself if only its own load can overload that broker."""
+    broker = topic.broker
+    return broker if loss.domains or loss.gone(broker) or len(broker.topics) > 1 else topic
 
 
 def _has_grown(now: Amount, before: Amount | None) -> bool:
@@ -267,14 +300,17 @@ def strained(figures: OutageModel, end: Cascade) -> list[Component]:
     smaller = (
         component
         for component in answers.touched
-        if loses_instances(figures, end.loss, component)
-        and (
-            isinstance(component, Service)
-            or use_after(figures, end.loss, component, _PROBE_LOAD) != use_of(component, _PROBE_LOAD, set(), None)
-        )
+        if loses_instances(figures, end.loss, component) and _loses_capacity(figures, end.loss, component)
     )
     candidates, failed = dict.fromkeys((*substitutes, *busier, *smaller)), {*end.overloaded, *end.out_of_slots}
     return [component for component in candidates if component not in failed and not answers.is_down(component)]
+
+
+def _loses_capacity(figures: OutageModel, loss: Loss, component: Component) -> bool:
+    if isinstance(component, Service):
+        return True
+    after, before = (use_after(figures, case, component, lambda _: _PROBE_LOAD) for case in (loss, Loss()))
+    return after != before
 
 
 def unknown_loads(figures: OutageModel, end: Cascade) -> list[Component]:
@@ -283,8 +319,12 @@ def unknown_loads(figures: OutageModel, end: Cascade) -> list[Component]:
     return [
         component
         for component in strained(figures, end)
-        if has_capacity(component) and not isinstance(load.requests(component), Known)
+        if has_capacity(component) and not all(isinstance(load.requests(part), Known) for part in _receivers(component))
     ]
+
+
+def _receivers(component: Component) -> Iterable[Component]:
+    return component.topics.values() if isinstance(component, Broker) else (component,)
 
 
 def if_hanging(figures: OutageModel, end: Cascade) -> Cascade:

@@ -28,7 +28,7 @@ from archlint.analysis.load.instances import serving_nodes
 from archlint.analysis.load.overload.breakers import can_trip
 from archlint.analysis.load.overload.waiting import requests_making
 from archlint.analysis.load.rates.pace import periodic_rate
-from archlint.analysis.load.rates.propagation import Solution
+from archlint.analysis.load.rates.propagation import Amount, Solution
 from archlint.analysis.load.rates.traffic import beyond_misses
 from archlint.analysis.requests.units import causes_of, restriction_of
 from archlint.analysis.timing.balancers import PATIENCE
@@ -68,6 +68,10 @@ class Contention:
         self._call_rates_cache: dict[Caller, tuple[dict[Call, float], dict[Route, float]]] = {}
         self.now = shifted(self._load, answers, tries, refused)
         self._refused = refused
+
+    def offered(self, component: Component) -> Amount:
+        """Return the load that the component gets after the loss."""
+        return offered(self._load.solution, component, self.now.arriving[component])
 
     def gets_retries(self, component: Component) -> bool:
         """Return whether retries of failed requests add to the component's load."""

@@ -4,16 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.analysis.cascades.limits import Use, serves_under_overload, use_of, without_access
+from archlint.analysis.cascades.limits import Use, fullest_use, serves_under_overload
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import estimated_rate, greatest
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.rates.pace import is_off_peak
-from archlint.analysis.load.rates.propagation import Amount, RunningSum
+from archlint.analysis.load.rates.propagation import NOTHING, Amount, RunningSum
 from archlint.analysis.requests.standbys import failover_targets
+from archlint.analysis.usage.capacities import capacity_usages
 from archlint.analysis.values import Known
 from archlint.records import dataclass, field
-from archlint.system.elements import Cache, Call, Component
+from archlint.system.elements import Cache, Call, Component, Datastore
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,11 +26,14 @@ class TakenOver:
     before: float
     use: Use
     refuses: bool
+    capacity_before: float | None = None
+    """What a store's other kind of access left before the loss."""
 
     @property
     def overloads(self) -> bool:
         """Return whether the load exceeds the capacity after the loss, but not before."""
-        return exceeds(self.use.load, self.use.capacity) and not exceeds(self.before, self.use.capacity)
+        capacity_before = self.use.capacity if self.capacity_before is None else self.capacity_before
+        return exceeds(self.use.load, self.use.capacity) and not exceeds(self.before, capacity_before)
 
 
 @dataclass(slots=True)
@@ -64,30 +68,38 @@ def taken_over(component: Component, load: Load) -> list[TakenOver]:
         after = Amount(sources=1)
         for name in ("total", "reads", "writes"):
             getattr(after, name).value = getattr(usual, name).value + getattr(extra.amount, name).value
-        cases.append(taking(component, lost, tuple(extra.calls), usual, after))
+        cases.append(taking(component, lost, tuple(extra.calls), usual, after, load))
     return sorted(filter(None, cases), key=lambda case: -case.use.share)
 
 
 def taking(
-    component: Component, lost: Component, calls: tuple[Call, ...], usual: Amount, after: Amount
+    component: Component,
+    lost: Component,
+    calls: tuple[Call, ...],
+    usual: Amount,
+    after: Amount,
+    load: Load | None = None,
 ) -> TakenOver | None:
-    """Return the component's use when its load goes from `usual` to `after`, or None if its capacity is unknown."""
-    use = _stated_or_estimated_use(component, after)
+    """Return the component's use when its load goes from `usual` to `after`, or None if its capacity is unknown.
+
+    With `load`, a topic shares its broker with the other topics.
+    """
+    others = {} if load is None else load.solution.handled
+    use = fullest_use(component, lambda part: after if part is component else others.get(part, NOTHING), load=load)
+    use = use or _estimated_use(component, after)
     if use is None:
         return None
-    # The use of a store is in reads, in writes or in the rest: the load before must be of the same kind.
-    kind = next((name for name in ("reads", "writes", "total") if getattr(after, name).value == use.load), None)
-    before = without_access(usual) if kind is None else getattr(usual, kind).value
-    return TakenOver(lost, calls, before, use, serves_under_overload(component))
+    refuses = serves_under_overload(component)
+    # The load before must be of the same kind: reads or writes, or the messages of all of a broker's topics.
+    if not isinstance(component, Datastore | Cache):
+        return TakenOver(lost, calls, use.load - after.total.value + usual.total.value, use, refuses)
+    before = next(kind for kind in capacity_usages(component, lambda _: usual) if kind.field == use.field)
+    return TakenOver(lost, calls, before.peak, use, refuses, before.available)
 
 
-def _stated_or_estimated_use(component: Component, load: Amount) -> Use | None:
-    """Return the load against the stated capacity, or else against a replica's estimated rate, or None."""
-    use = use_of(component, load, frozenset(), None)
-    if use is not None:
-        return use
-    rate, most = estimated_rate(component), greatest(component)
-    if isinstance(rate, Known) and isinstance(most, Known):
+def _estimated_use(component: Component, load: Amount) -> Use | None:
+    rate = estimated_rate(component)
+    if isinstance(rate, Known) and isinstance(most := greatest(component), Known):
         return Use(load.total.value, rate.value * most.value, most.value)
     return None
 

@@ -173,5 +173,5 @@ def _overload(
     """Return the overload that the loads in `now` cause at the component, or None if they cause none."""
     if component not in load.solution.handled or (isinstance(component, Service) and load.only_consumes(component)):
         return None
-    case = taking(component, lost, tuple(calls), load.solution.handled[component], now.handled[component])
+    case = taking(component, lost, tuple(calls), load.solution.handled[component], now.handled[component], load)
     return case if case is not None and case.overloads else None

@@ -9,27 +9,21 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from typing import TypeVar
 
 from archlint.analysis.cascades.occupancy import FullPool
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.connections.callers import (
     calls_at,
     calls_to,
-    connections_of_one,
-    connects_each_time,
     is_pooler,
-    pool_of,
     pooler_of,
 )
 from archlint.analysis.load.connections.poolers import keeps_sessions, server_pools, wait_for_a_connection
-from archlint.analysis.load.overload.mitigations import limit_in_flight
 from archlint.analysis.technology import served_at
 from archlint.analysis.timing.retry_policy import request_limit
+from archlint.analysis.usage.connections import connections_held, connects_on_demand
 from archlint.records import dataclass
 from archlint.system.elements import Call, Component, Datastore, present, stated
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,7 +75,7 @@ def servers_used(components: Collection[Component]) -> list[Component]:
     limited = (store for store in stores if stated(store.spec, "connections.max"))
     return [
         *poolers_used(components),
-        *(store for store in limited if any(map(_connects_on_demand, store.incoming_calls))),
+        *(store for store in limited if any(map(connects_on_demand, store.incoming_calls))),
     ]
 
 
@@ -121,44 +115,11 @@ def short_of_connections(
         }
         if not strained and not any(exceeds(count, uses[call].usual) for call, count in connections.items()):
             continue
-        needed, size = _connections_held(connections, instances, counts_idle=limit.counts_idle), limit.size * nodes
+        needed, size = connections_held(connections, instances, counts_idle=limit.counts_idle), limit.size * nodes
         for call in connections if exceeds(needed, size) else ():
-            if limit.wait or strained or _connects_on_demand(call):
+            if limit.wait or strained or connects_on_demand(call):
                 gives_up = min(call.timeout or math.inf, request_limit(call.caller))
                 # Where the caller gives up first, each call in the queue gets too old.
                 refused = 1.0 - size / needed if limit.wait < gives_up else 1.0
                 routes = tuple((call, target) for target in call.targets)
                 yield FullPool(call, routes, uses[call].rate, needed, size, min(limit.wait, gives_up), refused, server)
-
-
-def _connects_on_demand(call: Call) -> bool:
-    return stated(call.spec, "pool.opens") == "on-demand" or connects_each_time(call)
-
-
-def _connections_held(
-    in_flight: Mapping[Call, float], instances: Callable[[Component], int | None], *, counts_idle: bool
-) -> float:
-    """Return the connections that the calls hold at a server, within each caller's pools, bulkheads and slots."""
-    total = 0.0
-    for pools in _group_by(_group_by(in_flight, pool_of), lambda calls: calls[0].caller):
-        caller = pools[0][0].caller
-        count = instances(caller) or math.inf
-        slots = (stated(caller.spec, "capacity.concurrency") or math.inf) * count
-        busy = idle = 0.0
-        for calls in pools:
-            first, size = calls[0], present(stated(calls[0].spec, "pool.size"))
-            most = connections_of_one(first, size) * count if size else math.inf
-            used = min(most, math.fsum(min(in_flight[call], limit_in_flight(call) * count) for call in calls))
-            if counts_idle and not _connects_on_demand(first) and most < math.inf:
-                idle += most
-            else:
-                busy += used
-        total += idle + min(busy, slots)
-    return total
-
-
-def _group_by(items: Iterable[T], key: Callable[[T], object]) -> list[list[T]]:
-    groups: dict[object, list[T]] = {}
-    for item in items:
-        groups.setdefault(key(item), []).append(item)
-    return list(groups.values())

@@ -31,10 +31,12 @@ class ShiftedTraffic(TrafficMap):
         answers: FailureRates,
         tries: Callable[[Call], float],
         refused: Mapping[Component, float] | None = None,
+        is_down: Callable[[Component], bool] | None = None,
     ) -> None:
         super().__init__(systems)
         self._refused = refused or {}
         self._answers = answers
+        self._is_down = is_down or answers.is_down
         self._tries = tries
         self._reached: dict[Call, list[tuple[Component, float]]] = {}
         self._calls: set[Call] | None = None
@@ -85,12 +87,12 @@ class ShiftedTraffic(TrafficMap):
 
     def serving(self, component: Component) -> float:
         """Return the share of its requests that the component accepts: 0 if it is down."""
-        return 0.0 if self._answers.is_down(component) else 1.0 - self._refused.get(component, 0.0)
+        return 0.0 if self._is_down(component) else 1.0 - self._refused.get(component, 0.0)
 
     def constant_rate(self, item: Call | Publish) -> Known[float] | Unknown | None:
         """Return the rate of a call or publish that does not follow its owner's load; 0 if the owner is down."""
         rate = super().constant_rate(item)
-        return Known(0.0, "derived") if rate is not None and self._answers.is_down(item.owner) else rate
+        return Known(0.0, "derived") if rate is not None and self._is_down(item.owner) else rate
 
     def _add_call(self, call: Call, traffic: dict[Component, Traffic]) -> None:
         if self._calls is None or call in self._calls:
@@ -106,7 +108,7 @@ class ShiftedTraffic(TrafficMap):
         servers = self._reached[call] = []
         for target, weight in self.asked(call):
             usual = self.answering(call, target) if target in call.targets or call.caller.kind == "client" else [target]
-            working = [copy for copy in usual if not self._answers.is_down(copy)] or [target]
+            working = [copy for copy in usual if not self._is_down(copy)] or [target]
             part = weight * (beyond_misses(call) if target in call.targets else 1.0)
             servers += ((server, len(working) / part) for server in working if usual)
         return servers
@@ -156,14 +158,14 @@ class ShiftedTraffic(TrafficMap):
         """Return, in a list, the working store that the caller asks when its optional cache fails."""
         store = store_behind_optional_cache(call)
         # A declared fallback to the store is counted with the other fallbacks.
-        return [] if store is None or store in call.fallbacks or self._answers.is_down(store) else [store]
+        return [] if store is None or store in call.fallbacks or self._is_down(store) else [store]
 
     def _server_for(self, target: Component) -> tuple[Component, ...]:
         """Return the target if it is up, or else its working substitute or the store behind a cache, or nothing."""
-        if not self._answers.is_down(target):
+        if not self._is_down(target):
             return (target,)
         substitutes = self._answers.taking_over(target) or self._pass_through_store(target)
-        return tuple(substitute for substitute in substitutes[:1] if not self._answers.is_down(substitute))
+        return tuple(substitute for substitute in substitutes[:1] if not self._is_down(substitute))
 
     @staticmethod
     def _pass_through_store(cache: Component) -> list[Component]:
@@ -180,19 +182,27 @@ def _calls_reaching(component: Component) -> Iterator[Call]:
 
 
 def shifted(
-    load: Load, answers: FailureRates, tries: Callable[[Call], float], refused: Mapping[Component, float]
+    load: Load,
+    answers: FailureRates,
+    tries: Callable[[Call], float],
+    refused: Mapping[Component, float],
+    is_down: Callable[[Component], bool] | None = None,
 ) -> Solution:
     """Return the load that arrives at each component after a loss, and the part that it handles.
 
-    `tries` gives how often a request makes a call whose target answers with errors.
+    `tries` gives how often a request makes a call whose target answers with errors. `is_down` overrides which
+    components get no load.
     """
     healthy = load.solution
-    traffic = ShiftedTraffic(load.systems, answers, tries, refused).below((*refused, *answers.down_with_domains), load)
+    is_down = is_down or answers.is_down
+    traffic = ShiftedTraffic(load.systems, answers, tries, refused, is_down).below(
+        (*refused, *answers.down_with_domains), load
+    )
 
     def handled(component: Component, arriving: Amount) -> Amount:
         if component not in traffic:
             return healthy.handled.get(component, arriving)
-        if answers.is_down(component):
+        if is_down(component):
             return Amount(sources=1)
         return offered(healthy, component, arriving, 1.0 - refused.get(component, 0.0))
 

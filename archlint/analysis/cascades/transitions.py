@@ -6,20 +6,19 @@ from collections.abc import Iterator
 
 from archlint.analysis.availability.domains import primary_stands_in
 from archlint.analysis.cascades.cascade import Cascade, cascade, strained, uses_in
-from archlint.analysis.cascades.limits import Use, lost_instances
-from archlint.analysis.cascades.loss import Loss, OutageModel, use_after
-from archlint.analysis.cascades.supplies import Supply, supplies
+from archlint.analysis.cascades.limits import Use
+from archlint.analysis.cascades.loss import Loss, OutageModel, scenario_of, use_after
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.consumers import group_without
-from archlint.analysis.load.instances import greatest, zones
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.rates.propagation import Amount, RunningSum
 from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.timing.latency import Latencies
 from archlint.analysis.timing.proxies import has_standby, standbys
+from archlint.analysis.usage.consumers import consumer_usage, first_in_group
+from archlint.analysis.usage.resources import Shortage, before_and_after, usages
 from archlint.analysis.values import Known
 from archlint.records import replace
-from archlint.system.elements import Component, Consume, Dependency, Service, given, stated
+from archlint.system.elements import Caller, Component, Dependency, Service, stated
 
 
 def failing_over(figures: OutageModel, end: Cascade) -> Iterator[Component]:
@@ -52,62 +51,45 @@ def cached_for(figures: OutageModel, end: Cascade) -> Iterator[tuple[Dependency,
 def scaling_up(figures: OutageModel, end: Cascade) -> Iterator[tuple[Service, Use]]:
     """Yield the services that are overloaded until autoscaling has added replicas, with their use meanwhile."""
     load, unscaled_loss = figures.capacity.load, replace(end.loss, unscaled=True)
+
+    def offered(service: Component) -> Amount:
+        return Amount(RunningSum(load.at_least(service) + end.added.get(service, 0.0)))
+
     for service in strained(figures, end):
         if isinstance(service, Service) and stated(service.spec, "replicas.max") and not load.only_consumes(service):
-            offered_load = Amount(RunningSum(load.at_least(service) + end.added.get(service, 0.0)))
-            use = use_after(figures, unscaled_loss, service, offered_load)
+            use = use_after(figures, unscaled_loss, service, offered)
             if use is not None and exceeds(use.load, use.capacity):
                 yield service, use
 
 
-def running_short(figures: OutageModel, end: Cascade, latencies: Latencies) -> Iterator[Supply]:
-    """Yield the supplies, such as pools, that are enough on a usual day, but not after the loss."""
-    load = figures.capacity.load
-    for component in (candidate for candidate in strained(figures, end) if isinstance(candidate, Service)):
-        for supply in supplies(component, load, latencies):
-            if short := shortage_after(figures, end.loss, supply, _load_multiple(load, end, supply)):
-                yield short
+def shortages_in(figures: OutageModel, end: Cascade, latencies: Latencies, load: Load) -> Iterator[Shortage]:
+    """Yield the pools, consumers and the like that the loss overloads, or overloads further."""
+    scenario = scenario_of(figures, end.loss)
+    services: list[Caller] = [component for component in strained(figures, end) if isinstance(component, Service)]
+    # A group is reported at its first member, whichever member loses instances.
+    services += [first_in_group(consume).consumer for service in services for consume in service.consumes]
+    for service in dict.fromkeys(services):
+        usual = load.at_least(service)
+        multiple = 1.0 + end.added.get(service, 0.0) / usual if usual else 1.0
+        for usage in (usage for usage in usages(service, load, latencies) if usage.resource != "rate"):
+            healthy, after = before_and_after(usage, load, scenario)
+            if not after.consumes:
+                after = replace(after, peak=after.peak * multiple)
+            if after.serving and exceeds(after.used, max(1.0, healthy.used)):
+                yield Shortage(healthy, after)
 
 
-def shortage_after(figures: OutageModel, loss: Loss, supply: Supply, multiple: float = 1.0) -> Supply | None:
-    """Return what is left of a supply if the loss makes it too small for a multiple of its demand, or else None."""
-    after = replace(supply, left=_count_after_loss(figures, loss, supply), demand=supply.demand * multiple)
-    was_enough = not exceeds(supply.used(without_a_zone=False), 1)
-    return after if was_enough and after.left and exceeds(after.used(without_a_zone=True), 1) else None
-
-
-def fullest_after(figures: OutageModel, loss: Loss, latencies: Latencies) -> tuple[float, Component] | None:
+def fullest_after(figures: OutageModel, loss: Loss) -> tuple[float, Component] | None:
     """Return the highest share of a capacity that the peak uses after a loss, with its component; None without any.
 
     Autoscaling runs its maximum. Consumers count with the whole peak of their topic.
     """
     load = figures.capacity.load
     uses = uses_in(figures, cascade(figures, loss, follow=False))
-    shares = [(use.total_share, component) for component, use in uses.items() if use.load]
+    shares = [(use.total_share, component) for component, use in uses.items() if use.load and component.kind != "topic"]
     for component in figures.losses.components:
-        for supply in supplies(component, load, latencies):
-            consume, left = supply.element, _count_after_loss(figures, loss, supply)
-            if isinstance(consume, Consume) and consume.topic is not None and left and supply.each:
-                shares.append((load.at_least(consume.topic) / (left * supply.each), component))
+        for consume in getattr(component, "consumes", ()):
+            group = consumer_usage(consume, load, scenario_of(figures, loss))
+            if group is not None and group.limit and group.peak:
+                shares.append((group.used_at_peak, component))
     return max(shares, key=lambda pair: pair[0], default=None)
-
-
-def _count_after_loss(figures: OutageModel, loss: Loss, supply: Supply) -> float:
-    """Return how many instances or consumers of the supply are left after the loss."""
-    component, topologies = given(supply.element.component), figures.losses.topologies
-    if not isinstance(supply.element, Consume):
-        lost = lost_instances(component, int(supply.count), loss.domains, topologies)
-        return supply.count - lost - loss.gone(component)
-    lost_zones = [
-        zone for zone in zones(component) if not loss.domains.isdisjoint(topologies.around(component.system, zone))
-    ]
-    group, most = group_without(supply.element, *lost_zones), greatest(component)
-    left = group.rate / supply.each if group is not None and supply.each else supply.count
-    return left * (1 - loss.gone(component) / most.value) if isinstance(most, Known) and most.value else left
-
-
-def _load_multiple(load: Load, end: Cascade, supply: Supply) -> float:
-    """Return the multiple of its usual load that the supply gets after the loss."""
-    component = given(supply.element.component)
-    usual, added = load.at_least(component), end.added.get(component, 0.0)
-    return 1.0 + added / usual if usual and not isinstance(supply.element, Consume) else 1.0

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from archlint.analysis.formulas.thresholds import exceeds, fewest
-from archlint.analysis.load.instances import fullest_zone, greatest
+from archlint.analysis.formulas.thresholds import fewest
+from archlint.analysis.load.instances import greatest
+from archlint.analysis.usage.model import Usage
+from archlint.analysis.usage.survivors import LARGEST_ZONE, survivors
 from archlint.analysis.values import Known
 from archlint.records import dataclass
 from archlint.system.elements import Service, stated
@@ -22,7 +24,7 @@ class ZoneLoss:
     @classmethod
     def of(cls, service: Service, offered: float, rate_of_one: float, count: int) -> ZoneLoss:
         """Return the loss of the fullest zone of a service that runs `count` replicas."""
-        return cls(service, offered, rate_of_one, count, fullest_zone(service, count))
+        return cls(service, offered, rate_of_one, count, count - survivors(service, count, LARGEST_ZONE))
 
     @property
     def left(self) -> int:
@@ -32,12 +34,12 @@ class ZoneLoss:
     @property
     def capacity(self) -> float:
         """Return the requests per second that the remaining replicas serve."""
-        return self.left * self.rate_of_one
+        return self.usage(self.left).limit
 
     @property
     def is_enough(self) -> bool:
         """Return whether the remaining replicas can serve the load."""
-        return not exceeds(self.offered, self.capacity)
+        return not self.usage(self.left).is_overloaded
 
     @property
     def can_grow(self) -> bool:
@@ -61,14 +63,16 @@ class ZoneLoss:
         return fewest(self._is_enough_without_fullest_zone, self.count)
 
     def _is_enough_without_fullest_zone(self, count: int) -> bool:
-        left = count - fullest_zone(self.service, count)
-        return not exceeds(self.offered, left * self.rate_of_one)
+        return not self.usage(survivors(self.service, count, LARGEST_ZONE)).is_overloaded
+
+    def usage(self, replicas: int) -> Usage:
+        return Usage(self.service, "rate", "replicas", "/s", self.offered, self.rate_of_one, replicas, self.count)
 
     @property
     def fails_before(self) -> bool:
         """Return whether the most replicas cannot serve the load even with all zones."""
         most = greatest(self.service)
-        return isinstance(most, Known) and self.offered >= most.value * self.rate_of_one
+        return isinstance(most, Known) and self.offered >= self.usage(most.value).limit
 
     @property
     def growth_time(self) -> float | None:

@@ -7,8 +7,9 @@ from collections.abc import Callable, Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.analysis.load.instances import rate_of_one, scale
+from archlint.analysis.usage.resources import share_used
 from archlint.analysis.values import Known
-from archlint.system.elements import Broker, Cache, Call, Component, Datastore, Element, System, stated
+from archlint.system.elements import Broker, Cache, Call, Component, Datastore, Element, Network, System
 
 APART = 1.002
 """Replicas that start within this factor of load of each other count as one step."""
@@ -25,23 +26,15 @@ def drivers_of(element: Element) -> Iterator[Driver]:
         yield lambda analyses: getattr(analyses.load.of_call_at_least(element), "value", 0.0)
     if component is None:
         return
+    if isinstance(component, Datastore | Cache | Broker | Network):
+        yield lambda analyses: share_used(component, analyses.load, analyses.latencies) or 0.0
     if isinstance(component, Datastore | Cache):
-        yield lambda analyses: _store_utilisation(component, analyses)
         yield lambda analyses: analyses.load.access_at_least(component, "writes")
         yield lambda analyses: analyses.load.access_at_least(component, "reads")
     parts = tuple(component.topics.values()) if isinstance(component, Broker) else (component,)
     yield lambda analyses: sum(map(analyses.load.at_least, parts))
     yield lambda analyses: sum(analyses.load.solution.arriving[part].total.value for part in parts)
     yield lambda analyses: sum(getattr(analyses.load.mean_of(part), "value", 0.0) for part in parts)
-
-
-def _store_utilisation(store: Component, analyses: Analyses) -> float:
-    """Return the share of the store's capacity that reads, writes and other requests use."""
-    load, busy = analyses.load, analyses.load.use_without_access(store)
-    for part in ("reads", "writes"):
-        if capacity := stated(store.spec, f"capacity.{part}"):
-            busy += load.access_at_least(store, part) / capacity
-    return busy
 
 
 def replica_steps(component: Component | None, growing: GrowingAnalyses) -> list[float]:

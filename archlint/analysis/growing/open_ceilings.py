@@ -10,7 +10,6 @@ from collections.abc import Iterator
 from typing import Literal
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.supplies import rate_without_backlog
 from archlint.analysis.growing.open_writes import open_writes
 from archlint.analysis.limits.growth import WITH_LOAD
 from archlint.analysis.limits.key_ceilings import KeyCeiling, key_ceilings
@@ -37,6 +36,8 @@ from archlint.analysis.load.rates.known_load import assumed_load
 from archlint.analysis.load.topics.consumer_demand import must_handle
 from archlint.analysis.technology import keeps_objects, mode_of
 from archlint.analysis.timing.usual_times import usual_time
+from archlint.analysis.usage.consumers import busiest_share, usage_while_up
+from archlint.analysis.usage.survivors import LARGEST_ZONE
 from archlint.analysis.values import Known
 from archlint.records import dataclass
 from archlint.system.elements import Cache, Component, Consume, Datastore, Element, Service, Topic, stated
@@ -156,10 +157,9 @@ class OpenCeilings:
             )
 
     def _consumer_rates(self, topic: Topic) -> list[float]:
-        rates = (
-            rate_without_backlog(consume, self._load, without_a_zone=self._zone_loss) for consume in topic.consumers
-        )
-        return [rate for rate in rates if rate is not None]
+        loss = LARGEST_ZONE if self._zone_loss else None
+        groups = (usage_while_up(consume, self._load, loss) for consume in topic.consumers)
+        return [group.limit for group in groups if group is not None]
 
     def _message_rate_limits(self, topic: Topic, rate: float) -> Iterator[float]:
         """Yield the messages a second at which each limit of the topic is reached.
@@ -191,10 +191,11 @@ class OpenCeilings:
         # Consumers that catch up after the peak do not have to handle all of it.
         rate = must_handle(consume, self._load) or self._load.at_least(topic)
         slots = slots_of_consumer(consume)
+        busiest = rate * busiest_share(consume, active)
         if not slots or may_batch(consume):
-            return OpenCeiling(topic, consume, "per_instance", "rate", rate / active, rate, active, "messages")
+            return OpenCeiling(topic, consume, "per_instance", "rate", busiest, rate, active, "messages")
         at_once = active * slots
-        return OpenCeiling(topic, consume, "per_instance", "time", at_once / rate, rate, at_once, "messages")
+        return OpenCeiling(topic, consume, "per_instance", "time", slots / busiest, rate, at_once, "messages")
 
     def _message_size_ceiling(self, topic: Topic) -> Iterator[OpenCeiling]:
         """Yield the message size that would fill the busiest partition, if no size is stated."""

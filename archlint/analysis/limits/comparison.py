@@ -113,11 +113,15 @@ class Breach(NamedTuple):
         return self.bound.exposure(self.measured.value)
 
     @property
+    def is_enforced_rate(self) -> bool:
+        """Return whether the limit is a quota or hard limit on a rate."""
+        measure = self.bound.limit.bounds
+        return measure is not None and measure.dimension in _RATES and self.level != "beyond"
+
+    @property
     def throttles(self) -> bool:
         """Return whether the figure is a rate that is certainly above a quota or hard limit."""
-        measure = self.bound.limit.bounds
-        is_rate = measure is not None and measure.dimension in _RATES
-        return is_rate and self.level in ("hard", "quota") and self.measured.certain
+        return self.is_enforced_rate and self.level != "near" and self.measured.certain
 
     @property
     def larger_plan(self) -> Limit | None:

@@ -16,12 +16,13 @@ from archlint.analysis.limits.technology_limits import has_measure
 from archlint.analysis.load.consumers import is_read_in_sequence
 from archlint.analysis.load.overload.surges import Rise
 from archlint.analysis.load.partition_keys import splits_by_range
-from archlint.analysis.load.partitions.busiest_units import is_keyed_by_prefix, key_share_at
+from archlint.analysis.load.partitions.busiest_units import is_keyed_by_prefix, key_share_at, with_other_keys
 from archlint.analysis.load.partitions.hot_keys import hot_key, partitions_of
 from archlint.analysis.load.partitions.key_data import data_shared_by_load, size_limits
 from archlint.analysis.load.partitions.lanes import Lane, LaneAccess, lanes_of
 from archlint.analysis.load.partitions.row_locks import may_have_many_rows, row_lane
 from archlint.analysis.technology import keeps_objects, mode_of
+from archlint.analysis.usage.consumers import share_of_other_keys
 from archlint.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Datastore, Topic, stated
 
@@ -55,7 +56,7 @@ class KeyCeiling:
     unit: str
     load: float
     limit: float
-    partitions: int | None = None
+    partitions: float | None = None
     of_indexes: bool = False
     part: Literal["partition", "record"] = "partition"
 
@@ -69,7 +70,7 @@ def key_ceilings(component: Component, measures: Measures, rise: Rise) -> Iterat
     """Yield each limit on one key of the component, with the load of all keys at peak and in a surge."""
     count = partitions_of(component) or None
     for lane in lanes_of_keys(component, measures):
-        parts = None if count is None or lane.is_of_key else int(lane.parts(count).figure)
+        parts = None if count is None or lane.is_of_key else 1 / share_of_other_keys(lane, count)
         # With a single partition or consumer, all keys share it, so no key is special.
         if parts != 1:
             is_of_record = _limits_one_record(component, lane)
@@ -108,8 +109,9 @@ def unit_uses(component: Component, measures: Measures, surge: float) -> list[fl
         key = hot_key(component, of_writes=lane.access != "reads" or isinstance(component, Topic))
         if key is None or not lane.limit:
             continue
-        sharing = (count, count and int(lane.parts(count).figure), None)  # its partition, its consumer, the key alone
-        shares = [lane.busiest(key, units).share for units in sharing]
+        shares = [lane.busiest(key, count).share, key.share]
+        if count and lane.consume and not lane.is_of_key:
+            shares.append(with_other_keys(key.share, 1 / share_of_other_keys(lane, count)))
         factors = (1.0, surge) if lane.rises_by(surge) else (1.0,)
         uses += [share * factor * lane.load / lane.limit for share in shares for factor in factors]
     return uses + _uses_of_advice(component, measures)

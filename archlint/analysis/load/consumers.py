@@ -9,15 +9,11 @@ from archlint.analysis.load.instances import (
     greatest,
     is_function,
     most_runs,
-    placement,
     rate_of_one,
     slots_of,
-    zones,
 )
 from archlint.analysis.load.partition_keys import key_of
 from archlint.analysis.load.plausibility import (
-    Assignment,
-    Believed,
     ConsumerGroup,
     ConsumerRate,
     ParallelWork,
@@ -34,7 +30,7 @@ from archlint.analysis.values import Derived, Known, Unknown, combine
 from archlint.manifest.units import format_quantity
 from archlint.phrases import counted
 from archlint.records import NamedTuple, dataclass, replace
-from archlint.system.elements import Component, Consume, Element, Topic, stated
+from archlint.system.elements import Component, Consume, Topic, stated
 
 MOST_RUNS_PER_SHARD = 10
 """The highest `ParallelizationFactor` of AWS Lambda."""
@@ -53,11 +49,6 @@ class Group:
         return self.active * self.rate_of_one
 
 
-def group_of(consume: Consume) -> Derived[Group]:
-    """Return the active consumers of the group and the rate of each; Unknown if either is unknown."""
-    return combine(Group, active_consumers(consume), rate_in_group(consume))
-
-
 def sharing(consume: Consume) -> list[Consume]:
     """Return the consumers that divide the messages with this one: its group, or all readers of an SQS queue."""
     topic, group = consume.topic, consume.spec.group
@@ -70,8 +61,8 @@ def rate_in_group(consume: Consume) -> Derived[float]:
     """Return the messages per second of one consumer, averaged over the services of its group."""
     members = sharing(consume)
     if len(members) == 1:
-        return _exact_rate(consume, _pace_as_member(consume))
-    groups = (combine(Group, consumers(member), _exact_rate(member, _pace_as_member(member))) for member in members)
+        return _exact_rate(consume, pace_as_member(consume))
+    groups = (combine(Group, consumers(member), _exact_rate(member, pace_as_member(member))) for member in members)
     return combine(
         lambda *member_groups: (
             sum(group.rate for group in member_groups) / max(1, sum(group.active for group in member_groups))
@@ -175,29 +166,6 @@ def active_consumers(consume: Consume) -> Derived[int]:
     )
 
 
-def _assigned_partitions(consume: Consume) -> int | None:
-    """Return the partitions of a log that the consumers of one service divide among themselves; else None."""
-    topic = consume.topic
-    if topic is None or is_function(consume.consumer) or consume.spec.broadcast or len(sharing(consume)) > 1:
-        return None
-    limit = parallelism(consume) if is_log(topic) else None
-    return limit.consumers if limit is not None and limit.field == "partitions" else None
-
-
-def share_of_busiest(consume: Consume, active: int) -> Believed:
-    """Return the share of the messages that the busiest of so many consumers gets, if all partitions get the same."""
-    partitions = _assigned_partitions(consume)
-    return believe(Assignment(partitions, active)) if partitions else Believed(1 / active)
-
-
-def consumers_for(consume: Consume, busy: float) -> float:
-    """Return how many consumers a load needs that keeps `busy` of them at work, if each reads whole partitions."""
-    partitions = _assigned_partitions(consume)
-    if not partitions or not 0 < busy <= partitions:
-        return busy
-    return math.ceil(partitions / math.floor(partitions / busy + 1e-9))
-
-
 @dataclass(frozen=True, slots=True)
 class Pace:
     """The messages per second of one consumer.
@@ -246,11 +214,11 @@ def _exact_rate(consume: Consume, pace: Pace | None) -> Derived[float]:
 def pace_in_group(consume: Consume) -> Pace | None:
     """Return the messages per second of one consumer of the group, even if only a bound is known; else None."""
     if len(sharing(consume)) == 1:
-        return _pace_as_member(consume)
+        return pace_as_member(consume)
     members = []
     for member in sharing(consume):
         count = consumers(member)
-        pace = _pace_as_member(member)
+        pace = pace_as_member(member)
         if isinstance(count, Unknown) or pace is None or not pace.proves_room:
             return None
         if count.value:
@@ -276,13 +244,7 @@ def least_rate_in_group(consume: Consume) -> Derived[float]:
     return Known(pace.rate, "derived") if pace is not None and pace.proves_room else rate_in_group(consume)
 
 
-def assumed_of_pace(element: Element) -> str:
-    """Return what the pace of a consumer group assumes; "" if nothing, or for another element."""
-    pace = pace_in_group(element) if isinstance(element, Consume) else None
-    return "" if pace is None else pace.assumes
-
-
-def _pace_as_member(consume: Consume) -> Pace | None:
+def pace_as_member(consume: Consume) -> Pace | None:
     """Return the pace of a consumer while all others work too, and share the rate limit of their service."""
     pace = pace_of(consume)
     service = consume.consumer
@@ -549,34 +511,6 @@ def most_handled(consume: Consume) -> float:
         return math.inf
     active = min(count.value, limit.consumers if limit else math.inf) * copies_read(consume)
     return pace.fastest.rate * active if active else 0.0
-
-
-def group_without(consume: Consume, *lost: str) -> Group | None:
-    """Return the consumer group that is left after the loss of these zones, or None if unknown.
-
-    If the number of consumers is unknown, the group has one for each partition.
-    """
-    pace = pace_in_group(consume)
-    partitions = limit.consumers if (limit := parallelism(consume)) else None
-    if pace is None or (lost and not pace.proves_room):
-        return None
-    active, rate = 0, 0.0
-    for member in sharing(consume):
-        count, member_pace = consumers(member), _pace_as_member(member)
-        if not isinstance(count, Known) or member_pace is None:
-            return None if partitions is None else Group(int(partitions), pace.rate)
-        remaining = max(0, count.value - sum(in_zone(member, count.value, zone) for zone in lost))
-        active, rate = active + remaining, rate + remaining * member_pace.rate
-    return Group(min(active, active if partitions is None else int(partitions)), rate / active if active else pace.rate)
-
-
-def in_zone(consume: Consume, count: int, zone: str) -> int:
-    """Return how many of `count` consumers run in a zone, if they are spread as the replicas are."""
-    if consume.spec.broadcast:  # the groups in the other zones are whole
-        return count if zones(consume.consumer) == (zone,) else 0
-    replicas = greatest(consume.consumer)
-    hosts = min(replicas.value, count) if isinstance(replicas, Known) else count
-    return -(-count * placement(consume.consumer, hosts).get(zone, 0) // hosts) if hosts else 0
 
 
 @dataclass(frozen=True, slots=True)

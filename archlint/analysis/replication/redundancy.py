@@ -139,7 +139,7 @@ def _store_redundancy(store: Component, nodes: int) -> Known[Redundancy] | Unkno
     if quorum is not None:
         if _leaves_leader_to_failover(store):
             quorum = replace(quorum, leader=True)
-        elif mode != "multi-leader" and _fails_over_its_primary(store):
+        elif quorum.needed < quorum.copies and mode != "multi-leader" and _fails_over_its_primary(store):
             quorum = replace(quorum, leader=True, elects=True)
         return Known(quorum, "derived")
     return _redundancy_without_quorum(store, nodes, factor)

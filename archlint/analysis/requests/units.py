@@ -421,6 +421,12 @@ def may_make(item: Element, flow: Flow | None, consume: Consume | None) -> bool:
     return bool(causes_of(item).possible.get(consume, 0) & units_of(item.system).origins.of(flow))
 
 
+def flows_into(consume: Consume) -> list[Flow]:
+    """Return the flows whose messages reach the consumer."""
+    units = units_of(consume.system)
+    return units.flows_in(units.work_at(Unit(consume.consumer, consume)))
+
+
 def may_be_for(send: Send, consume: Consume | None) -> bool:
     """Return whether a message of the consume, or with None a request, can cause this call or publish."""
     return not send.made_for or not (causes := causes_of(send)).names or consume in causes.possible

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from archlint.engine.findings.results import ReportedFinding
-from archlint.engine.suppression.raised_severities import SEVERITIES, is_raised_by_release
+from archlint.engine.suppression.raised_severities import SEVERITIES, as_measured_by, is_raised_by_release
 from archlint.engine.suppression.worsened_findings import Accepted
 from archlint.files.discovery import shown_path
 from archlint.plugin import Severity
@@ -60,11 +60,11 @@ class Entry:
     def outgrown_by(self, finding: ReportedFinding) -> bool:
         """Return whether the finding is worse than this entry accepts.
 
-        A severity that a release raised is not worse.
+        A severity or exposure that a release raised is not worse.
         """
         is_raised = is_raised_by_release(finding, self.severity, self.exposure, self.release)
         severity = finding.severity if is_raised else self.severity
-        return Accepted(severity, self.exposure, self.limit).outgrown_by(finding)
+        return Accepted(severity, self.exposure, self.limit).outgrown_by(as_measured_by(self.release, finding))
 
     @property
     def order(self) -> tuple[str, ...]:

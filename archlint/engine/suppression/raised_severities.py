@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from archlint.engine.findings.results import ReportedFinding
-from archlint.plugin import INFO, WARNING, Rise, Severity
+from archlint.plugin import EVEN_LOAD_EXPOSURE, INFO, WARNING, Rise, Severity
+from archlint.records import replace
 
 SEVERITIES = 9
 """Counts the releases that raised a severity. A baseline stores this number if it matters for an entry."""
 FIRST_WITH_ADDRESSES = 2
 FIRST_WITH_PROJECTS = 5
+FIRST_WITH_BUSIEST_CONSUMER = 9
 
 
 def may_have_risen(rises: Iterable[Rise], severity: Severity) -> bool:
@@ -33,3 +35,11 @@ def is_raised_by_release(finding: ReportedFinding, severity: Severity, exposure:
         return True
     later_rises = (rise for rise in finding.rises if rise.release > release)
     return any(severity == rise.before and finding.severity <= rise.most for rise in later_rises)
+
+
+def as_measured_by(release: int, finding: ReportedFinding) -> ReportedFinding:
+    """Return the finding with the exposure that this release would have recorded."""
+    for row in finding.evidence if release < FIRST_WITH_BUSIEST_CONSUMER else ():
+        if row.name == EVEN_LOAD_EXPOSURE:
+            return replace(finding, exposure=float(row.value))
+    return finding

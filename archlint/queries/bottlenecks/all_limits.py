@@ -12,11 +12,15 @@ from archlint.queries.bottlenecks.of_checks import limits_of_checks
 from archlint.queries.bottlenecks.of_connections import limit_of_connections
 from archlint.queries.bottlenecks.of_estimates import estimated_limit_without_a_zone
 from archlint.queries.bottlenecks.of_moved_load import MovedLoad, limit_of_moved_load
-from archlint.queries.bottlenecks.of_partitions import hot_partitions_without_a_zone, limits_of_partitions
+from archlint.queries.bottlenecks.of_partitions import (
+    hot_partitions_without_a_zone,
+    limits_of_partitions,
+    repeated_hot_partitions,
+)
 from archlint.queries.bottlenecks.of_supplies import CODES, limits_of_supplies
 from archlint.queries.bottlenecks.probes import ABOVE, Key
 from archlint.queries.bottlenecks.sweep import Sweep
-from archlint.system.elements import stated
+from archlint.system.elements import Topic, stated
 
 
 def all_limits(
@@ -49,6 +53,8 @@ def all_limits(
         for resource, limit in limits_of_partitions(component, sweep, builder).items():
             if not any(_is_same_limit(limit, other) for other in by_resource.values()):
                 keep_first(by_resource, resource, limit)
+        for resource in repeated_hot_partitions(component, by_resource) if isinstance(component, Topic) else ():
+            del by_resource[resource]
     limits = list(by_resource.values())
     if zone_loss:
         busier = filter(None, (limit_of_moved_load(load, sweep, builder) for load in moved))

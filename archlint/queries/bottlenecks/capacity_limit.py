@@ -8,15 +8,16 @@ from typing import TypeAlias
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.flow_sets import FlowSets
-from archlint.analysis.cascades.supplies import resource_title
+from archlint.analysis.formulas.onset import WIDTH
 from archlint.analysis.limits.forecasts import Forecast
 from archlint.analysis.limits.growth import Growth, figures_date
+from archlint.analysis.usage.model import resource_title
 from archlint.engine.findings.places import route_of
 from archlint.engine.running.subsumption import Place
 from archlint.manifest.field_paths import parse_route
 from archlint.queries.bottlenecks.probes import Multiple
-from archlint.records import dataclass
-from archlint.system.elements import Call, Element
+from archlint.records import dataclass, replace
+from archlint.system.elements import Call, Consume, Element
 
 MAX_MONTHS = 1200
 
@@ -58,11 +59,20 @@ class CapacityLimit:
     estimated: bool = False
     quota: str = ""
     _target: str = ""
-    """What the call goes to, if the resource belongs to a call."""
+    """What a call goes to, or which of its service's topics a consumer reads."""
     _forecast: Forecast | None = None
     _peak_share: float | None = None
     """The usage of consumers at peak, if a queue lets them handle less than the peak."""
     _is_sized_by_check: bool = False
+    _is_of_busiest: bool = False
+
+    def with_note(self, note: str) -> CapacityLimit:
+        return replace(self, note=". ".join(filter(None, (self.note, note))))
+
+    @property
+    def is_of_busiest(self) -> bool:
+        """Return whether the usage is that of the busiest consumer, which is above the group's."""
+        return self._is_of_busiest
 
     @property
     def is_sized_by_check(self) -> bool:
@@ -95,7 +105,8 @@ class CapacityLimit:
 
     @property
     def resource_title(self) -> str:
-        return resource_title(self.resource_name)
+        title = "busiest consumer" if self._is_of_busiest else resource_title(self.resource_name)
+        return f"{title} of {self._target}" if self.resource == "consumers" and self._target else title
 
 
 class LimitBuilder:
@@ -124,16 +135,18 @@ class LimitBuilder:
             note=_overdue_note(name, forecast),
             by_load=start.by_load,
             _forecast=forecast,
-            _target=_target_in_words(element) if isinstance(element, Call) else "",
+            _target=_target_in_words(element),
         )
 
 
-def _target_in_words(call: Call) -> str:
+def _target_in_words(element: Element) -> str:
     """Return "db", "db#2" for the second call to db in one list, or "a or b" for alternatives."""
-    if not call.name:
-        return " or ".join(call.spec.any_of or ())
-    number = parse_route(route_of(call))[-1].twin
-    return call.name if number == 1 else f"{call.name}#{number}"
+    if not isinstance(element, Call):
+        return element.name if isinstance(element, Consume) and len(element.consumer.consumes) > 1 else ""
+    if not element.name:
+        return " or ".join(element.spec.any_of or ())
+    number = parse_route(route_of(element))[-1].twin
+    return element.name if number == 1 else f"{element.name}#{number}"
 
 
 def keep_first(limits: dict[Resource, CapacityLimit], key: Resource, limit: CapacityLimit) -> None:
@@ -143,9 +156,13 @@ def keep_first(limits: dict[Resource, CapacityLimit], key: Resource, limit: Capa
 
 
 def format_multiple(value: float) -> str:
-    if 0.99 < value < 1.1:  # two digits would hide on which side of today it is
-        return f"{value:.3g}x"
-    return f"{value:.2g}x" if value < 10 else f"{value:.0f}x"
+    """Return a maximum load, rounded down so that the printed load fits."""
+    if not value:
+        return "0x"
+    digits = 3 if 0.99 < value < 1.1 else 2  # two digits would hide on which side of today it is
+    scale = 10 ** max(0, digits - 1 - math.floor(math.log10(value)))
+    # The search is only this exact, and may stop just below a round limit.
+    return f"{math.floor(value * (1 + WIDTH) * scale) / scale:.12g}x"
 
 
 def finite(share: float) -> float | None:

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.rates.demand import RATE_LIMIT, HiddenLoad
+from archlint.analysis.usage.resources import held_by_requests
 from archlint.analysis.values import Known
 from archlint.engine.findings.places import route_of
 from archlint.engine.running.subsumption import Place, elements_concerned, place_of
@@ -105,12 +106,23 @@ def crossing_limit(crossing: Crossing, resource: str, sweep: Sweep, builder: Lim
     note = _hidden_load_note(limit, sweep.hidden_load(crossing.raised, limit.at * ABOVE)) or limit.note
     return replace(
         limit,
-        used=finite(crossing.used),
+        used=finite(_used_today(crossing, resource, sweep)),
         limit=amount,
         enough=enough,
         quota=next(quotas, ""),
         note=note,
         _is_sized_by_check=bool(enough),
+    )
+
+
+def _used_today(crossing: Crossing, resource: str, sweep: Sweep) -> float:
+    """Return today's usage. The sweep only extrapolates that of a pool, whose callers may level off on the way."""
+    element = crossing.raised.finding.at
+    if crossing.is_of_today or resource != "pool" or element.component is None:
+        return crossing.used
+    held = held_by_requests(element.component, sweep.today.load, sweep.today.latencies)
+    return next(
+        (usage.used for usage in held if usage.element is element and usage.resource == resource), crossing.used
     )
 
 

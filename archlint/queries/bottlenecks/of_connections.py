@@ -90,6 +90,8 @@ def _pool_limit(store: Component, sweep: Sweep, builder: LimitBuilder) -> Capaci
     limit = builder.build(store, "", "connections", multiple, "LAW022" if full.by_load or is_stated else "LIM002")
     fits = replace(today, caller=_caller_today(full, today)).size_that_fits if multiple.at < 1 and pooler is None else 0
     note = f"'{store.label}' allows {full.most} connections, enough for {full.replicas} '{caller.label}' replicas"
+    if any(other is not full.caller and other.each and other.replicas(full.at) > other.most for other in full.callers):
+        note += " once other callers have been scaled beyond their declared replicas for that load"
     return replace(
         limit,
         used=(today.opened if multiple.at < 1 else today.held) / full.most if full.most else None,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.costs.estimated_capacity import UNITS, Estimate, estimated_use
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.instances import fullest_zone
+from archlint.analysis.usage.survivors import LARGEST_ZONE, survivors
 from archlint.plugin import show
 from archlint.queries.bottlenecks.capacity_limit import BENCHMARK_CHECK, CapacityLimit, LimitBuilder
 from archlint.queries.bottlenecks.of_checks import RESOURCES
@@ -17,7 +17,7 @@ from archlint.system.elements import Component
 def estimated_limit_without_a_zone(component: Component, sweep: Sweep, builder: LimitBuilder) -> CapacityLimit | None:
     """Return the estimated limit of the nodes outside the largest zone, or None if the sweep finds none."""
     whole = estimated_use(component, sweep.today)
-    lost = 0 if whole is None else fullest_zone(component, whole.nodes)
+    lost = 0 if whole is None else whole.nodes - survivors(component, whole.nodes, LARGEST_ZONE)
     today = estimated_use(component, sweep.today, lost) if lost else None
     if whole is None or today is None:
         return None

@@ -9,15 +9,13 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.cascade import Cascade, Loss, cascade, uses_in
 from archlint.analysis.cascades.contention import Contention
 from archlint.analysis.cascades.limits import Use
-from archlint.analysis.load.instances import rate_of_one
-from archlint.analysis.values import Known
 from archlint.plugin import show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, finite
 from archlint.queries.bottlenecks.of_checks import RESOURCES
 from archlint.queries.bottlenecks.probes import multiple_of
 from archlint.queries.bottlenecks.sweep import Sweep
 from archlint.records import dataclass, replace
-from archlint.system.elements import Component, Service, stated
+from archlint.system.elements import Component
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,7 +62,7 @@ def limit_of_moved_load(moved: MovedLoad, sweep: Sweep, builder: LimitBuilder) -
     today = moved.use_today
     if today is None or (start := multiple_of(moved.usage, sweep.end)) is None:
         return None
-    field = _capacity_field(moved.component)
+    field = "capacity" if today.taken else today.field
     code = "LIM009" if field == "rate_limit" else "LAW130"
     limit = builder.build(moved.component, field, RESOURCES[code], start, code)
     return replace(
@@ -73,14 +71,3 @@ def limit_of_moved_load(moved: MovedLoad, sweep: Sweep, builder: LimitBuilder) -
         limit="" if today.taken else show(today.capacity, "/s"),
         note=f"{moved.description}, which its {limit.resource} row includes",
     )
-
-
-def _capacity_field(component: Component) -> str:
-    """Return the field that sets how many requests the component can serve."""
-    if isinstance(component, Service) and isinstance(rate_of_one(component), Known):
-        return "replicas"
-    fields = ("capacity.reads", "capacity.writes", "capacity.rate", "rate_limit")
-    declared = [field for field in fields if stated(component.spec, field)]
-    if not declared:
-        return "rate_limit"  # its technology's default
-    return declared[0] if len(declared) == 1 else "capacity"

@@ -6,13 +6,14 @@ A run at the highest load may miss these: there, an average partition is full to
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from functools import cache, partial
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.supplies import consumers_after_zone_loss
 from archlint.analysis.limits.key_ceilings import unit_uses
-from archlint.analysis.load.partitions.lanes import usage_with_hot_key
+from archlint.analysis.load.partitions.hot_keys import hot_key
+from archlint.analysis.usage.consumers import as_hot_partition, consumer_usage, has_hot_key
+from archlint.analysis.usage.survivors import LARGEST_ZONE
 from archlint.engine.running.subsumption import place_of
 from archlint.plugin import show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, keep_first
@@ -20,7 +21,7 @@ from archlint.queries.bottlenecks.of_checks import crossing_limit
 from archlint.queries.bottlenecks.probes import ABOVE, exposure, multiple_of
 from archlint.queries.bottlenecks.sweep import Crossing, Sweep
 from archlint.records import replace
-from archlint.system.elements import Cache, Component, Consume, Datastore, Topic
+from archlint.system.elements import Cache, Component, Consume, Datastore, Topic, given
 
 _RESOURCES = {"LAW080": "hot partition", "LIM004": "partition rate"}
 
@@ -40,18 +41,27 @@ def limits_of_partitions(component: Component, sweep: Sweep, builder: LimitBuild
 def hot_partitions_without_a_zone(sweep: Sweep, builder: LimitBuilder) -> Iterator[CapacityLimit]:
     """Yield the limit of each consumer that has a hot key, and takes over partitions from a lost zone."""
 
-    def use(consume: Consume, consumers: int, multiple: float) -> float:
-        return sweep.read(multiple, lambda analyses: usage_with_hot_key(consume, analyses.load, consumers))
+    def use(consume: Consume, multiple: float) -> float:
+        with sweep.growing.at(multiple) as analyses:
+            return as_hot_partition(given(consumer_usage(consume, analyses.load, LARGEST_ZONE)), analyses.load).used
 
     for consume in (consume for system in sweep.today.systems.values() for consume in system.consumes):
-        left = consumers_after_zone_loss(consume, sweep.today.load)
-        if consume.topic is None or left is None:
+        healthy, left = (consumer_usage(consume, sweep.today.load, loss) for loss in (None, LARGEST_ZONE))
+        if not (healthy and left and left.peak and 0 < left.limit < healthy.limit and has_hot_key(consume)):
             continue
-        today = use(consume, left, 1.0)
-        if today and (start := multiple_of(partial(use, consume, left), sweep.end)):
-            limit = builder.build(consume.topic, "partition_key.hottest", _RESOURCES["LAW080"], start, "LAW080")
-            group = f"'{consume.consumer.label}', which keeps {show(left, 'consumers')}"
-            yield replace(limit, used=today, note=f"The hot partition of '{limit.component}' is limited by {group}")
+        if start := multiple_of(partial(use, consume), sweep.end):
+            limit = builder.build(given(consume.topic), "partition_key.hottest", _RESOURCES["LAW080"], start, "LAW080")
+            group = f"'{consume.consumer.label}', which keeps {show(left.serving, 'consumers')}"
+            note = f"The hot partition of '{limit.component}' is limited by {group}"
+            yield replace(limit, used=use(consume, 1.0), note=note)
+
+
+def repeated_hot_partitions(topic: Topic, limits: Mapping[Resource, CapacityLimit]) -> list[Resource]:
+    """Return the limits of a key that is one among many, if a consumer's own limit includes it and comes no later."""
+    keys = ((place_of(consume), "consumers", "") for consume in topic.consumers if not has_hot_key(consume))
+    first = min((limits[key].at for key in keys if key in limits), default=math.inf)
+    of_topic = (key for key in limits if key[:2] == (place_of(topic), _RESOURCES["LAW080"]))
+    return [key for key in of_topic if limits[key].at * ABOVE >= first] if first < math.inf and hot_key(topic) else []
 
 
 def _crossings(component: Component, sweep: Sweep) -> Iterator[Crossing]:

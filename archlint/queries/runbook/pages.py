@@ -6,11 +6,11 @@ import math
 from collections.abc import Iterator, Mapping, Sequence
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.supplies import share_used
 from archlint.analysis.limits.disks import disk_use
 from archlint.analysis.limits.growth import WITH_LOAD
 from archlint.analysis.load.rates.known_load import is_assumed, with_defaults
 from archlint.analysis.technology import known_technology
+from archlint.analysis.usage.resources import share_used
 from archlint.analysis.values import Known
 from archlint.engine.request import Request
 from archlint.knowledge.measures import MEASURES
@@ -201,6 +201,10 @@ def _usage_line(component: Component, wall: CapacityLimit) -> Line:
     """Return a resource's usage at peak, and the load that saturates it unless today's does."""
     topic = "" if wall.component == component.label else f"{wall.component} "
     text = f"{topic}{wall.resource_title}: {wall.used_at_peak:.0%} used at peak"
+    if wall.used_at_peak != wall.used:
+        text += f" ({wall.used:.0%} sustained)"
+    if wall.resource in ("capacity", "consumers") and (most := stated(component.spec, "replicas.max")):
+        text += f" with {most} replicas (`replicas.max`)"
     if wall.estimated:
         text += _ASSUMED
     if wall.at <= 1:

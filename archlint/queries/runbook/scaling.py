@@ -59,7 +59,9 @@ def growth(components: list[Component], request: Request, trials: Trials[str]) -
 
 def _added_by_growth(now: Counts, counts: Counts, trials: Trials[str]) -> list[ReportedFinding]:
     """Return the risks that are new or worse if some services grow to these counts, the worst first."""
-    return outage_findings(trials.try_change(_overrides({**now, **counts}), since=_overrides(now)).new_or_worse())
+    added = outage_findings(trials.try_change(_overrides({**now, **counts}), since=_overrides(now)).new_or_worse())
+    # The trial prices these instances for a whole month, which is no reason not to scale in an incident.
+    return [finding for finding in added if not finding.code.startswith("DEC")]
 
 
 def _search(now: Counts, targets: Counts, harms: Callable[[Counts], list[ReportedFinding]]) -> Growth:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.analysis.cascades.supplies import resource_title
+from archlint.analysis.usage.model import resource_title
 from archlint.phrases import counted, listed, listed_names
 from archlint.queries.cost import OTHERS, ComponentPrice, Cost, FlowPrice, PricedRegion, SystemPrice
 from archlint.report import RenderOptions

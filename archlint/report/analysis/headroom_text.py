@@ -41,7 +41,7 @@ _COLUMNS = (
 
 def headroom_text(headroom: Headroom, options: RenderOptions = PLAIN, *, every: bool = False) -> str:
     """Return the first bottleneck, a table of the limits, and notes. With `every`, a long table isn't truncated."""
-    result = " ".join(f"{sentence}." for sentence in verdict_sentences(headroom))
+    result, others = _headline(headroom, options)
     walls = headroom.walls if every else shown(headroom.walls)
     disks = headroom.disks if every else shown(headroom.disks)
     lines = table(_COLUMNS, _rows(walls, disks, headroom), options)
@@ -50,9 +50,24 @@ def headroom_text(headroom: Headroom, options: RenderOptions = PLAIN, *, every: 
     return screen(
         paragraph(result, options, _result_role(headroom)),
         lines,
+        section("Also", bullets(others, options), options),
         section("Not checked (these may saturate earlier)", bullets(_unchecked_limits(headroom), options), options),
         section("Notes", bullets(_notes(headroom, walls), options), options),
     )
+
+
+def _headline(headroom: Headroom, options: RenderOptions) -> tuple[str, list[str]]:
+    """Return as much of the verdict as fits on two lines, and the sentences that it leaves out."""
+    whole = list(verdict_sentences(headroom))
+    choices = [(whole[:count], whole[count:]) for count in range(len(whole), 0, -1)]
+    if headroom.stopped or headroom.exceeded_today or (headroom.other_limits and not headroom.walls):
+        choices.append((["A zone loss takes down part of the system" if headroom.stopped else "Over a limit"], whole))
+    elif headroom.walls:
+        first = headroom.walls[0]
+        zone = " without a zone" if headroom.after else ""
+        choices.append(([f"'{first.component}' saturates first{zone} (max load: {full_at_text(first)})"], whole))
+    texts = [(" ".join(f"{sentence}." for sentence in sentences), others) for sentences, others in choices]
+    return next((choice for choice in texts if len(paragraph(choice[0], options)) <= 2), texts[-1])
 
 
 def _result_role(headroom: Headroom) -> str:
@@ -252,6 +267,8 @@ def usage_text(wall: CapacityLimit, percent_width: int = 0) -> str:
     limit = wall.limit.partition(" (")[0]
     if wall.used is None:
         return "the limit is 0"
+    if wall.is_of_busiest:
+        limit = ""  # it is that of the whole group
     peak = _format_percent(wall.used_at_peak or 0.0)
     text = peak.rjust(percent_width) + (f" of {limit}" if limit else "")
     sustained = _format_percent(wall.used)

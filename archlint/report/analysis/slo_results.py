@@ -47,9 +47,9 @@ class Result:
 
 
 def worst_verdict(flow: Promised) -> Cell:
-    if flow.saturated:
-        return MISSED
     verdicts = [result.verdict for result in (availability_result(flow), *target_results(flow))]
+    if flow.saturated:
+        verdicts.append(UNCERTAIN)
     return next((verdict for verdict in SUMMARIES if verdict in verdicts), NO_SLO)
 
 

@@ -29,14 +29,15 @@ _HEADS = ("Flow", "SLO", "Availability target", "Expected", "Single points of fa
 
 
 def objectives_sentence(flows: Sequence[Promised]) -> tuple[str, bool]:
-    """Return a sentence on the flows with the worst verdict, and whether these miss their objectives."""
+    """Return a sentence on the flows with the worst verdict, and whether any misses its SLO or is overloaded."""
     verdicts = [(flow.flow, worst_verdict(flow)) for flow in flows]
     for verdict, (singular, plural) in SUMMARIES.items():
         names = [name for name, worst in verdicts if worst == verdict]
         if names and verdict != NO_SLO:
             noun = "Flows" if names[1:] else "Flow"
             subject = f"{noun} {listed_names(names)}" if len(names) <= 2 else f"{len(names)} of {len(flows)} flows"
-            return f"{subject} {plural if names[1:] else singular}.", verdict == MISSED
+            is_bad = verdict == MISSED or any(flow.saturated for flow in flows)
+            return f"{subject} {plural if names[1:] else singular}.", is_bad
     return "No SLO is set.", False
 
 

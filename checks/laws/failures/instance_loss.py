@@ -5,20 +5,23 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.one_instance import has_several_in_one_place, without_one_instance
-from archlint.analysis.cascades.supplies import Supply
-from archlint.analysis.formulas.thresholds import NEAR, at_least
-from archlint.analysis.load.instances import instances_field
+from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds
+from archlint.analysis.formulas.utilisation import BUSY
+from archlint.analysis.load.instances import instances_field, possible_zones
 from archlint.analysis.load.topics.lag import allowed_lag
+from archlint.analysis.usage.model import Usage
+from archlint.analysis.usage.resources import Shortage, after_loss, may_lack_spare_instance, shortages, usages
+from archlint.analysis.usage.survivors import LARGEST_ZONE, ONE_INSTANCE
+from archlint.checks.findings.even_load import even_load_evidence
 from archlint.checks.fixes.alternatives import quoted_on_each
-from archlint.checks.fixes.replica_counts import edit_instances
+from archlint.checks.fixes.replica_counts import edit_instances, partitions_for_survivors
 from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,
     WARNING,
+    Broker,
     Clear,
     Component,
-    Consume,
     Evidence,
     Finding,
     NotApplicable,
@@ -27,32 +30,35 @@ from archlint.plugin import (
     Severity,
     Trait,
     check,
+    edit,
     show,
     stated,
 )
+from archlint.system.naming import instance_label
 
 
 @check(
     "LAW028",
     "no-capacity-after-instance-loss",
     severity=WARNING,
-    applies=has_several_in_one_place,
+    applies=may_lack_spare_instance,
     hides=("LAW130",),
-    mentions=("capacity", "pool", "consumes", "pools-connections"),
+    mentions=("capacity", "pool", "consumes", "pools-connections", "clients"),
     harm=3,
     when=2,
     traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
-    rises=(Rise(2, INFO, WARNING),),
+    rises=(Rise(9, INFO, WARNING), Rise(9, WARNING, WARNING)),
 )
 def no_capacity_after_instance_loss(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """If one instance fails, the rest can't handle peak load.
 
     What it finds: a resource that covers peak load with all instances running, but not with one fewer. The check covers
-    replica throughput, concurrency, pools, bulkheads, memory, network nodes and the datastore nodes that serve reads.
-    With autoscaling, it uses the replica count at peak.
+    replica throughput, concurrency, pools, bulkheads, memory, network and broker nodes, a pooler's connections, the
+    busiest consumer and the datastore nodes that serve reads. With autoscaling, it uses the replica count at peak.
 
     It is a warning if the component is critical or a flow with an SLO needs it, because it is then no safer than a
-    single instance. Otherwise it is info. LAW125 and LAW027 check components that span several zones.
+    single instance. Otherwise it is info. LAW125 and LAW027 check components that span several zones, except
+    for a pooler's client connections: a lost zone also closes some of those, but a lost node doesn't.
 
     If the remaining consumers can't keep up with the mean load, a declared lag limit is also enough to make it a
     warning. It is info if they fall behind only at peak.
@@ -85,90 +91,116 @@ def no_capacity_after_instance_loss(component: Component, analyses: Analyses) ->
         flows:
           buy: {entry: gateway, peak: 205/s, slo: 99.9%}
     """
-    supplies = without_one_instance(component, analyses.load, analyses.latencies)
-    if not supplies:
+    healthy = usages(component, analyses.load, analyses.latencies)
+    if not healthy:
         raise NotApplicable  # LAW130 asks for the same figures
-    if shortages := [supply for supply in supplies if supply.is_short_without_a_zone]:
-        worst = max(shortages, key=lambda supply: severity_of_shortage(component, supply, analyses))
-        yield _shortage_finding(component, worst, supplies, analyses)
+    found = [short for short in shortages(healthy, analyses.load, ONE_INSTANCE) if not is_left_to_utilisation(short)]
+    if len(possible_zones(component)) > 1:  # LAW027 has what a lost zone overloads too
+        found = [short for short in found if not shortages([short.healthy], analyses.load, LARGEST_ZONE)]
+    if found:
+        worst = max(found, key=lambda shortage: severity_of_shortage(component, shortage.after, analyses))
+        yield _shortage_finding(component, worst, healthy, analyses)
 
 
-def _shortage_finding(component: Component, supply: Supply, supplies: list[Supply], analyses: Analyses) -> Finding:
-    """Return the finding about one of the `supplies`. Its Fix leaves none of them one instance short."""
-    name, utilisation, capacity_left = component.label, supply.used(without_a_zone=True), supply.left * supply.each
+def is_left_to_utilisation(shortage: Shortage) -> bool:
+    """Return whether LAW130 reports the shortage, as it does for a busy broker."""
+    return isinstance(shortage.healthy.element, Broker) and exceeds(shortage.healthy.used, BUSY)
+
+
+def _shortage_finding(component: Component, shortage: Shortage, resources: list[Usage], analyses: Analyses) -> Finding:
+    """Return the finding about one of the `resources`. Its Fix leaves none of them one instance short."""
+    healthy, usage = shortage
+    # A hot key is reported from its peak on, but the exposure must not fall once the sustained rate is too much.
+    exposed = after_loss(healthy, analyses.load, ONE_INSTANCE)
+    name = component.label
     field = instances_field(component)
-    needed = at_least(_busy_instances(supply) + 1)
-    is_fixed = stated(component.spec, field) == supply.count
-    loss_text = "one instance" if supply.resource == "consumers" else f"1 of {show(supply.count, 'instances')}"
+    needed = at_least(_busy_instances(usage) + 1)
+    is_fixed = stated(component.spec, field) == healthy.serving
+    loss_text = "one instance" if usage.resource == "consumers" else f"1 of {show(healthy.serving, 'instances')}"
     return Finding(
         at=component,
         field=field,
-        severity=severity_of_shortage(component, supply, analyses),
-        summary=f"'{name}' is at {show(utilisation, 'fraction')} load if one instance fails",
-        message=f"If '{name}' loses {loss_text}, {_describe_shortage(supply)}",
-        exposure=utilisation,
+        severity=severity_of_shortage(component, usage, analyses),
+        summary=f"'{name}' is at {show(usage.used, 'fraction')} load if one instance fails",
+        message=f"If '{name}' loses {loss_text}, {_describe_shortage(usage)}",
+        exposure=exposed.used,
+        lost=(instance_label(name),),
         evidence=(
-            Evidence("demand", supply.demand, supply.unit),
-            Evidence("instances at peak", supply.count),
-            Evidence("capacity left", capacity_left, supply.unit),
+            Evidence("demand", usage.demand, usage.unit),
+            Evidence("instances at peak", healthy.serving),
+            Evidence("capacity left", usage.limit, usage.unit),
+            *even_load_evidence(exposed.if_even.used, exposed.used),
         ),
         formula="capacity left = (instances at peak - 1) x capacity per instance",
-        clears=(Clear(field, needed.value, needed.text, INFO),) if is_fixed and supply.resource == "rate" else (),
-        remedy=_run_more(component, supply, supplies, is_fixed=is_fixed)
+        clears=(Clear(field, needed.value, needed.text, INFO),) if is_fixed and usage.resource == "rate" else (),
+        remedy=_run_more(component, shortage, resources, analyses)
         + ", so the rest have headroom at peak when one fails.",
     )
 
 
-def _busy_instances(supply: Supply) -> float:
+def _busy_instances(usage: Usage) -> float:
     """Return how many instances the peak keeps at 100%."""
-    return supply.demand / supply.each / (1 - supply.taken)
+    return usage.demand / usage.each / (1 - usage.taken)
 
 
-def _count_with_spare(worst: Supply, supplies: list[Supply]) -> int:
-    """Return a number of instances at which the loss of one leaves room in `worst`, and makes no supply too small."""
+def _count_with_spare(worst: Usage, resources: list[Usage]) -> int:
+    """Return a number of instances at which the loss of one leaves room in `worst`, and makes no resource too small."""
     count = at_least(_busy_instances(worst) / NEAR + 1).value
-    for busy in sorted(map(_busy_instances, supplies)):
+    for busy in sorted(map(_busy_instances, resources)):
         # What is too small even with all of these instances has a finding of its own.
         if count - 1 < busy <= count:
             count = at_least(busy / NEAR + 1).value
     return int(count)
 
 
-def _describe_shortage(supply: Supply) -> str:
-    left, demand = show(supply.left * supply.each, supply.unit), show(supply.demand, supply.unit)
-    if supply.resource == "consumers":
+def _describe_shortage(usage: Usage) -> str:
+    left = show(usage.limit, usage.unit)
+    demand = show(usage.demand, usage.unit)
+    if usage.resource == "consumers":
+        busiest = " before its busiest consumer is saturated" if usage.is_uneven else ""
         return (
-            f"it can process messages from '{supply.element.name}' at only {left}. "
-            f"They arrive at {demand}, so the backlog grows"
+            f"it can process messages from '{usage.element.name}' at only {left}{busiest}. "
+            f"Their {usage.kind_of_demand} rate is {demand}, so the backlog grows"
         )
-    if supply.unit == "/s":
-        return f"it can serve only {left} of its {demand} peak load"
+    if usage.unit in ("/s", "B/s"):
+        return f"it can serve only {left} of its {demand} {usage.kind_of_demand} load"
     nouns = {"pool": "pool connections", "bulkhead": "bulkhead permits", "slots": "workers", "memory": "of memory"}
-    return f"it has only {left} of the {demand} {nouns.get(supply.resource, supply.resource)} it needs at peak"
+    return f"it has only {left} of the {demand} {nouns.get(usage.resource, usage.resource)} it needs at peak"
 
 
-def _run_more(component: Component, worst: Supply, supplies: list[Supply], *, is_fixed: bool) -> Remedy:
+def _run_more(component: Component, shortage: Shortage, resources: list[Usage], analyses: Analyses) -> Remedy:
     """Return the instruction to run enough instances, without a period."""
+    worst, after = shortage
     field = instances_field(component)
+    is_fixed = stated(component.spec, field) == worst.serving
+    if isinstance(component, Broker):  # its `capacity` is that of all nodes together
+        return f"Add nodes, then raise `{after.field}` to " + edit(after.field, after.enough(NEAR))
     # An instance may run several consumers, so their number does not give that of the instances.
     if not is_fixed and worst.resource == "consumers":
         return f"Run more `{field}` at peak"
-    of_instances = [supply for supply in supplies if supply.count == worst.count and supply.each and supply.taken < 1]
+    of_instances = [usage for usage in resources if usage.serving == worst.serving and usage.each and usage.taken < 1]
     count = _count_with_spare(worst, of_instances)
     if not is_fixed:
         return manual_step(f"Run {count} {field} of '{component.label}' at peak")
+    short = [
+        usage for usage, _ in shortages(of_instances, analyses.load, ONE_INSTANCE) if usage.resource == "consumers"
+    ]
+    if short:  # with one more, a lost instance leaves the consumers that keep up today
+        count = max(count, int(worst.serving) + 1)
     advice = "Run " + edit_instances(component, field, count) + f" {field} of '{component.label}'"
-    short = (supply.element for supply in of_instances if supply.is_short_without_a_zone)
-    consumes = [element for element in short if isinstance(element, Consume)]
-    counted = [consume for consume in consumes if consume.spec.instances == worst.count]
+    counted = [usage.element for usage in short if stated(usage.element.spec, "instances") == worst.serving]
     if counted:  # more replicas alone start no consumer
         advice += ", each with a consumer (" + quoted_on_each(f"instances: {count}", counted) + ")"
+    for consume in (consume for usage in short for consume in usage.consumes):
+        advice += partitions_for_survivors(consume, count, count - 1, analyses)
     return advice
 
 
-def severity_of_shortage(component: Component, supply: Supply, analyses: Analyses) -> Severity:
+def severity_of_shortage(component: Component, usage: Usage, analyses: Analyses) -> Severity:
     """Return a warning if the shortage affects a promise and the component cannot catch up, else information."""
     # The shortage is no worse than a single instance or zone would be.
-    has_lag = isinstance(supply.element, Consume) and allowed_lag(supply.element, analyses.objectives) is not None
+    has_lag = any(allowed_lag(consume, analyses.objectives) is not None for consume in usage.consumes)
     is_promised = has_lag or analyses.promises.concern(component) or analyses.promises.matters(component)
-    return WARNING if is_promised and not supply.may_catch_up(analyses.load) else INFO
+    means = [analyses.load.mean_of_topic_at_least(consume.topic) for consume in usage.consumes if consume.topic]
+    may_catch_up = bool(means) and not exceeds(sum(means), usage.limit)
+    return WARNING if is_promised and not may_catch_up else INFO

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
@@ -10,6 +9,9 @@ from archlint.analysis.cascades.zone_capacity import ZoneLoss
 from archlint.analysis.evidence import of_control
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, exceeds
 from archlint.analysis.load.instances import measured_rate, placement, possible_zones, scale
+from archlint.analysis.usage.model import Usage
+from archlint.analysis.usage.resources import shortages
+from archlint.analysis.usage.survivors import ONE_INSTANCE, Scenario, ZonesDown
 from archlint.checks.fixes.replica_counts import edit_instances
 from archlint.plugin import (
     INFO,
@@ -163,26 +165,19 @@ def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Fi
         formula="capacity left = (replicas at peak - replicas in the largest zone) x rate per replica",
         clears=tuple(replace(clear, severity=severity) for clear in _zone_loss_clears(loss)) if known else (),
         remedy=_zone_loss_remedy(loss),
-        lost=overloading_losses(loss.service, loss.offered / (loss.count * loss.rate_of_one), analyses),
+        lost=overloading_losses(loss.service, loss.usage(loss.count), analyses),
     )
 
 
-def overloading_losses(component: Component, used: float, analyses: Analyses) -> tuple[str, ...]:
-    """Return the labels of the losses that overload a component which can't spare its largest zone.
-
-    `used` is its utilisation with all instances. A region counts if the component has only one zone in it.
-    """
-    count = analyses.capacity.most_at_peak(component)
-    total = count.value if isinstance(count, Known) else len(possible_zones(component))
-    by_zone = placement(component, total)
-    largest = max(by_zone.values(), default=0)
-    spare = total * (1 - used)
-    sizes = Counter[str]()
-    for zone, instances in by_zone.items():
+def overloading_losses(component: Component, healthy: Usage, analyses: Analyses) -> tuple[str, ...]:
+    """Return the labels of the losses that overload a resource. A region counts if the component has one zone in it."""
+    zones_in: dict[str, list[str]] = {}
+    for zone in possible_zones(component):
         for domain in analyses.single_failures.losses.topologies.around(component.system, zone):
-            sizes[domain.label] += instances
-    sizes[instance_label(component.label)] = 1
-    return tuple(label for label, size in sizes.items() if size == largest or (size < largest and exceeds(size, spare)))
+            zones_in.setdefault(domain.label, []).append(zone)
+    losses: dict[str, Scenario] = {label: ZonesDown((*zones,)) for label, zones in zones_in.items() if len(zones) == 1}
+    losses[instance_label(component.label)] = ONE_INSTANCE
+    return tuple(label for label, loss in losses.items() if shortages([healthy], analyses.load, loss))
 
 
 def _zone_loss_remedy(loss: ZoneLoss) -> Remedy:

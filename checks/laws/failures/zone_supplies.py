@@ -5,13 +5,25 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.supplies import Supply, supplies
 from archlint.analysis.formulas.thresholds import NEAR, at_least
-from archlint.analysis.load.consumers import assumed_of_pace, sharing
+from archlint.analysis.load.consumers import sharing
 from archlint.analysis.load.instances import possible_zones
-from archlint.checks.fixes.replica_counts import count_that_leaves, edit_instances, run_consumers
+from archlint.analysis.usage.consumers import consumers_needed
+from archlint.analysis.usage.model import Usage
+from archlint.analysis.usage.resources import Shortage, after_loss, shortages, usages
+from archlint.analysis.usage.survivors import LARGEST_ZONE, survivors
+from archlint.checks.findings.even_load import even_load_evidence
+from archlint.checks.fixes.replica_counts import (
+    count_that_leaves,
+    edit_instances,
+    partitions_for_survivors,
+    run_consumers,
+)
+from archlint.checks.laws.failures.instance_loss import is_left_to_utilisation, severity_of_shortage
+from archlint.checks.laws.failures.zone_loss import overloading_losses
 from archlint.checks.laws.load.connections import Ports
 from archlint.plugin import (
+    INFO,
     WARNING,
     Call,
     Component,
@@ -20,6 +32,7 @@ from archlint.plugin import (
     Finding,
     NotApplicable,
     Remedy,
+    Rise,
     Trait,
     check,
     edit,
@@ -27,7 +40,6 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
-from archlint.records import replace
 from archlint.system.naming import name_targets
 
 
@@ -49,6 +61,7 @@ def _may_span_zones(component: Component) -> bool:
     harm=2,
     when=1,
     traits=(Trait.GROWS_WITH_LOAD,),
+    rises=(Rise(9, INFO, WARNING), Rise(9, WARNING, WARNING)),
 )
 def resource_short_after_zone_loss(component: Component, analyses: Analyses, options: Ports) -> Iterator[Finding]:
     """A zone outage leaves too few connections, consumers or nodes for peak load.
@@ -57,8 +70,9 @@ def resource_short_after_zone_loss(component: Component, analyses: Analyses, opt
     most instances. The check covers:
 
     - a service's pools, bulkheads, concurrency, memory and ports
-    - a topic's consumers
-    - a network's nodes
+    - a topic's busiest consumer, which has the most partitions and the hottest key
+    - a network's nodes, and a pooler's server and client connections
+    - a broker's nodes, unless LAW130 already reports the broker
     - the datastore nodes that serve reads, with `reads_from: replicas` or `any` on the datastore or on all its reads
       (in Cassandra, Elasticsearch and Memcached, every node serves reads)
 
@@ -106,89 +120,108 @@ def resource_short_after_zone_loss(component: Component, analyses: Analyses, opt
         datastores:
           ledger: {}
     """
-    resource_supplies = supplies(component, analyses.load, analyses.latencies, options.new_connections)
-    if not resource_supplies:
+    healthy = usages(component, analyses.load, analyses.latencies, options.new_connections)
+    healthy = [usage for usage in healthy if usage.resource != "rate"]
+    if not healthy:
         raise NotApplicable
-    for supply in resource_supplies:
-        if supply.is_short_without_a_zone:
-            yield _shortage_finding(component, supply, analyses)
+    for shortage in shortages(healthy, analyses.load, LARGEST_ZONE):
+        if not is_left_to_utilisation(shortage):
+            yield _shortage_finding(component, shortage, analyses)
 
 
-_RESOURCE_NOUNS = {"slots": "workers", "rate": "capacity", "pool": "connections", "bulkhead": "bulkhead capacity"}
+_RESOURCE_NOUNS = {"slots": "workers", "pool": "connections", "bulkhead": "bulkhead capacity"}
 
 
-def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) -> Finding:
-    from archlint.checks.laws.failures.instance_loss import severity_of_shortage
-
-    utilisation, capacity_left = supply.used(without_a_zone=True), supply.left * supply.each
-    writes_note = f". Writes also use {show(supply.taken, 'fraction')} of each node" if supply.taken else ""
-    resource = _RESOURCE_NOUNS.get(supply.resource, supply.resource)
+def _shortage_finding(component: Component, shortage: Shortage, analyses: Analyses) -> Finding:
+    healthy, usage = shortage
+    # A hot key is reported from its peak on, but the exposure must not fall once the sustained rate is too much.
+    exposed = after_loss(healthy, analyses.load, LARGEST_ZONE)
+    writes_note = f". Writes also use {show(usage.taken, 'fraction')} of each node" if usage.taken else ""
+    busiest = f", but the busiest has {show(usage.busiest_share, 'fraction')} of the load" if usage.is_uneven else ""
+    resource = _RESOURCE_NOUNS.get(usage.resource, usage.resource)
     return Finding(
-        at=supply.element,
-        field=supply.field,
-        severity=severity_of_shortage(component, supply, analyses),
+        at=usage.element,
+        field=usage.field,
+        severity=severity_of_shortage(component, usage, analyses),
         summary=f"'{component.label}' is short of {resource} if a zone fails",
         message=(
-            f"'{component.label}' {_describe_demand(supply, analyses)}. If its largest zone fails, "
-            f"the remaining capacity is {show(capacity_left, supply.unit)} "
-            f"({show(supply.left, 'instances')} x {show(supply.each, supply.unit)}){writes_note}"
+            f"'{component.label}' {_describe_demand(usage)}. If its largest zone fails, "
+            f"the remaining capacity is {show(usage.limit, usage.unit)} "
+            f"({show(usage.serving, 'instances')} x {show(usage.each, usage.unit)}{busiest})"
+            f"{writes_note}"
         ),
-        exposure=utilisation,
+        exposure=exposed.used,
         evidence=(
-            Evidence("demand", supply.demand, supply.unit),
-            Evidence("instances", supply.count),
-            Evidence("instances left", supply.left),
-            Evidence("capacity left", capacity_left, supply.unit),
+            Evidence("demand", usage.demand, usage.unit),
+            Evidence("instances", healthy.serving),
+            Evidence("instances left", usage.serving),
+            Evidence("capacity left", usage.limit, usage.unit),
+            *even_load_evidence(exposed.if_even.used, exposed.used),
         ),
         formula="capacity left = (instances at peak - instances in the largest zone) x capacity per instance",
-        remedy=_shortage_remedy(component, replace(supply, demand=supply.demand / NEAR)),
-        key=supply.resource,
-        assumes=assumed_of_pace(supply.element),
+        remedy=_shortage_remedy(component, usage, analyses),
+        key=usage.resource,
+        lost=overloading_losses(component, healthy, analyses),
+        assumes=usage.basis.assumes,
     )
 
 
-def _describe_demand(supply: Supply, analyses: Analyses) -> str:
-    demand, element = show(supply.demand, supply.unit), supply.element
+def _describe_demand(usage: Usage) -> str:
+    demand, element = show(usage.demand, usage.unit), usage.element
     target = f" to {name_targets(element)}" if isinstance(element, Call) else ""
-    peak = show(supply.at_peak(analyses.load).demand, supply.unit)
-    sustained = "" if peak == demand else f" sustained (the queue absorbs the {peak} peak)"
+    peak = show(usage.peak, usage.unit)
+    sustained = " (its peak)" if peak == demand else f" sustained (the queue absorbs the {peak} peak)"
+    reads = "read " if usage.field == "capacity.reads" else ""
     return {
         "pool": f"needs {demand} connections{target} at peak",
         "bulkhead": f"needs {demand} bulkhead permits for calls{target} at peak",
         "ports": f"needs ports for new connections{target} at a peak rate of {demand}",
+        "connections": f"has {demand} client connections from the surviving callers",
         "slots": f"needs {demand} workers at peak",
         "memory": f"needs {demand} of memory for in-flight requests at peak",
         "consumers": f"must process messages from '{element.name}' at {demand}{sustained}",
-        "capacity": f"has a peak {'read ' if supply.field == 'capacity.reads' else ''}load of {demand}",
-    }[supply.resource]
+        "capacity": f"has a {usage.kind_of_demand} {reads}load of {demand}",
+    }[usage.resource]
 
 
-def _shortage_remedy(component: Component, supply: Supply) -> Remedy:
-    """Return the advice that covers the demand of the supply without one zone."""
-    more_instances = _advise_more_instances(component, supply)
-    if supply.resource == "ports":
-        return either("Reuse connections (" + quoted_edit("connections.reuse: true") + ")", more_instances)
-    if supply.resource == "consumers":
-        return more_instances + f", so the survivors need at most {NEAR:.0%} of their capacity for that rate."
-    value = supply.enough(without_a_zone=True)
-    enough = edit(supply.field, value) if value else "cover peak load"
-    if supply.resource == "capacity":
+def _shortage_remedy(component: Component, usage: Usage, analyses: Analyses) -> Remedy:
+    """Return the advice that covers the demand without one zone."""
+    if usage.resource == "ports":
+        return either(
+            "Reuse connections (" + quoted_edit("connections.reuse: true") + ")",
+            _advise_more_replicas(component, usage),
+        )
+    if isinstance(usage.element, Consume):
+        return _advise_more_consumers(usage.element, usage, analyses)
+    if usage.field == "replicas":
+        return _advise_more_replicas(component, usage) + ", which leaves headroom when a zone fails."
+    value = usage.enough(NEAR)
+    enough = edit(usage.field, value) if value else "cover peak load"
+    if usage.resource == "capacity":
         return (
-            f"Scale '{component.label}' up or out, measure its capacity again, and raise `{supply.field}` to "
+            f"Scale '{component.label}' up or out, measure its capacity again, and raise `{usage.field}` to "
             + enough
             + "."
         )
-    return f"Raise `{supply.field}` to " + enough + ", which leaves headroom when a zone fails."
+    return f"Raise `{usage.field}` to " + enough + ", which leaves headroom when a zone fails."
 
 
-def _advise_more_instances(component: Component, supply: Supply) -> Remedy:
-    busy_instances = supply.left * supply.used(without_a_zone=True)
-    consume = supply.element if isinstance(supply.element, Consume) else None
+def _advise_more_replicas(component: Component, usage: Usage) -> Remedy:
+    busy_instances = usage.serving * usage.used / NEAR
     count = count_that_leaves(component, busy_instances)
-    if count is None or (consume is not None and len(sharing(consume)) > 1):
+    if count is None:
         return f"Run enough instances that {at_least(busy_instances).text} remain with one zone down"
-    return (
-        run_consumers(consume, count)
-        if consume
-        else "Run " + edit_instances(component, "replicas", count, "replicas") + f" of '{component.label}'"
-    )
+    return "Run " + edit_instances(component, "replicas", count, "replicas") + f" of '{component.label}'"
+
+
+def _advise_more_consumers(consume: Consume, usage: Usage, analyses: Analyses) -> Remedy:
+    with_margin = consumers_needed(usage, LARGEST_ZONE, NEAR)
+    count = with_margin or consumers_needed(usage, LARGEST_ZONE)
+    if count is None or len(sharing(consume)) > 1:
+        left = consumers_needed(usage, None, NEAR) or consumers_needed(usage, None) or "more"
+        return f"Run enough instances that {left} remain with one zone down."
+    remaining = survivors(consume.consumer, count, LARGEST_ZONE)
+    advice = run_consumers(consume, count) + partitions_for_survivors(consume, count, remaining, analyses)
+    if with_margin is None:
+        return advice + ", so the survivors keep up with that rate."
+    return advice + f", so the survivors need at most {NEAR:.0%} of their capacity for that rate."

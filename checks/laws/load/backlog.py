@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.catching_up import Brake
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_up
-from archlint.analysis.load.consumers import CatchUp, Group, group_of
+from archlint.analysis.load.consumers import CatchUp, active_consumers, rate_in_group
 from archlint.analysis.operations.buffers import length_of
 from archlint.analysis.primitives.messages import expiry_of
 from archlint.analysis.replication.recovery import (
@@ -21,8 +21,11 @@ from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.requests.objectives import Promise
 from archlint.analysis.requests.units import is_for_each_message
 from archlint.analysis.technology import reached_by, served_at
+from archlint.analysis.usage.consumers import consumer_usage, consumers_for, hot_share
+from archlint.analysis.usage.model import Usage
 from archlint.analysis.values import unless_undecided
 from archlint.analysis.work_outages import arrival_rate, catch_up_after_outage, consumer_outage, tolerated_downtime
+from archlint.checks.findings.even_load import even_load_evidence
 from archlint.checks.fixes.alternatives import with_step_in_each
 from archlint.checks.fixes.replica_counts import add_consumers
 from archlint.fix import in_lower_case
@@ -38,12 +41,14 @@ from archlint.plugin import (
     Known,
     NotApplicable,
     Related,
+    Rise,
     Topic,
     Trait,
     Unknown,
     check,
     edit,
     either,
+    given,
     need,
     show,
     stated,
@@ -65,6 +70,7 @@ Consumers that need longer are more than 80% busy without any outage.
     harm=2,
     when=2,
     traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
+    rises=(Rise(9, WARNING, WARNING),),
 )
 def drain_time_after_outage(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """After an outage, consumers take too long to catch up.
@@ -73,8 +79,8 @@ def drain_time_after_outage(consume: Consume, analyses: Analyses) -> Iterator[Fi
     detection + acknowledge + mitigate (under `operations`), or the consumer's `own.repair` if that is longer.
 
     The backlog is message rate x outage duration, and draining it takes backlog / (consumer throughput - message rate).
-    The check uses the mean rate if known, and otherwise the peak. Throughput is capped by the rate limit or capacity of
-    any dependency that every message needs.
+    The check uses the mean rate if known, and otherwise the peak. Throughput is capped by the busiest consumer, and by
+    the spare capacity, quotas and rate limits of the dependencies that messages need.
 
     Each of these is a warning:
 
@@ -253,7 +259,7 @@ def _backlog_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding]
     if topic is None or (promise is None and retention is None and not has_mean_rate):
         raise NotApplicable
     outage_text = f"{'at least ' if missing else ''}{show(outage_seconds, 's')}"
-    rates = group_of(consume), arrival_rate(topic, analyses)
+    rates = active_consumers(consume), rate_in_group(consume), arrival_rate(topic, analyses)
     if (
         retention is not None
         and outage_seconds
@@ -264,12 +270,16 @@ def _backlog_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding]
             consume, topic, outage_seconds, outage_text, retention, (Evidence("outage", outage_seconds, "s"),)
         )
         return
-    group, arriving = need(consume, *rates)
-    if group.rate <= arriving:
-        raise NotApplicable  # they never keep up: consumers-slower-than-producers
+    _, _, arriving = need(consume, *rates)
+    group = given(consumer_usage(consume, analyses.load))
+    if exceeds(arriving, group.limit) or not group.limit:
+        raise NotApplicable  # they never keep up, which LAW133 or LAW080 reports
     if not outage_seconds:
         raise Unknown(*missing)
-    catch_up, brake = catch_up_after_outage(consume, group.rate, arriving, analyses)
+    if not exceeds(group.limit, arriving):
+        yield _no_spare_capacity_finding(consume, group, analyses)
+        return
+    catch_up, brake = catch_up_after_outage(consume, group, analyses)
     outage = _Outage(consume, topic, catch_up, outage_text, brake)
     tolerated = 0.0 if promise is None else tolerated_downtime(promise.flow)
     is_slow = exceeds(catch_up.time, MAX_CATCH_UP_MULTIPLE * catch_up.outage)
@@ -295,13 +305,13 @@ class _Outage:
     topic: Topic
     found: CatchUp
     lasting: str
-    brake: Brake | None
+    brake: Component | None
 
     @property
     def sentence(self) -> str:
         """Return the sentence that says how long the consumers take to catch up."""
         catch_up = self.found
-        where = "" if self.brake is None else f" at '{self.brake.component.label}'"
+        where = "" if self.brake is None else f" at '{self.brake.label}'"
         return (
             f"After an outage of {self.lasting}, '{self.consume.consumer.label}' takes {show(catch_up.time, 's')} to "
             f"catch up on '{self.topic.label}' (a backlog of {show(catch_up.backlog, 'messages')}, with "
@@ -322,34 +332,29 @@ class _Outage:
 FORMULA = "catch-up time = arrival rate x outage / (processing rate - arrival rate)"
 
 
-def _slow_catch_up_finding(outage: _Outage, group: Group, flow: Flow | None, analyses: Analyses) -> Finding:
+def _slow_catch_up_finding(outage: _Outage, group: Usage, flow: Flow | None, analyses: Analyses) -> Finding:
     catch_up, consume = outage.found, outage.consume
     needed_rate = catch_up.rate_for(MAX_CATCH_UP_MULTIPLE * catch_up.outage)
-    needed_consumers, rate_per_consumer = (
-        at_least(needed_rate / group.rate_of_one),
-        at_least(needed_rate / group.active, "/s"),
-    )
+    needed_consumers = _consumers_to_catch_up(consume, catch_up.arriving, group)
+    rate_per_consumer = at_least(needed_rate * group.busiest_share, "/s")
+    busy = "busiest consumer normally runs" if group.is_uneven else "consumers normally run"
+    exposure = catch_up.time / catch_up.outage / MAX_CATCH_UP_MULTIPLE
+    evenly = catch_up if outage.brake else replace(catch_up, rate=group.if_even.limit)
     partitions = stated(outage.topic.spec, "partitions")
-    more_instances_help = stated(consume.spec, "instances") is not None and (
-        partitions is None or needed_consumers.value <= partitions
-    )
+    more_instances_help = consume.spec.instances is not None and 0 < needed_consumers <= (partitions or math.inf)
     return Finding(
         at=consume,
         field="instances" if more_instances_help else "per_instance",
         summary=f"'{consume.consumer.label}' takes {show(catch_up.time, 's')} to catch up after an outage",
         message=(
             f"{outage.sentence}. That is {show(catch_up.time / catch_up.outage)} times as long as the outage, because "
-            "the consumers normally run above 80% utilisation"
+            f"the {busy} above 80% utilisation"
         ),
-        exposure=catch_up.time / catch_up.outage / MAX_CATCH_UP_MULTIPLE,
-        evidence=outage.figures,
+        exposure=exposure,
+        evidence=(*outage.figures, *even_load_evidence(exposure * evenly.time / catch_up.time, exposure)),
         formula=FORMULA,
         clears=(
-            *(
-                (Clear("instances", needed_consumers.value, needed_consumers.text, WARNING),)
-                if more_instances_help
-                else ()
-            ),
+            *((Clear("instances", needed_consumers, str(needed_consumers), WARNING),) if more_instances_help else ()),
             *(
                 (Clear("per_instance", rate_per_consumer.value, rate_per_consumer.text, WARNING),)
                 if consume.spec.per_instance
@@ -357,7 +362,7 @@ def _slow_catch_up_finding(outage: _Outage, group: Group, flow: Flow | None, ana
             ),
         ),
         remedy=either(
-            add_consumers(consume, int(needed_consumers.value), analyses),
+            add_consumers(consume, needed_consumers, analyses) if needed_consumers else "",
             "Raise each consumer's throughput to "
             + edit("per_instance", round_up(rate_per_consumer.value, "/s").text)
             + " (`per_instance`)",
@@ -366,10 +371,34 @@ def _slow_catch_up_finding(outage: _Outage, group: Group, flow: Flow | None, ana
     )
 
 
-def _with_brake(finding: Finding, outage: _Outage, brake: Brake) -> Finding:
+def _no_spare_capacity_finding(consume: Consume, group: Usage, analyses: Analyses) -> Finding:
+    name = consume.consumer.label
+    needed = _consumers_to_catch_up(consume, group.limit, group)
+    return Finding(
+        at=consume,
+        field="instances",
+        summary=f"'{name}' has no spare capacity to catch up",
+        message=(
+            f"'{name}' processes messages from '{consume.name}' only as fast as they arrive "
+            f"({show(group.limit, '/s')}), so it can't catch up after an outage at that load"
+        ),
+        evidence=(Evidence("messages arriving", group.limit, "/s"), Evidence("rate out", group.limit, "/s")),
+        formula=FORMULA,
+        remedy=add_consumers(consume, needed, analyses) + "." if needed else "Speed up each consumer (`per_instance`).",
+    )
+
+
+def _consumers_to_catch_up(consume: Consume, arriving: float, group: Usage) -> int:
+    """Return how many consumers catch up in time, or 0 if a hot key is too much for any number."""
+    busy = arriving * (1 + 1 / MAX_CATCH_UP_MULTIPLE) / group.each
+    needed = consumers_for(consume, busy, hot_share(consume))
+    return int(at_least(needed).value) if needed < math.inf else 0
+
+
+def _with_brake(finding: Finding, outage: _Outage, brake: Component) -> Finding:
     """Return the finding of a slow catch-up if a component that the consumers call sets their pace."""
     needed = show(outage.found.rate_for(MAX_CATCH_UP_MULTIPLE * outage.found.outage), "/s")
-    name = brake.component.label
+    name = brake.label
     return replace(
         finding,
         message=(
@@ -381,16 +410,13 @@ def _with_brake(finding: Finding, outage: _Outage, brake: Brake) -> Finding:
 
 
 def _late_completion_finding(
-    outage: _Outage, promise: Promise, slow_group: Group | None, analyses: Analyses
+    outage: _Outage, promise: Promise, slow_group: Usage | None, analyses: Analyses
 ) -> Finding:
     """Return the finding of a broken promise. `slow_group` are the consumers if they also catch up too slowly."""
     catch_up, consume = outage.found, outage.consume
     promise_less = "Raise `slo.completion` to " + edit("slo.completion", at_least(catch_up.outage, "s").text)
-    if slow_group is not None:
-        needed = at_least(catch_up.rate_for(MAX_CATCH_UP_MULTIPLE * catch_up.outage) / slow_group.rate_of_one)
-        promise_less += ". To catch up sooner, also " + in_lower_case(
-            add_consumers(consume, int(needed.value), analyses)
-        )
+    if slow_group is not None and (needed := _consumers_to_catch_up(consume, catch_up.arriving, slow_group)):
+        promise_less += ". To catch up sooner, also " + in_lower_case(add_consumers(consume, needed, analyses))
     return Finding(
         at=promise.flow,
         field="slo.completion",

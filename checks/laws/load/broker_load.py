@@ -9,6 +9,9 @@ from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
 from archlint.analysis.formulas.utilisation import BUSY
 from archlint.analysis.limits.measures.topics import Inflow
 from archlint.analysis.load.connections.callers import calls_at
+from archlint.analysis.usage.capacities import peak_usages
+from archlint.analysis.usage.resources import shortages, usages
+from archlint.analysis.usage.survivors import LARGEST_ZONE, ONE_INSTANCE
 from archlint.analysis.values import Known
 from archlint.checks.findings.harms import OUTAGE
 from archlint.plugin import (
@@ -40,7 +43,8 @@ def states_capacity(broker: Broker | Network) -> bool:
 
 def busy_broker(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if the broker is too busy at peak, in messages or bytes, whichever is closer to its limit."""
-    utilisation, missing = dict[str, float](), list[str]()
+    utilisation = {usage.field: usage.used for usage in peak_usages(broker, analyses.load) if usage.field in _UNITS}
+    missing: list[str] = []
     inflows = [Inflow(analyses, topic) for topic in broker.topics.values()]
     for field, unit in _UNITS.items():
         capacity = stated(broker.spec, field)
@@ -49,7 +53,6 @@ def busy_broker(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
             if total and not capacity:
                 yield serves_nothing(broker, field, Evidence("load", total, unit))
                 return
-            utilisation[field] = total / float(capacity or 1)
             missing += [
                 name for inflow in inflows for name in (inflow.lacks_messages if unit == "/s" else inflow.lacks_bytes)
             ]
@@ -58,7 +61,7 @@ def busy_broker(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
         if missing:
             raise Unknown(*dict.fromkeys(missing))
         return
-    yield _busy_finding(broker, field, utilisation[field], missing, "topics")
+    yield _busy_finding(broker, field, utilisation[field], missing, analyses)
 
 
 def busy_link(network: Network, analyses: Analyses) -> Iterator[Finding]:
@@ -66,7 +69,7 @@ def busy_link(network: Network, analyses: Analyses) -> Iterator[Finding]:
     byte_rate, missing = bytes_through(network, analyses)
     utilisation = byte_rate / stated(network.spec, "capacity.throughput")
     if exceeds(utilisation, BUSY):
-        yield _busy_finding(network, "capacity.throughput", utilisation, missing, "calls")
+        yield _busy_finding(network, "capacity.throughput", utilisation, missing, analyses)
     elif missing and stated(network.spec, "capacity.rate") is None:
         raise Unknown(*missing)
 
@@ -103,11 +106,13 @@ def busy_connections(network: Network, analyses: Analyses) -> Iterator[Finding]:
         )
 
 
-def _busy_finding(component: Component, field: str, utilisation: float, missing: list[str], parts: str) -> Finding:
-    """Return the finding that the component is near or above its capacity. `parts` is "topics" or "calls"."""
+def _busy_finding(
+    component: Component, field: str, utilisation: float, missing: list[str], analyses: Analyses
+) -> Finding:
+    """Return the finding that the component is near or above its capacity."""
+    parts = "topics" if isinstance(component, Broker) else "calls"
     unit, capacity = _UNITS[field], float(stated(component.spec, field))
     load, enough = utilisation * capacity, at_least(utilisation * capacity / BUSY, unit)
-    risk = "" if utilisation >= 1 else ". Above 70% utilisation, losing one node overloads the others"
     return Finding(
         at=component,
         field=field,
@@ -115,7 +120,7 @@ def _busy_finding(component: Component, field: str, utilisation: float, missing:
         summary=f"'{component.label}' peaks at {show(utilisation, 'fraction')} of capacity",
         message=(
             f"Peak traffic to '{component.label}' is {'at least ' if missing else ''}{show(load, unit)}, against a "
-            f"capacity of {show(capacity, unit)}{risk}"
+            f"capacity of {show(capacity, unit)}{'' if utilisation >= 1 else _risk(component, analyses)}"
         ),
         exposure=utilisation,
         evidence=(
@@ -130,6 +135,18 @@ def _busy_finding(component: Component, field: str, utilisation: float, missing:
             f"{_LESS_LOAD[field]}",
         ),
     )
+
+
+def _risk(component: Component, analyses: Analyses) -> str:
+    """Return the sentence that says why a component below its capacity is at risk."""
+    healthy = usages(component, analyses.load, analyses.latencies)
+    for loss, lost in (
+        (ONE_INSTANCE, "one node overloads the others"),
+        (LARGEST_ZONE, "a zone overloads the other nodes"),
+    ):
+        for _, after in shortages(healthy, analyses.load, loss):
+            return f". At that load, losing {lost} ({show(after.used, 'fraction')})"
+    return ". Above 70% utilisation, little room is left for bursts or a lost node"
 
 
 def serves_nothing(component: Component, field: str, load: Evidence) -> Finding:

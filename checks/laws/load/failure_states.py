@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.fallback_load import TakenOver, taken_over
+from archlint.analysis.cascades.limits import Use
 from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds, fewest, round_up
 from archlint.analysis.limits.slow_answers import slowest_answer
 from archlint.analysis.load.instances import estimated_rate, greatest, instances_field, is_estimated
@@ -145,6 +146,8 @@ def _is_harmless(component: Component, takeover: TakenOver) -> bool:
 
 def _overload_finding(component: Component, takeover: TakenOver, summary: str) -> Finding:
     name, lost, use = component.label, takeover.lost.label, takeover.use
+    if isinstance(component, Topic) and len(component.broker.topics) > 1:
+        name = component.broker.label  # the load is that of all its topics
     load, capacity, usual_load = (show(rate, "/s") for rate in (use.load, use.capacity, takeover.before))
     effect = "it rejects the rest" if takeover.refuses else "it fails too"
     severity = WARNING if takeover.refuses or is_estimated(component) else ERROR
@@ -170,30 +173,31 @@ def _overload_finding(component: Component, takeover: TakenOver, summary: str) -
             Evidence("capacity", use.capacity, "/s"),
         ),
         formula="load after the failure = peak load + load moved from the failed component",
-        remedy=either(_advise_more_capacity(component, use.load, use.capacity), alternative),
+        remedy=either(_advise_more_capacity(component, use), alternative),
         related=tuple(Related(call, "is rerouted after the failure", "fallback") for call in takeover.calls[:3]),
     )
 
 
-def _advise_more_capacity(component: Component, load: float, capacity: float) -> Remedy:
+def _advise_more_capacity(component: Component, use: Use) -> Remedy:
     """Return the instruction to let the component serve this load with headroom, with the new values if known."""
     field = _capacity_field(component)
-    rate = round_up(load / NEAR, "/s")
+    rate = round_up(use.load / NEAR, "/s")
     advice = f"Raise {f'`{field}` on' if field else 'the capacity of'} '{component.short_label}' to handle "
     if isinstance(component, External) and isinstance(stated(component.spec, field), float):
         return advice + edit(field, rate.text)
-    multiple = rate.value / capacity if capacity else 0.0
+    multiple = rate.value / use.capacity if use.capacity else 0.0
     count = greatest(component) if isinstance(component, Service) else None
     if multiple and isinstance(count, Known):
-        replicas = int(at_least(count.value * load / capacity / NEAR).value)
-        return scale_to(component, replicas) + f", so it can serve {show(load, '/s')} with headroom"
+        replicas = int(at_least(count.value * use.share / NEAR).value)
+        return scale_to(component, replicas) + f", so it can serve {show(use.load, '/s')} with headroom"
     owner = component.host if isinstance(component, Topic) else component
     # Reads and writes share a store, so both capacities grow alike.
     fields = ["capacity.reads", "capacity.writes"]
-    if isinstance(component, Topic) and stated(owner.spec, "capacity.rate") == capacity:
-        fields = ["capacity.rate"]
+    if isinstance(component, Topic):
+        fields = [use.field]
     needed = {name: multiple * (stated(owner.spec, name) or 0.0) for name in fields}
-    values = [quoted_edit(f"{name}: {round_up(new, '/s').text}", owner) for name, new in needed.items() if new]
+    unit = "B/s" if use.field == "capacity.throughput" else "/s"
+    values = [quoted_edit(f"{name}: {round_up(new, unit).text}", owner) for name, new in needed.items() if new]
     if not values:
         return advice + manual_step(rate.text)
     place = "" if owner is component else f" on '{owner.label}'"

@@ -16,10 +16,11 @@ from archlint.analysis.load.instances import (
     greatest,
     instances_field,
     is_estimated,
-    shared_capacities,
     surge,
 )
 from archlint.analysis.load.rate_limits import rate_limit
+from archlint.analysis.load.rates.propagation import Amount, RunningSum
+from archlint.analysis.usage.capacities import capacity_usages
 from archlint.fix import named_edit
 from archlint.plugin import (
     ERROR,
@@ -302,11 +303,9 @@ def _mixed_capacity(store: Component, rates: dict[Call, Known[float] | Unknown])
     """
     known = [(call.writes, rate.value) for call, rate in rates.items() if isinstance(rate, Known)]
     reads, writes = (sum(rate for is_write, rate in known if is_write == kind) for kind in (False, True))
-    read_capacity, write_capacity = stated(store.spec, "capacity.reads"), stated(store.spec, "capacity.writes")
-    if not (reads and writes and read_capacity and write_capacity):
-        return None
-    busy = {"capacity.reads": reads / read_capacity, "capacity.writes": writes / write_capacity}
-    return float((reads + writes) / max(sum(busy[field] for field in fields) for fields in shared_capacities(store)))
+    mix = Amount(RunningSum(reads + writes), RunningSum(reads), RunningSum(writes))
+    used = [usage.used for usage in capacity_usages(store, lambda _: mix) if usage.peak]
+    return (reads + writes) / max(used) if len(used) > 1 else None
 
 
 def _polling_finding(

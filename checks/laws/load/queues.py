@@ -16,22 +16,19 @@ from archlint.analysis.load.consumers import (
     Pace,
     active_consumers,
     consumers,
-    consumers_for,
     least_rate_in_group,
     may_batch,
     pace_in_group,
     parallelism,
     rate_in_group,
-    share_of_busiest,
     sharing,
     work_at_once,
 )
-from archlint.analysis.load.instances import greatest, is_function, rate_of_one
+from archlint.analysis.load.instances import rate_of_one
 from archlint.analysis.load.overload.mitigations import limit_in_flight, sheds_load
 from archlint.analysis.load.plausibility import Backlog, MoreConsumers, SharedService, believe
 from archlint.analysis.load.rate_limits import limiters
 from archlint.analysis.load.topics.consumer_demand import (
-    must_handle,
     peak_for_consumer,
     rate_within_lag,
     rate_within_length,
@@ -41,6 +38,15 @@ from archlint.analysis.operations.buffers import length_of
 from archlint.analysis.protections.ceilings import CONSUMERS_THROTTLED
 from archlint.analysis.requests.kinds import calls_of_message
 from archlint.analysis.technology import runs
+from archlint.analysis.usage.consumers import (
+    busiest_share,
+    consumers_for,
+    first_in_group,
+    has_hot_key,
+    uneven_assignment,
+    usage_with_even_keys,
+    worker_usage,
+)
 from archlint.checks.fixes.replica_counts import add_consumers, count_that_leaves, run_consumers, scale_to
 from archlint.checks.fixes.settings import quote_settings
 from archlint.checks.fixes.split_keys import with_shortfalls
@@ -319,6 +325,8 @@ def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Ite
     - Error: throughput is below the 30-day mean rate, so the backlog never drains.
     - Warning: throughput is only below the peak rate, and lag exceeds `max_lag` or a flow's `completion` within one
       hour at peak. This also applies if there is no mean rate to show that the consumers catch up.
+    - Warning: the group keeps up, but not its consumer with the most partitions, or not the replicas that a worker's
+      topics share.
     - Warning: a `batch` is fast enough if processed in parallel, but not sequentially. Set `per_instance` to the actual
       rate.
     - Warning, regardless of rates: the measured `peak_lag` exceeds `max_lag`, the `max_lag` of a projection that the
@@ -402,7 +410,7 @@ def _slow_consumers_finding(consume: Consume, analyses: Analyses) -> Finding | N
     """Return the finding that messages arrive faster than the consumer group handles them, or None."""
     topic, pace = consume.topic, pace_in_group(consume)
     rate_per_consumer = need(consume, rate_in_group(consume)) if pace is None else pace.rate
-    reports_for_group = consume is min(sharing(consume), key=lambda member: member.consumer.name)
+    reports_for_group = consume is first_in_group(consume)
     if topic is None or pace is None or not rate_per_consumer or not reports_for_group:
         raise NotApplicable
     count, parallel_limit = active_consumers(consume), parallelism(consume)
@@ -486,13 +494,15 @@ def _finding_at_peak(
 
 def _uneven_consumers_finding(consume: Consume, active: int, pace: Pace, analyses: Analyses) -> Finding | None:
     """Return the warning that the group keeps up, but not the consumer with the most partitions; or None."""
-    share = share_of_busiest(consume, active)
-    if share.shortfall is None or pace.shortfall is not None:
+    uneven = uneven_assignment(consume, active)
+    group = None if uneven is None else usage_with_even_keys(consume, analyses.load)
+    if uneven is None or group is None or not group.is_overloaded:
         return None
-    rate = must_handle(consume, analyses.load)
-    busiest = rate * share.figure
-    if not exceeds(busiest, pace.rate):
-        return None
+    rate = group.demand
+    busiest = rate * group.busiest_share
+    basis = " sustained" if exceeds(group.peak, rate) else ""
+    if has_hot_key(consume):
+        basis += " even without the hot key"
     name = consume.consumer.label
     return Finding(
         at=consume,
@@ -500,8 +510,9 @@ def _uneven_consumers_finding(consume: Consume, active: int, pace: Pace, analyse
         severity=WARNING,
         summary=f"one '{name}' consumer can't keep up",
         message=(
-            f"One '{name}' consumer receives messages from '{given(consume.topic).label}' at {show(busiest, '/s')}, "
-            f"but can process only {show(pace.rate, '/s')}. {upper_first(share.shortfall.reason)}"
+            f"One '{name}' consumer receives messages from '{given(consume.topic).label}' at "
+            f"{show(busiest, '/s')}{basis}, but can process only {show(pace.rate, '/s')}. "
+            f"{upper_first(uneven.reason)}"
         ),
         exposure=busiest / pace.rate,
         evidence=(Evidence("rate into the busiest", busiest, "/s"), Evidence("rate of one", pace.rate, "/s")),
@@ -513,16 +524,12 @@ def _uneven_consumers_finding(consume: Consume, active: int, pace: Pace, analyse
 
 def _slow_service_finding(consume: Consume, analyses: Analyses) -> Finding | None:
     """Return the warning that the consumers keep up, but the replicas of their worker do not; or None."""
-    service, load = consume.consumer, analyses.load
-    if not isinstance(service, Service) or not load.only_consumes(service) or consume is not service.consumes[0]:
+    service = consume.consumer
+    usage = worker_usage(service, analyses.load) if consume is service.consumes[0] else None
+    if usage is None:
         return None
-    replica_rate, replicas = rate_of_one(service), greatest(service)
-    if isinstance(replica_rate, Unknown) or isinstance(replicas, Unknown) or is_function(service):
-        return None
-    served = replica_rate.value * replicas.value
-    if not served or exceeds(load.to_keep_up_with(service)[0], served):
-        return None  # LAW130 reports a mean that is too much
-    needed = sum(must_handle(member, load) for member in service.consumes if len(sharing(member)) == 1)
+    needed = usage.demand
+    served = usage.limit
     shortfall = believe(SharedService(service.label, needed, served)).shortfall
     if shortfall is None:
         return None
@@ -531,11 +538,14 @@ def _slow_service_finding(consume: Consume, analyses: Analyses) -> Finding | Non
         field="instances",
         severity=WARNING,
         summary=f"'{service.label}' can't keep up with messages",
-        message=f"'{service.label}' must handle a peak load of {show(needed, '/s')}, but {shortfall.reason}",
+        message=(
+            f"'{service.label}' must handle a {usage.kind_of_demand} load of {show(needed, '/s')}, "
+            f"but {shortfall.reason}"
+        ),
         exposure=needed / served,
         evidence=(Evidence("peak rate in", needed, "/s"), Evidence("rate out", served, "/s")),
         formula="processing rate = replicas x rate per replica",
-        remedy=scale_to(service, int(at_least(needed / replica_rate.value / NEAR).value)) + ".",
+        remedy=scale_to(service, int(at_least(needed / usage.each / NEAR).value)) + ".",
     )
 
 
@@ -632,7 +642,7 @@ def _slow_consumers_remedy(consume: Consume, active: int, per_consumer: float, a
         min(peak, USUAL_PEAK * mean) if allowed is None else rate_within_lag(topic, analyses.load, allowed.seconds)
     )
     rate = max(mean, covered)
-    faster = round_up(rate * share_of_busiest(consume, active).figure / NEAR, "/s")
+    faster = round_up(rate * busiest_share(consume, active) / NEAR, "/s")
     is_within_reach = 1 <= faster.value <= MOST_SPEEDUP * per_consumer
     is_possible = is_within_reach and len(sharing(consume)) == 1 and not _fills_a_bulkhead(consume, faster.value)
     speed_up = _advise_faster_consumer(consume, faster) if is_possible else ""
@@ -667,7 +677,7 @@ def _advise_consumers(consume: Consume, busy: float, analyses: Analyses) -> Reme
     """Return the instruction to run enough consumers for a load that keeps `busy` of them at 100%, without a period."""
     advised = int(at_least(busy / NEAR).value)  # consumers that are always busy never work off a backlog
     advised = max(advised, math.ceil(consumers_for(consume, busy)))
-    with_spare_zone = (count_that_leaves(consume.consumer, busy) or 0) if len(sharing(consume)) == 1 else 0
+    with_spare_zone = (_with_spare_zone(consume, busy)) if len(sharing(consume)) == 1 else 0
     limit = parallelism(consume)
     if with_spare_zone > advised and (limit is None or with_spare_zone <= limit.consumers):
         return add_consumers(consume, with_spare_zone, analyses) + ", enough to keep up even with one zone down"
@@ -682,13 +692,19 @@ def _advise_consumers(consume: Consume, busy: float, analyses: Analyses) -> Reme
     return manual_step(f"Spread the messages over {advised} or more keys or queues, with a consumer for each")
 
 
+def _with_spare_zone(consume: Consume, busy: float) -> int:
+    """Return how many consumers keep up without their largest zone, or 0 if they are all in one zone."""
+    too_few = max(busy, math.ceil(consumers_for(consume, busy)) - 1)
+    return count_that_leaves(consume.consumer, too_few) or 0
+
+
 def _consumer_clears(
     consume: Consume, needed_rate: float, active: int, needed_instances: float | None, severity: Severity
 ) -> Iterator[Clear]:
     """Yield the number of instances and the rate per instance that would each fix the finding."""
     if needed_instances is not None:
         yield Clear("instances", needed_instances, f"{needed_instances:.0f}", severity)
-    per_instance = at_least(needed_rate * share_of_busiest(consume, active).figure, "/s")
+    per_instance = at_least(needed_rate * busiest_share(consume, active), "/s")
     work = work_at_once(consume)
     is_reachable = work is None or not exceeds(per_instance.value, work.slots / work.time)
     if is_reachable and not _fills_a_bulkhead(consume, per_instance.value):

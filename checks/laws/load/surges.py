@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.supplies import supplies
 from archlint.analysis.formulas.queueing import MOST_SERVERS, MMc
 from archlint.analysis.formulas.tail import NAMES
 from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds, fewest, round_up
@@ -20,13 +19,15 @@ from archlint.analysis.load.instances import (
     rate_of_one,
     scale,
     servers,
-    shared_capacities,
 )
 from archlint.analysis.load.overload.mitigations import refuses_excess, sheds_load
 from archlint.analysis.load.rate_limits import admitted_in_a_second
 from archlint.analysis.requests.objectives import LATENCY_GOALS, LatencyLimit, limits_of
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.timing.balancers import method_before
+from archlint.analysis.usage.capacities import peak_usages
+from archlint.analysis.usage.model import fullest
+from archlint.analysis.usage.resources import at_multiple, usages
 from archlint.checks.fixes.alternatives import SHED_LOAD, listed_changes
 from archlint.checks.fixes.replica_counts import edit_instances, replica_count_field, scale_to
 from archlint.checks.laws.load.broker_load import bytes_through
@@ -441,13 +442,13 @@ def _surged_pool_findings(service: Component, factor: float, analyses: Analyses)
     """Yield a finding for each pool that is enough at peak but not in the surge, even with all replicas."""
     if not isinstance(service, Service) or sheds_load(service) or all(call.spec.pool is None for call in service.calls):
         return
-    for pool in supplies(service, analyses.load, analyses.latencies):
+    for pool in usages(service, analyses.load, analyses.latencies):
         if pool.resource != "pool" or not isinstance(call := pool.element, Call):
             continue
         rise = min([factor, *map(analyses.surges.at, call.targets)])
-        surged = pool.times(rise)
-        if exceeds(used := surged.used(without_a_zone=False), 1) and not exceeds(pool.used(without_a_zone=False), 1):
-            size = surged.each * surged.count
+        surged = at_multiple(pool, rise)
+        if exceeds(used := surged.used, 1) and not pool.is_overloaded:
+            size = surged.limit
             larger = at_least(used * stated(call.spec, "pool.size") / NEAR).text
             yield Finding(
                 at=call,
@@ -478,8 +479,7 @@ def _usage_by_limit(component: Component, analyses: Analyses) -> Iterator[tuple[
     if isinstance(component, Service):
         yield replica_count_field(component), _service_usage(component, analyses)
     elif isinstance(component, Datastore | Cache):
-        for fields in shared_capacities(component):
-            yield _fullest_capacity_field(component, fields, analyses), _store_usage(component, fields, analyses)
+        yield _store_usage(component, analyses)
     if (limit := _total_rate_limit(component)) is not None:
         yield limit[0], _rate_limit_usage(component, limit[1], analyses)
     if throughput := stated(component.spec, "capacity.throughput"):
@@ -529,9 +529,9 @@ def _rate_limit_usage(component: Component, limit: float, analyses: Analyses) ->
     return offered / limit, (Evidence("peak load", offered, "/s"), Evidence("capacity", limit, "/s")), tuple(missing)
 
 
-def _store_usage(store: Component, fields: tuple[str, ...], analyses: Analyses) -> _Busy:
-    """Return the share of these shared capacities that the known load uses, its evidence and the missing fields."""
-    busy, figures, missing = 0.0, [], []
+def _store_usage(store: Component, analyses: Analyses) -> tuple[str, _Busy]:
+    """Return the store's fullest capacity, with the share that the known load uses, evidence and missing fields."""
+    figures, missing = [], []
     for access in ("reads", "writes"):
         load = analyses.load.reads(store) if access == "reads" else analyses.load.writes(store)
         if isinstance(load, Known) and not load.value:
@@ -539,22 +539,12 @@ def _store_usage(store: Component, fields: tuple[str, ...], analyses: Analyses) 
         capacity = stated(store.spec, f"capacity.{access}")
         offered = analyses.load.access_at_least(store, access)
         missing += [*(load.fields if isinstance(load, Unknown) else ()), *([] if capacity else [f"capacity.{access}"])]
-        if capacity and f"capacity.{access}" in fields:
-            busy += offered / capacity
+        if capacity:
             figures += [Evidence(access, offered, "/s"), Evidence(f"capacity for {access}", capacity, "/s")]
-    # Calls without `access` count as the cheaper kind.
-    if max(("capacity.reads", "capacity.writes"), key=lambda field: stated(store.spec, field) or 0.0) in fields:
-        busy += analyses.load.use_without_access(store)
-    return busy, tuple(figures), tuple(missing)
-
-
-def _fullest_capacity_field(store: Component, fields: tuple[str, ...], analyses: Analyses) -> str:
-    """Return the capacity in `fields` that the load uses the larger share of."""
-    used = {}
-    for access in ("reads", "writes"):
-        capacity = stated(store.spec, f"capacity.{access}")
-        used[f"capacity.{access}"] = analyses.load.access_at_least(store, access) / capacity if capacity else 0.0
-    return max(fields, key=lambda field: used[field])
+    if not (declared := peak_usages(store, analyses.load)):
+        return "capacity.reads", (0.0, (), tuple(missing))
+    usage = fullest(declared)
+    return usage.field, (usage.used, tuple(figures), tuple(missing))
 
 
 def _surge_replica_clears(component: Component, factor: float, analyses: Analyses) -> Iterator[Clear]:

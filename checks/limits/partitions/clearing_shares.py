@@ -11,6 +11,7 @@ from archlint.analysis.limits.key_ceilings import documented_lanes
 from archlint.analysis.load.partitions.busiest_units import key_share_at
 from archlint.analysis.load.partitions.hot_keys import partitions_of, with_hottest_share
 from archlint.analysis.load.partitions.lanes import lanes_of
+from archlint.analysis.usage.consumers import share_of_other_keys
 from archlint.checks.limits.partitions.keys import overload_by_key, skew_threshold
 from archlint.checks.limits.partitions.overloads import NEAR, HotPartition, SkewedKey
 from archlint.checks.limits.partitions.severities import JUST_BELOW_LARGE, severity_of
@@ -49,7 +50,7 @@ def _turning_points(component: Component, analyses: Analyses) -> Iterator[float]
         room = lane.limit / lane.load
         yield room
         yield key_share_at(room, partitions)
-        yield key_share_at(room, int(lane.parts(partitions).figure))
+        yield key_share_at(room, 1 / share_of_other_keys(lane, partitions))
         yield key_share_at(room * NEAR, partitions)
         yield key_share_at(lane.limit / lane.in_surge(*rise).load, partitions)
 

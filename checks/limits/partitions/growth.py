@@ -13,7 +13,9 @@ from archlint.analysis.load.partition_keys import HotKey
 from archlint.analysis.load.partitions.hot_keys import hot_key, partitions_of
 from archlint.analysis.load.partitions.key_data import largest_shard
 from archlint.analysis.load.partitions.lanes import Lane
+from archlint.analysis.load.topics.consumer_demand import must_handle
 from archlint.analysis.technology import runs_on_one_of
+from archlint.analysis.usage.consumers import has_hot_key
 from archlint.checks.findings.forecast_evidence import forecast_evidence
 from archlint.checks.limits.partitions.overloads import NEAR
 from archlint.checks.limits.partitions.sizes import ELASTICSEARCH, OPENSEARCH, recommended_shard_size
@@ -34,6 +36,7 @@ class GrowingPartition:
     growth: Growth
     key: HotKey | None = None
     assumes: str = ""
+    is_sustained: bool = False
 
     @property
     def months(self) -> float:
@@ -65,7 +68,10 @@ def _loaded_partitions(component: Component, analyses: Analyses) -> Iterator[Gro
             continue
         # Consumers can be added, up to one for each partition.
         busiest = lane.busiest(key, count)
-        gets = busiest.share * lane.load
+        demand = lane.load
+        if lane.consume is not None and not has_hot_key(lane.consume):
+            demand = must_handle(lane.consume, analyses.load)  # what LAW133 reports once the limit is reached
+        gets = busiest.share * demand
         is_hot = exceeds(busiest.of_key, busiest.share / 2)
         if gets:
             yield GrowingPartition(
@@ -76,6 +82,7 @@ def _loaded_partitions(component: Component, analyses: Analyses) -> Iterator[Gro
                 growth=growth,
                 key=key if is_hot else None,
                 assumes=lane.assumes,
+                is_sustained=exceeds(lane.load, demand),
             )
 
 
@@ -109,13 +116,14 @@ def _finding(partition: GrowingPartition, forecast: Forecast, horizon: float) ->
     growth = partition.growth
     monthly = show(growth.rate, "fraction") if growth.compound else show(growth.rate * partition.gets, partition.unit)
     exposure = partition.gets / partition.takes * growth.factor_after(forecast.months_passed + horizon)
+    has_load = "has a sustained load of" if partition.is_sustained else "has a load of"
     limit = f"its {show(partition.takes, partition.unit)} limit"
     field = "partitions" if isinstance(partition.component, Topic) else "shards"
     return Finding(
         at=partition.component,
         field=field if partition.key is None else partition.key.place,
         message=(
-            f"The busiest partition of '{name}' {'holds' if partition.unit == 'B' else 'has a load of'} "
+            f"The busiest partition of '{name}' {'holds' if partition.unit == 'B' else has_load} "
             f"{show(partition.gets, partition.unit)}{forecast.as_of}, growing by {monthly} per month. "
             f"It {forecast.reaches(limit)}"
         ),

@@ -22,6 +22,14 @@ from archlint.analysis.load.partitions.hot_keys import (
     partitions_of,
 )
 from archlint.analysis.load.partitions.lanes import Lane, lanes_of, share_of_fullest
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.usage.consumers import (
+    busiest_share,
+    consumer_usage,
+    has_hot_key,
+    share_of_other_keys,
+    usage_with_even_keys,
+)
 from archlint.checks.limits.partitions.overloads import (
     NEAR,
     HotPartition,
@@ -126,7 +134,7 @@ def overload_by_key(key: HotKey, component: Component, analyses: Analyses, *, ha
     lanes = [*stated_lanes, *_lanes_left_to_this_check(key, component, analyses)]
     lanes = [lane for lane in lanes if has_reads or lane.access != "reads"]
     rise = analyses.surges.highest(component)
-    if overload := _full_partition(key, component, lanes, rise):
+    if overload := _full_partition(key, component, lanes, rise, analyses.load):
         # The exposure must not fall when more load hands a partition's limit over to another check.
         shared = (lane for lane in documented_lanes(component, analyses.measures) if not lane.is_of_key)
         limits = [*lanes, *(lane for lane in shared if has_reads or lane.access != "reads")]
@@ -157,7 +165,9 @@ def _shows_room(lane: Lane) -> bool:
     return lane.measure in _INTO_A_PARTITION and lane.bound.limit.kind == "hard"
 
 
-def _full_partition(key: HotKey, component: Component, lanes: list[Lane], rise: Rise) -> HotPartition | None:
+def _full_partition(
+    key: HotKey, component: Component, lanes: list[Lane], rise: Rise, load: Load
+) -> HotPartition | None:
     """Return the worst overload of the hot key's partition, or None.
 
     Look first at the key alone, then at its whole partition, then at its consumer, then at a partition above 80%.
@@ -169,12 +179,17 @@ def _full_partition(key: HotKey, component: Component, lanes: list[Lane], rise: 
     at_peak = [_hot_partition(key, component, lane) for lane in lanes]
     surged_lanes = [lane.in_surge(*rise) for lane in lanes if lane.rises_by(rise.factor)]
     in_rise = [_hot_partition(key, component, lane, rise) for lane in surged_lanes]
-    full = [overload for overload in (*at_peak, *in_rise) if _is_filled_by_key(overload, 1.0)]
-    if _is_burst_into_store(component, rise):
-        full += [overload for overload in in_rise if not overload.fits]
-    full = full or [overload for overload in map(_as_shared_by_consumers, at_peak) if _is_filled_by_key(overload, 1.0)]
+    full = [overload for overload in (*at_peak, *in_rise) if _is_overloaded_by_key(overload, load)]
+    # No other check compares a surge with the documented rate of a node.
+    unreported = (unit for unit in in_rise if _is_burst_into_store(component, rise) or _is_of_node(unit.lane))
+    full += [overload for overload in unreported if not overload.fits]
+    full = full or [unit for unit in map(_as_shared_by_consumers, at_peak) if _is_overloaded_by_key(unit, load)]
     nearly_full = [overload for overload in at_peak if _is_nearly_filled_by_key(overload)]
     return max(full or nearly_full, key=lambda overload: overload.exposure, default=None)
+
+
+def _is_of_node(lane: Lane) -> bool:
+    return isinstance(lane, DocumentedLane) and lane.is_of_node
 
 
 def _fullest_unit(overload: HotPartition, lanes: list[Lane], rise: Rise) -> HotPartition | None:
@@ -217,16 +232,33 @@ def _hot_partition(
 
 def _as_shared_by_consumers(overload: HotPartition) -> HotPartition:
     """Return the overload of the hot key's consumer, which reads several partitions if there are fewer consumers."""
-    believed = overload.lane.parts(overload.partitions)
-    parts = int(believed.figure)
-    gets = overload.lane.of_partition(overload.key.share, parts)
-    return replace(overload, gets=gets, partitions=parts, few_consumers=believed.shortfall)
+    lane = overload.lane
+    believed = lane.parts(overload.partitions)
+    if lane.consume is None or believed.shortfall is None:
+        return overload
+    consumers = int(believed.figure)
+    gets = lane.load * busiest_share(lane.consume, consumers, overload.key.share)
+    return replace(overload, gets=gets, partitions=consumers, few_consumers=believed.shortfall)
+
+
+def _is_overloaded_by_key(overload: HotPartition, load: Load) -> bool:
+    """Return whether the unit is over its limit, unless another check reports that it is so with even keys too."""
+    consume = overload.lane.consume
+    if consume is None or overload.fits or overload.partitions == 1:
+        return _is_filled_by_key(overload, 1.0)
+    group = consumer_usage(consume, load)
+    if not has_hot_key(consume) and not (group and group.is_overloaded):
+        return False  # the queue absorbs the peak, as it does with even keys
+    even = usage_with_even_keys(consume, load)
+    return _is_filled_by_key(overload, 1.0) or even is None or not even.is_overloaded  # else LAW133
 
 
 def _is_filled_by_key(overload: HotPartition, share_of_limit: float) -> bool:
     """Return whether the partition of the hottest key is above a share of its limit, and an average one is not."""
     threshold = overload.takes * share_of_limit
     average = overload.lane.load / overload.partitions
+    if overload.few_consumers:
+        average = overload.lane.load * share_of_other_keys(overload.lane, overload.partitions)
     # If the average is at the limit, any key is too much. Only one above an even share is then the cause.
     has_room = not exceeds(average, threshold) if _is_uneven(overload) else exceeds(threshold, average)
     return has_room and exceeds(overload.gets, threshold)

@@ -22,6 +22,7 @@ from archlint.analysis.load.partitions.lanes import Lane
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.protections.model import Shortfall
 from archlint.checks.findings.access_traits import access_traits
+from archlint.checks.findings.even_load import even_load_evidence
 from archlint.checks.fixes.split_keys import asking_for_split, with_shortfalls
 from archlint.checks.limits.limit_findings import bare_figure, breach_clears, figure_of, plain_finding_of, source_of
 from archlint.checks.limits.partitions import fixes
@@ -196,7 +197,11 @@ def _hot_partition_finding(overload: HotPartition, severity: Severity, analyses:
             f"{_compare_with_partition_limit(overload)}{_describe_fullest(overload)}"
         ),
         exposure=(overload.fullest or overload).exposure,
-        evidence=(Evidence("share of the hottest key", share, "fraction"), *_evidence_of_lane(overload)),
+        evidence=(
+            Evidence("share of the hottest key", share, "fraction"),
+            *_evidence_of_lane(overload),
+            *_even_load_evidence(overload.fullest or overload),
+        ),
         formula=_load_formula(overload.fullest or overload),
         clears=cooler_key_clears(overload, severity, analyses),
         assumes=lane.assumes,
@@ -204,6 +209,12 @@ def _hot_partition_finding(overload: HotPartition, severity: Severity, analyses:
         source=_limit_citation(lane),
         remedy=fixes.for_hot_partition(overload, analyses),
     )
+
+
+def _even_load_evidence(unit: HotPartition) -> tuple[Evidence, ...]:
+    if not unit.few_consumers:
+        return ()
+    return even_load_evidence(unit.lane.of_partition(unit.key.share, unit.partitions) / unit.takes, unit.exposure)
 
 
 def _hot_row_finding(overload: HotRow, load: Load) -> Finding:
@@ -289,7 +300,7 @@ def _load_formula(overload: HotPartition) -> str:
     if not overload.with_other_keys:
         return "key load = load x hottest key share"
     if overload.few_consumers:
-        return f"consumer load = load x (hottest key share + remaining share / {overload.partitions} consumers)"
+        return "consumer load = load x (hottest key share + remaining share x busiest consumer's share of partitions)"
     return "partition load = load x (hottest key share + remaining share / partitions)"
 
 

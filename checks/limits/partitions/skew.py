@@ -26,14 +26,15 @@ def may_have_hot_spot(component: Component) -> bool:
     harm=3,
     when=4,
     traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD),
-    rises=(Rise(3, WARNING, ERROR), Rise(4, INFO, WARNING), Rise(7, WARNING, ERROR)),
+    rises=(Rise(3, WARNING, ERROR), Rise(7, WARNING, ERROR), Rise(9, INFO, WARNING), Rise(9, ERROR, ERROR)),
 )
 def hot_partition(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A hot key overloads its partition.
 
     What it finds: a key that gets more traffic than one partition, node or consumer can handle. The key's load is its
     share x peak load, and its partition also gets an even share of the remaining traffic. With fewer consumers than
-    partitions, its consumer gets a larger share. The exposure includes that traffic, and any surge that applies.
+    partitions, the key is assumed to be on a consumer with the most partitions. The exposure includes that traffic,
+    and any surge that applies.
 
     If the limit or load is unknown, a key is reported when its share is above 2/P, where P is the partition count. With
     fewer than 4 partitions, the threshold is 75%.
@@ -80,6 +81,7 @@ def hot_partition(component: Component, analyses: Analyses) -> Iterator[Finding]
     - A topic or datastore with no partition count. The exceptions are ordered queues, Cassandra (checked per node) and
       datastores that split ranges automatically.
     - A surge, or a job run within `max_lag`, that overloads only a consumer, because messages can wait.
+    - A key with under a tenth of an average partition's load, if its consumer handles the mean rate and `max_lag`.
     - A key that exceeds the provider's limit on its own (see LIM170), or is close to that limit in a partition with
       spare capacity (see LIM003).
 

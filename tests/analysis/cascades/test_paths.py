@@ -30,7 +30,7 @@ CASES = {
         f"web: {{publishes: [bus/placed]}}, stock: {{consumes: [bus/placed], {BY_FLOW}}}",
         "web bus/placed stock x",
     ),
-    "background work": (f"web: {{calls: [{{to: stock, mode: async}}]}}, stock: {{{BY_FLOW}}}", "web stock x"),
+    "background work": (f"web: {{calls: [{{to: stock, async: true}}]}}, stock: {{{BY_FLOW}}}", "web stock x"),
     "reads during a failover": (
         "web: {calls: [{to: db, access: read, reads_from: replicas}, {to: x, share: 1%}]}",
         "web x",

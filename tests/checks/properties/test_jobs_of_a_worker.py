@@ -5,10 +5,9 @@ from datetime import date
 import pytest
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.catching_up import brake_of
-from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.topics.lag import seconds_of_allowed_lag
 from archlint.analysis.primitives.unsafe_writes import uses_transaction
+from archlint.analysis.throttling import drain_of
 from archlint.checks.laws.load.backlog import _stated_outages
 from archlint.checks.laws.load.queues import _fills_a_bulkhead
 from archlint.checks.primitives.dual_writes import _only_refreshes
@@ -43,8 +42,9 @@ def messages(text, code):
 
 def test_only_its_own_store_holds_back_a_job_that_catches_up(job):
     system = system_of(worker(job, store="capacity: {writes: 50/s}"))
-    brake = brake_of(system.services["worker"].consumes[0], Load(system.workspace), 1000, at_peak=False)
-    assert (brake and brake.rate) == (50 if job == "q/own" else None)
+    analyses = Analyses(system.workspace, Catalogue(), date(2027, 1, 1))
+    drain = drain_of(system.services["worker"].consumes[0], analyses, at_peak=False)
+    assert (drain.limited_by and drain.rate) == (50 if job == "q/own" else None)
 
 
 def test_only_its_own_slow_call_outlasts_the_lease_of_a_job(job):

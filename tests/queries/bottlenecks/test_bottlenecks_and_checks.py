@@ -63,6 +63,14 @@ def reports(request, wall, at):
     )
 
 
+def reports_hot_key(request, wall):
+    """Return whether LAW080 reports the wall's consumer. It does so in place of LAW133, and already from the peak."""
+    if wall.code != "LAW133" or not wall.is_of_busiest:
+        return False
+    report = run(replace(request, select=("LAW080",), scale_load=f"{wall.at * (1 + NEAR):.9f}x"))
+    return any(f"[{finding.component}]" in wall.field and finding.exposure >= 1 for finding in report.findings)
+
+
 def verdicts(text):
     """Each wall, with all zones and without one, and whether the check confirms it."""
     request = asking(text)
@@ -75,7 +83,7 @@ def verdicts(text):
     for wall in dict.fromkeys(walls):
         if wall.by_load:
             below, above = (reports(request, wall, wall.at * side) for side in (1 - NEAR, 1 + NEAR))
-            yield wall, above and not below
+            yield wall, (above or reports_hot_key(request, wall)) and not below
         else:
             yield wall, reports(request, wall, 0.001)
 
@@ -235,9 +243,9 @@ brokers: {stream: {technology: kinesis, topics: {games: {partitions: 10, partiti
 """
 
 
-@pytest.mark.parametrize(("hottest", "of_shard", "of_consumer"), [("20%", 0.28, 1 / 3), ("2%", 0.118, 0.2)])
+@pytest.mark.parametrize(("hottest", "of_shard", "of_consumer"), [("20%", 0.28, 0.36), ("2%", 0.118, 0.216)])
 def test_the_partition_of_a_hot_key_is_full_with_the_other_keys(hottest, of_shard, of_consumer):
-    """A shard takes 1MiB/s of 3MB/s. The busiest consumer has the key and a sixth of the rest, or 2 of 10 shards."""
+    """A shard takes 1MiB/s of 3MB/s. The busiest consumer has the key and 2 of the 10 shards."""
     request = asking(STREAM % hottest)
     room = headroom(load_workspace(request).analyses, request, 10)
     assert (room.walls[0].code, room.walls[0].at) == ("LAW080", pytest.approx(2**20 / 3e6 / of_shard, rel=NEAR))

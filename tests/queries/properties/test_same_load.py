@@ -297,3 +297,116 @@ def test_partitions_are_not_confused_with_consumers_or_keys(ask):
 def test_each_diagram_explains_its_percentages(ask, form):
     assert "busiest resource" in ask(grocer(), "graph", form=form)
     assert "busiest resource" not in ask("services: {web: {}}", "graph", form=form)
+
+
+TWO_TOPICS = """
+flows: {send: {entry: web, peak: 1200/s, mean: 1100/s, slo: 99.9%}}
+services:
+  web: {publishes: [{to: bus/views, per_request: 1}, {to: bus/clicks, per_request: 1}]}
+  stats: {replicas: 3, zones: [a, b, c], capacity: {per_replica: 1000/s}, consumes: [bus/views, bus/clicks]}
+brokers: {bus: {technology: sqs, topics: {views: {}, clicks: {}}}}
+"""
+
+
+def severities(ask, manifest, code, *options):
+    return [finding["severity"] for finding in ask(manifest, "check", f"--select={code}", *options)["findings"]]
+
+
+def test_the_topics_of_a_worker_share_its_replicas(ask):
+    assert row(ask(TWO_TOPICS, "headroom"), "stats", "capacity")["used"] == pytest.approx(2200 / 3000)
+    assert row(ask(TWO_TOPICS, "headroom", "--after=zone-loss"), "stats", "capacity")["used"] == pytest.approx(1.1)
+    assert ask(TWO_TOPICS, "impact", "--down=stats:1")["flows"][0]["state"] == "late"
+    assert severities(ask, TWO_TOPICS, "LAW027") == ["warning"]
+    assert severities(ask, TWO_TOPICS, "LAW027", "--scale-load=0.9x") == []
+    assert severities(ask, TWO_TOPICS, "LAW133", "--scale-load=2x") == ["warning"]
+    assert "counts only one topic" in ask(TWO_TOPICS, "headroom", form="text")
+
+
+BROKER = """
+flows: {send: {entry: web, peak: %d/s, slo: {availability: 99.9%%, completion: 1h}}}
+services:
+  web: {publishes: [{to: bus/views, per_request: 1, via: outbox}]}
+  stats: {replicas: 3, consumes: [{from: bus/views, per_instance: 1000/s}]}
+brokers: {bus: {nodes: 4, zones: [a, b], capacity: {rate: 1000/s}, topics: {views: {}}}}
+"""
+
+
+@pytest.mark.parametrize(("peak", "codes"), [(490, []), (510, ["LAW027"]), (710, ["LAW130"])])
+def test_one_check_reports_a_broker_that_cannot_spare_a_zone(ask, peak, codes):
+    findings = ask(BROKER % peak, "check", "--select=LAW027,LAW028,LAW130")["findings"]
+    assert [finding["code"] for finding in findings] == codes
+
+
+@pytest.mark.parametrize(("peak", "met"), [(900, True), (1400, None)])
+def test_an_overloaded_broker_behind_an_outbox_delays_completion(ask, peak, met):
+    assert ask(BROKER % peak, "slo")["flows"][0]["completion"]["met"] is met
+
+
+BILLING = """
+operations: {monitoring: {detection: 5m}, response: {acknowledge: 5m, mitigate: 10m}}
+flows: {send: {entry: web, peak: 600/s, mean: 600/s, slo: 99.9%}}
+services:
+  web: {publishes: [{to: bus/orders, per_request: 1}]}
+  biller:
+    replicas: 6
+    zones: [a, b, c]
+    consumes: [{from: bus/orders, per_instance: 140/s}]
+    calls: [{to: cards, share: 5%}]
+externals: {cards: {}}
+brokers: {bus: {technology: kafka, topics: {orders: {partitions: 6}}}}
+"""
+
+
+@pytest.mark.parametrize(
+    ("broker", "rate"),
+    [("kafka, topics: {orders: {partitions: 6}}", 600), ("sqs, topics: {orders: {}}", 600 * 0.05)],
+)
+def test_a_blocked_partition_accumulates_all_its_messages(ask, broker, rate):
+    manifest = BILLING.replace("kafka, topics: {orders: {partitions: 6}}", broker)
+    assert ask(manifest, "impact", "--down=cards")["messages"][0]["rate"] == pytest.approx(rate)
+
+
+def test_consumers_at_exactly_their_limit_are_still_reported(ask):
+    assert severities(ask, BILLING, "LAW133,LAW134", "--scale-load=1.4x") == ["warning"]
+
+
+@pytest.mark.parametrize(("scale", "is_suppressed"), [("1x", True), ("1.2x", False)])
+def test_a_baseline_with_the_exposure_of_the_whole_group_still_matches(ask, tmp_path, scale, is_suppressed):
+    (finding,) = ask(BILLING, "check", "--select=LAW027")["findings"]
+    assert finding["exposure"] == pytest.approx(600 * 2 / 6 / 140, rel=0.01)
+    entry = {key: finding[key] for key in ("fingerprint", "code", "severity")}
+    entry |= {"system": "shop", "route": finding["path"], "exposure": 600 / 4 / 140}
+    baseline = tmp_path / "baseline.json"
+    baseline.write_text(json.dumps({"version": 1, "findings": [entry]}))
+    report = ask(BILLING, "check", "--select=LAW027", f"--baseline={baseline}", f"--scale-load={scale}")
+    assert all(finding["suppressed"] for finding in report["findings"]) is is_suppressed
+
+
+def test_all_overloads_of_a_cascade_count_the_same_retries(ask):
+    manifest = """
+flows: {quote: {entry: web, peak: 600/s, slo: 99.9%}}
+services:
+  web: {calls: [{to: prices, timeout: 1s, retries: {attempts: 2, on: [any]}}]}
+  prices: {replicas: 4, capacity: {per_replica: 200/s}, calls: [rates]}
+  rates: {replicas: 2, capacity: {per_replica: 400/s}}
+"""
+    failed = ask(manifest, "impact", "--down=rates:1")["failed"]
+    assert {part["component"]: part["demand"] for part in failed} == {"rates": 1200, "prices": 1200}
+
+
+MIXED = """
+flows: {view: {entry: web, peak: 900/s, slo: 99.9%}}
+services: {web: {replicas: 3, calls: [{to: memo, access: read, required: false}, {to: db, access: write, share: 50%}]}}
+caches: {memo: {backed_by: db, hit_ratio: 90%}}
+datastores: {db: {capacity: {reads: 900/s, writes: 900/s}}}
+"""
+
+
+def test_shedding_advice_names_the_kind_of_request(ask):
+    assert "50% of reads to 'db'" in ask(MIXED, "impact", "--down=memo", form="text")
+
+
+@pytest.mark.parametrize(("scale", "is_named"), [("1x", False), ("2x", True)])
+def test_impact_names_an_overload_that_the_loss_does_not_cause(ask, scale, is_named):
+    notes = ask(MIXED, "impact", "--down=web:1", f"--scale-load={scale}")["notes"]
+    assert any("'db'" in note for note in notes) is is_named

@@ -114,8 +114,8 @@ flows: {buy: {entry: api, peak: 200/s, slo: 99%}, ask: {entry: help, peak: 1/s, 
         encoding="utf-8",
     )
     read = Page(page(reviewed(path)))
-    assert read.text("h1") == ["Flow 'buy' misses its SLO. 'api' exceeds a limit at peak load."]
-    assert read.text("tr")[1].startswith("buyMissed overloaded at peak99%")
+    assert read.text("h1") == ["Flow 'buy' may miss its SLO. 'api' exceeds a limit at peak load."]
+    assert read.text("tr")[1].startswith("buyUncertain overloaded at peak99%")
     assert "0.5x api capacity" in read.text("td")
     (main,) = read.text("main")
     parts = (

@@ -23,7 +23,7 @@ from archlint.analysis.load.partitions.key_data import record_size
 from archlint.analysis.requests.links import is_dead_letter
 from archlint.analysis.values import Known, Unknown
 from archlint.records import NamedTuple
-from archlint.system.elements import Component, Datastore, Topic, stated
+from archlint.system.elements import Call, Component, Datastore, Topic, stated
 
 KIB = 1024.0
 
@@ -241,6 +241,23 @@ def units_of_all_keys(subject: Subject, measure: str) -> float:
             else _access_load(subject, "writes", _WRITE_UNITS)
         ]
     return sum(load.rate * load.units for load in loads)
+
+
+def relative_units(subject: Subject, measure: str, call: Call) -> float:
+    """Return the capacity units of one call as a multiple of the mean; 1 if the measure doesn't count its units."""
+    access: Access = "reads" if call.reads else "writes"
+    units = measure.removeprefix("hottest_key_")
+    if call.access is None or units not in ("request_units", f"{call.access}_units"):
+        return 1.0
+    tariff = {"read_units": _READ_UNITS, "write_units": _WRITE_UNITS}.get(units) or _cosmos_tariff(access)
+    mean = _access_load(subject, access, tariff)
+    size = getattr(call.spec, _SIZE_OF[access])
+    by_size = 1.0 if size is None or mean.by_calls else tariff.of_item(size) / mean.units
+    if units != "request_units":
+        return by_size
+    reads, writes = _request_unit_loads(subject)
+    of_all = (reads.rate * reads.units + writes.rate * writes.units) / (reads.rate + writes.rate)
+    return by_size * (reads if call.reads else writes).units / of_all
 
 
 def _has_strong_consistency(store: Component) -> bool:

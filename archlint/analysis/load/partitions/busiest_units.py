@@ -84,12 +84,12 @@ class Busiest:
         return Relief(max(2, parts or 2), room - 1 / count, count)
 
 
-def with_other_keys(share: float, count: int | None) -> float:
+def with_other_keys(share: float, count: float | None) -> float:
     """Return the share of a unit that has a key with this share, and an even part of the other keys."""
     return share + (1 - share) / count if count else share
 
 
-def key_share_at(share: float, count: int | None) -> float:
+def key_share_at(share: float, count: float | None) -> float:
     """Return the share of one key at which its unit has this share. It is not positive if even keys give more."""
     if not count:
         return share

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Iterator
 from typing import Literal
 
@@ -16,7 +15,7 @@ from archlint.analysis.load.consumers import (
 from archlint.analysis.load.instances import replication_factor
 from archlint.analysis.load.partition_keys import HotKey, splits_by_range
 from archlint.analysis.load.partitions.busiest_units import Busiest, with_other_keys
-from archlint.analysis.load.partitions.hot_keys import assumed_shards, can_have_hot_key, hot_key, partitions_of
+from archlint.analysis.load.partitions.hot_keys import assumed_shards, hot_key, partitions_of
 from archlint.analysis.load.plausibility import (
     Believed,
     Partitions,
@@ -85,7 +84,10 @@ class Lane:
 
     def busiest(self, key: HotKey | None, partitions: int | None) -> Busiest:
         """Return the unit that this limit applies to: the hot key alone, or its partition."""
-        return Busiest("key", key) if self.is_of_key or not partitions else Busiest("shard", key, partitions)
+        if self.is_of_key or not partitions:
+            return Busiest("key", key)
+        # Several runs of a function can share one shard.
+        return Busiest("shard", key, max(partitions, self.consumers or 0) if partitions > 1 else 1)
 
     def parts(self, partitions: int) -> Believed:
         """Return how many partitions, or consumers if there are fewer, share the load of the other keys."""
@@ -175,30 +177,6 @@ def _consumer_lanes(consume: Consume, topic: Topic, load: Load) -> Iterator[Lane
                 is_of_key=is_of_key,
                 shortfall=pace.shortfall,
             )
-
-
-def rate_with_hot_key(consume: Consume, load: Load, consumers: int | None = None) -> float:
-    """Return the messages a second of the topic that fill the consumer of its hottest key; infinity if unknown."""
-    loads = _hot_key_loads(consume, load, consumers)
-    return min((lane.limit * lane.load / received for lane, received in loads), default=math.inf)
-
-
-def usage_with_hot_key(consume: Consume, load: Load, consumers: int) -> float:
-    """Return the usage of the consumer that has the hottest key in a group of this size, or 0 if unknown."""
-    loads = _hot_key_loads(consume, load, consumers)
-    return max((received / lane.limit for lane, received in loads if lane.limit), default=0.0)
-
-
-def _hot_key_loads(consume: Consume, load: Load, consumers: int | None) -> Iterator[tuple[Lane, float]]:
-    """Yield each lane with the load on the hottest key's consumer. `consumers` overrides the size of the group."""
-    topic = consume.topic
-    if topic is None or not can_have_hot_key(topic) or (key := hot_key(topic)) is None or key.is_least:
-        return
-    partitions = partitions_of(topic) or 1
-    for lane in _consumer_lanes(consume, topic, load):
-        if lane.load and (partitions > 1 or lane.is_of_key):
-            parts = replace(lane, consumers=consumers or lane.consumers).parts(partitions)
-            yield lane, lane.of_partition(key.share, int(parts.figure))
 
 
 def share_of_fullest(component: Component, keys: float, partitions: int) -> float:

@@ -1,0 +1,108 @@
+"""Computes the use of pools, slots, memory and consumers at any load multiple, with the replicas that run then."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Iterator, Sequence
+from functools import cache, partial
+
+from archlint.analysis.formulas.onset import Use
+from archlint.analysis.formulas.thresholds import exceeds, quotient
+from archlint.analysis.growing.drivers import replica_steps
+from archlint.analysis.growing.growing_analyses import GrowingAnalyses
+from archlint.analysis.usage.model import Growth, Usage
+from archlint.analysis.usage.resources import after_loss, at_multiple, usages
+from archlint.analysis.usage.survivors import LARGEST_ZONE, Scenario, survivors
+from archlint.records import dataclass, replace
+from archlint.system.elements import Component
+
+LEAST = 0.001
+"""The least multiple at which demand is compared with the requests."""
+
+
+@dataclass(frozen=True, slots=True)
+class UsageCurve:
+    """A resource after `loss`. `at` gives its usage at any load multiple, after any loss.
+
+    Its `use` falls at the multiples in `steps`. The use is 0 if the loss leaves no instance.
+    """
+
+    today: Usage
+    loss: Scenario
+    at: Callable[[float, Scenario], Usage]
+    use: Use
+    steps: Sequence[float]
+
+
+def usage_curves(
+    component: Component, growing: GrowingAnalyses, new_connections: float, *, zone_loss: bool
+) -> Iterator[UsageCurve]:
+    """Yield a curve for each of the component's resources that changes in steps, or that a zone loss reduces.
+
+    With `zone_loss`, the resources that a lost zone reduces come first. Then come consumers, and resources that grow
+    with autoscaling.
+    """
+
+    @cache
+    def usages_at(multiple: float, loss: Scenario) -> list[Usage]:
+        with growing.at(multiple) as analyses:
+            healthy = usages(component, analyses.load, analyses.latencies, new_connections)
+            return [after_loss(usage, analyses.load, loss) for usage in healthy] if loss else healthy
+
+    def usage_at(today: Usage, multiple: float, loss: Scenario) -> Usage:
+        """Return today's resource as it is at this multiple, or with no demand if it does not exist then."""
+        later = usages_at(multiple, loss)
+        matches = (usage for usage in later if usage.element is today.element and usage.resource == today.resource)
+        return next(matches, None) or replace(today, peak=0.0, sustained=None)
+
+    healthy = usages_at(1.0, None)
+    cases: list[tuple[Usage, Scenario]] = []
+    cases += ((usage, LARGEST_ZONE) for usage in healthy if zone_loss and _is_reduced_by_zone_loss(usage, growing))
+    cases += ((usage, None) for usage in healthy if _has_steps(usage))
+    steps = replica_steps(component, growing) if cases else []
+    for today, loss in cases:
+        at = partial(usage_at, today)
+        if today.growth and all(_is_proportional_to_requests(today, at(end, None)) for end in (LEAST, growing.top)):
+            use = _utilisation_by_requests(today, today.growth, growing, loss)
+        else:
+            use = partial(_utilisation_at, at, loss)
+        yield UsageCurve(at(1.0, loss), loss, at, use, () if today.consumes else steps)
+
+
+def _is_reduced_by_zone_loss(usage: Usage, growing: GrowingAnalyses) -> bool:
+    """Return whether, at full scale, the loss of a zone takes some of the resource's instances but not all."""
+    at_full_scale = at_multiple(usage, 1e9)
+    after = after_loss(at_full_scale, growing.today.load, LARGEST_ZONE)
+    return 0 < after.serving < at_full_scale.serving or (after.limit > 0 and exceeds(at_full_scale.limit, after.limit))
+
+
+def _has_steps(usage: Usage) -> bool:
+    """Return whether the resource grows with autoscaling, or is made of consumers. LAW130 has the whole rate."""
+    return (usage.growth is not None and usage.resource != "rate") or bool(usage.consumes)
+
+
+def _utilisation_at(usage_at: Callable[[float, Scenario], Usage], loss: Scenario, multiple: float) -> float:
+    usage = usage_at(multiple, loss)
+    return usage.used if usage.serving or not loss else 0.0
+
+
+def _is_proportional_to_requests(today: Usage, later: Usage) -> bool:
+    if today.growth is None or later.growth is None or not today.growth.requests:
+        return False
+    return math.isclose(later.demand * today.growth.requests, today.demand * later.growth.requests, rel_tol=1e-6)
+
+
+def _utilisation_by_requests(today: Usage, growth: Growth, growing: GrowingAnalyses, loss: Scenario) -> Use:
+    """Return a function from a multiple to the utilisation, for a demand that is proportional to requests.
+
+    It equals `_utilisation_at` and is thirty times as fast, which matters because it is called at each step.
+    """
+    line = growing.at_peak.handled(growth.service).total.line
+    busy_per_request = quotient(today.demand / growth.requests, today.each)
+
+    def use(multiple: float) -> float:
+        requests = line.at(multiple)
+        count = survivors(growth.service, growth.size.at(requests, growth.rate) or growth.size.most, loss)
+        return busy_per_request * requests / count if count else 0.0
+
+    return use

@@ -1,0 +1,10 @@
+"""The one model of capacity: what survives a loss, how full each resource is, and how fast a backlog drains.
+
+- `survivors.py` counts the instances that a scenario leaves.
+- `resources.py` lists a component's `Usage` records: its pools and workers, and those from `capacities.py`,
+  `consumers.py` and `connections.py`. `after_loss` applies a scenario to one of them.
+- `drain.py` adds the limits of everything that a consumer calls.
+
+All of it is local arithmetic. A cascade calls it with shifted load, but it never solves a cascade. The load solver
+keeps its own cap on consumers (`most_handled`), because spare capacity depends on the solved load.
+"""

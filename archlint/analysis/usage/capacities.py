@@ -1,0 +1,116 @@
+"""Compares any load with the declared throughput of a service, datastore, broker, network or provider."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import TypeAlias
+
+from archlint.analysis.formulas.thresholds import TOLERANCE
+from archlint.analysis.load.instances import greatest, measured_rate, shared_capacities
+from archlint.analysis.load.rate_limits import is_per_instance, rate_limit
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.load.rates.propagation import Amount, RunningSum
+from archlint.analysis.load.topics.inflow import TopicInflow
+from archlint.analysis.usage.model import Usage
+from archlint.analysis.usage.survivors import Scenario, serving_instances, survivors
+from archlint.analysis.values import Known
+from archlint.records import replace
+from archlint.system.elements import Broker, Cache, Component, Datastore, Service, Topic, stated
+
+Amounts: TypeAlias = Callable[[Component], Amount]
+"""Gives the load of each component."""
+
+
+def capacity_usages(
+    component: Component, amounts: Amounts, loss: Scenario = None, load: Load | None = None, running: int | None = None
+) -> list[Usage]:
+    """Return the usage of each declared capacity and rate limit, in the same order at any load.
+
+    A topic has those of its broker, and `load` gives its message size. A service counts with `running` replicas, or
+    otherwise at full scale.
+    """
+    if isinstance(component, Broker | Topic):
+        broker = component.broker if isinstance(component, Topic) else component
+        return list(_broker_usages(broker, amounts, loss, load))
+    amount = amounts(component)
+    total = amount.total.value
+    usages: list[Usage] = []
+    if isinstance(component, Datastore | Cache):
+        usages += _store_usages(component, amount, loss)
+    elif isinstance(component, Service):
+        usages += _replica_usage(component, total, loss, running)
+    elif capacity := stated(component.spec, "capacity.rate"):
+        usages.append(_spread(Usage(component, "capacity", "capacity.rate", "/s", total, capacity), component, loss))
+    if limit := rate_limit(component):
+        admitted = Usage(component, "rate limit", "rate_limit", "/s", total, limit)
+        usages.append(_spread(admitted, component, loss) if is_per_instance(component) else admitted)
+    return usages
+
+
+def peak_usages(component: Component, load: Load, running: int | None = None) -> list[Usage]:
+    """Return the healthy `capacity_usages` at the known part of the peak load."""
+
+    def known_peak(part: Component) -> Amount:
+        if not isinstance(part, Datastore | Cache):
+            return Amount(RunningSum(load.at_least(part)))
+        reads = load.access_at_least(part, "reads")
+        writes = load.access_at_least(part, "writes")
+        return Amount(RunningSum(reads + writes + load.without_access(part)), RunningSum(reads), RunningSum(writes))
+
+    return capacity_usages(component, known_peak, None, load, running)
+
+
+def _replica_usage(service: Service, requests: float, loss: Scenario, running: int | None) -> Iterator[Usage]:
+    rate = measured_rate(service)
+    if isinstance(rate, Known) and isinstance(most := greatest(service), Known):
+        count = most.value if running is None else running
+        yield Usage(service, "rate", "replicas", "/s", requests, rate.value, survivors(service, count, loss), count)
+
+
+def _spread(whole: Usage, component: Component, loss: Scenario) -> Usage:
+    """Return the usage of a total capacity, of which each serving node provides an equal part."""
+    nodes = greatest(component)
+    if not isinstance(nodes, Known) or not nodes.value:
+        return whole
+    healthy = serving_instances(component, nodes.value)
+    # A component with no node left is down, not overloaded.
+    left = (loss and serving_instances(component, nodes.value, loss)) or healthy
+    return replace(whole, each=whole.each / healthy, serving=left, running=nodes.value)
+
+
+def _broker_usages(broker: Broker, amounts: Amounts, loss: Scenario, load: Load | None) -> Iterator[Usage]:
+    topics = broker.topics.values()
+    if rate := stated(broker.spec, "capacity.rate"):
+        messages = sum(amounts(topic).total.value for topic in topics)
+        yield _spread(Usage(broker, "capacity", "capacity.rate", "/s", messages, rate), broker, loss)
+    if throughput := stated(broker.spec, "capacity.throughput"):
+        volume = sum(amounts(topic).total.value * _message_size(topic, load) for topic in topics)
+        yield _spread(Usage(broker, "capacity", "capacity.throughput", "B/s", volume, throughput), broker, loss)
+
+
+def _message_size(topic: Topic, load: Load | None) -> float:
+    """Return the mean bytes per message, or 0 if unknown."""
+    inflow = None if load is None else TopicInflow(load, topic)
+    return inflow.bytes / inflow.messages if inflow and inflow.messages else 0.0
+
+
+def _store_usages(store: Component, amount: Amount, loss: Scenario) -> Iterator[Usage]:
+    """Yield the usage of reads and of writes. The other kind counts as `taken` if they share machines."""
+    kinds = []
+    if reads := stated(store.spec, "capacity.reads"):
+        kinds.append(_spread(Usage(store, "capacity", "capacity.reads", "/s", amount.reads.value, reads), store, loss))
+    if writes := stated(store.spec, "capacity.writes"):  # every replica applies all writes, so a loss changes nothing
+        kinds.append(Usage(store, "capacity", "capacity.writes", "/s", amount.writes.value, writes))
+    if reads and (others := without_access(amount)):  # these count as the cheaper kind
+        cheaper = 1 if writes and writes > reads else 0
+        kinds[cheaper] = replace(kinds[cheaper], peak=kinds[cheaper].peak + others)
+    for fields in shared_capacities(store) if kinds else ():
+        shares = [(kind, kind.used) for kind in kinds if kind.field in fields]
+        total = sum(share for _, share in shares)
+        yield from (replace(kind, taken=total - share) for kind, share in shares)
+
+
+def without_access(load: Amount) -> float:
+    """Return the requests a second that are known neither as reads nor as writes."""
+    rest = load.total.value - load.reads.value - load.writes.value
+    return rest if rest > TOLERANCE * load.total.value else 0.0

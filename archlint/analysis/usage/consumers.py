@@ -1,0 +1,256 @@
+"""Computes how full the busiest consumer of a group is."""
+
+from __future__ import annotations
+
+import math
+
+from archlint.analysis.formulas.thresholds import exceeds, fewest, quotient
+from archlint.analysis.load.consumers import (
+    Group,
+    consumers,
+    pace_as_member,
+    pace_in_group,
+    pace_of,
+    pace_of_key,
+    parallelism,
+    sharing,
+)
+from archlint.analysis.load.instances import greatest, is_function, possible_zones, rate_of_one
+from archlint.analysis.load.partitions.hot_keys import can_have_hot_key, hot_key, partitions_of
+from archlint.analysis.load.partitions.lanes import Lane
+from archlint.analysis.load.plausibility import Assignment, Believed, believe
+from archlint.analysis.load.rate_limits import admitted, is_per_instance
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.load.topics.consumer_demand import must_handle, peak_for_consumer
+from archlint.analysis.load.topics.lag import seconds_of_allowed_lag
+from archlint.analysis.memo import once
+from archlint.analysis.protections.model import Shortfall
+from archlint.analysis.technology import is_log
+from archlint.analysis.usage.model import Basis, Usage
+from archlint.analysis.usage.survivors import LARGEST_ZONE, ONE_INSTANCE, InstanceDown, Scenario, ZonesDown, survivors
+from archlint.analysis.values import Known
+from archlint.records import replace
+from archlint.system.elements import Component, Consume, Service, given
+
+NOTABLE_KEY = 0.1
+"""The part of an average partition's load from which one key counts as hot."""
+
+
+@once
+def consumer_usage(consume: Consume, load: Load, loss: Scenario = None) -> Usage | None:
+    """Return the usage of the consumer's whole group at full scale, or None if its throughput is unknown."""
+    if consume.topic is None or pace_in_group(consume) is None:
+        return None
+    groups = dict.fromkeys(surviving_group(consume, case) for case in _cases(consume, loss))
+    usages = (_group_usage(consume, group, load, hot_share(consume)) for group in groups if group is not None)
+    return min(usages, key=lambda usage: usage.limit, default=None)
+
+
+def usage_with_even_keys(consume: Consume, load: Load) -> Usage | None:
+    """Return the group's healthy usage if no key were hot, or None if its throughput is unknown."""
+    group = surviving_group(consume, None) if pace_in_group(consume) else None
+    return None if group is None else _group_usage(consume, group, load, 0.0)
+
+
+def worker_usage(service: Component, load: Load) -> Usage | None:
+    """Return the usage of a worker's replicas by all its topics, if that is above each of its consumer groups'."""
+    rate = rate_of_one(service)
+    if not isinstance(rate, Known) or not isinstance(service, Service) or not load.only_consumes(service):
+        return None
+    most = greatest(service)
+    if is_function(service) or not isinstance(most, Known) or not most.value * rate.value:
+        return None
+    own = (consumer_usage(consume, load) for consume in service.consumes if len(sharing(consume)) == 1)
+    groups = [group.if_even for group in own if group is not None]
+    usage = Usage(service, "capacity", "replicas", "/s", sum(group.peak for group in groups), rate.value)
+    usage = replace(usage, serving=most.value, running=most.value, sustained=sum(group.demand for group in groups))
+    return usage if groups and all(exceeds(usage.used, group.used) for group in groups) else None
+
+
+def as_hot_partition(usage: Usage, load: Load) -> Usage:
+    """Return the usage with the demand that a hot key's consumer must handle: the peak, as in LAW080."""
+    consume = usage.element
+    if not isinstance(consume, Consume) or not has_hot_key(consume):
+        return usage
+    return replace(usage, sustained=peak_for_consumer(given(consume.topic), load, seconds_of_allowed_lag(consume)))
+
+
+def usage_while_up(consume: Consume, load: Load, loss: Scenario) -> Usage | None:
+    """Return the group's usage after the loss, or its healthy usage if the loss leaves no consumer."""
+    usage = consumer_usage(consume, load, loss)
+    return usage if usage is None or usage.serving else consumer_usage(consume, load)
+
+
+def _cases(consume: Consume, loss: Scenario) -> list[Scenario]:
+    """Return the specific losses that a scenario stands for. The services of a group lose the same zone."""
+    if loss is ONE_INSTANCE:
+        return [InstanceDown(member.consumer) for member in sharing(consume)]
+    if loss is LARGEST_ZONE:
+        zones = dict.fromkeys(zone for member in sharing(consume) for zone in possible_zones(member.consumer))
+        return [ZonesDown((zone,)) for zone in zones] or [None]
+    return [loss]
+
+
+def _group_usage(consume: Consume, group: Group, load: Load, hot: float) -> Usage:
+    pace = given(pace_in_group(consume))
+    sustained = must_handle(consume, load)
+    limit = _limit(consume, group, hot)
+    is_counted = all(isinstance(consumers(member), Known) for member in sharing(consume))
+    return Usage(
+        element=consume,
+        resource="consumers",
+        field="instances",
+        unit="/s",
+        peak=max(sustained, load.at_least(given(consume.topic))),
+        sustained=sustained,
+        each=group.rate_of_one,
+        serving=group.active,
+        imbalance=group.rate / limit if limit and exceeds(group.rate, limit) else 1.0,
+        basis=Basis(pace.proves_room and is_counted, pace.assumes, _limit(consume, group, hot, at_best=True)),
+    )
+
+
+def _limit(consume: Consume, group: Group, hot: float, *, at_best: bool = False) -> float:
+    """Return the topic's messages per second that saturate the group, its busiest consumer or its hottest key."""
+    if not group.rate:
+        return 0.0
+    limit = min(group.rate, _rate_alone(consume, group) / busiest_share(consume, group.active, hot, at_best=at_best))
+    if at_best and (pace := pace_in_group(consume)):
+        limit *= quotient(pace.fastest.rate, pace.rate)
+    if hot and (of_key := pace_of_key(consume)) and (of_key.is_exact or not at_best):
+        return min(limit, of_key.rate / hot)
+    return limit
+
+
+def _rate_alone(consume: Consume, group: Group) -> float:
+    """Return the messages per second of one consumer, which can use what the others leave of a shared rate limit."""
+    if admitted(consume.consumer) == math.inf or is_per_instance(consume.consumer):
+        return group.rate_of_one
+    pace = pace_of(consume)
+    return math.inf if pace is None else pace.rate
+
+
+def surviving_group(consume: Consume, loss: Scenario) -> Group | None:
+    """Return the consumers that get messages after a specific loss. If their number is unknown, one per partition."""
+    limit = parallelism(consume)
+    total = 0
+    rate = 0.0
+    for member in sharing(consume):
+        count = consumers(member)
+        pace = pace_as_member(member)
+        if pace is None:
+            return None
+        if not isinstance(count, Known):
+            return None if limit is None else Group(limit.consumers, pace.rate)
+        left = surviving_consumers(member, count.value, loss)
+        total += left
+        rate += left * pace.rate
+    active = total if limit is None else min(total, limit.consumers)  # idle consumers take over
+    return Group(active, rate / total if total else given(pace).rate)
+
+
+def surviving_consumers(consume: Consume, count: int, loss: Scenario) -> int:
+    """Return how many of one service's `count` consumers are left, if they are spread as its replicas are."""
+    if loss is None or not count:
+        return count
+    service = consume.consumer
+    most = greatest(service)
+    replicas = most.value if isinstance(most, Known) else count
+    if consume.spec.broadcast:  # each replica is a whole group
+        return count if survivors(service, replicas, loss) else 0
+    hosts = min(replicas, count)
+    return count * survivors(service, hosts, loss) // hosts if hosts else count
+
+
+@once
+def hot_share(consume: Consume) -> float:
+    """Return the share of the messages that one key sends to a single consumer, or 0 if unknown."""
+    topic = given(consume.topic)
+    key = hot_key(topic) if can_have_hot_key(topic) else None
+    return 0.0 if key is None or key.is_least else key.share
+
+
+def has_hot_key(consume: Consume) -> bool:
+    """Return whether the hottest key is a notable part of its partition's load, and not just one key among many."""
+    hot = hot_share(consume)
+    partitions = partitions_of(given(consume.topic))
+    if not hot or not partitions or pace_of_key(consume):  # a key in order has a limit of its own
+        return bool(hot)
+    return hot * partitions >= NOTABLE_KEY
+
+
+def busiest_share(consume: Consume, serving: int, hot: float = 0.0, *, at_best: bool = False) -> float:
+    """Return the share of the messages that the busiest of `serving` consumers gets, with a key of the share `hot`.
+
+    The key is on a consumer with the most partitions, or `at_best` on one with the fewest.
+    """
+    assigned = share_of_busiest(consume, serving).figure
+    if not hot or not partitions_of(given(consume.topic)):  # a queue gives the other keys to whoever is free
+        return max(hot, assigned)
+    if at_best and (partitions := _assigned_partitions(consume)):
+        return max((1 - hot) * assigned, hot + (1 - hot) * (partitions // serving) / partitions)
+    return hot + (1 - hot) * assigned
+
+
+def share_of_other_keys(lane: Lane, partitions: int) -> float:
+    """Return the share of the other keys that are with the hot one: on its consumer, or else in its partition."""
+    if lane.consume is None or not lane.consumers or partitions == 1:
+        return 1 / partitions
+    return busiest_share(lane.consume, lane.consumers)
+
+
+def uneven_assignment(consume: Consume, serving: int) -> Shortfall | None:
+    """Return why some of these consumers read more partitions than others, or None if they don't."""
+    return share_of_busiest(consume, serving).shortfall
+
+
+def consumers_needed(usage: Usage, loss: Scenario, target: float = 1.0) -> int | None:
+    """Return how many consumers to run for at most `target` usage after the loss, or None if no number is enough."""
+    consume = usage.element
+    assert isinstance(consume, Consume)
+    limit = parallelism(consume)
+
+    def is_enough(count: int) -> bool:
+        if consume.spec.instances is None:  # more consumers come with more replicas
+            left = survivors(consume.consumer, count, loss)
+        else:
+            left = surviving_consumers(consume, count, loss)
+        group = Group(left if limit is None else min(left, limit.consumers), usage.each)
+        return not exceeds(usage.demand / target, _limit(consume, group, hot_share(consume)))
+
+    return fewest(is_enough, int(usage.serving) + 1)
+
+
+def first_in_group(consume: Consume) -> Consume:
+    """Return the member at which findings and rows about the whole group are reported."""
+    return min(sharing(consume), key=lambda member: member.consumer.name)
+
+
+def share_of_busiest(consume: Consume, active: int) -> Believed:
+    """Return the share of the messages that the busiest of so many consumers gets, if all partitions get the same."""
+    partitions = _assigned_partitions(consume)
+    return believe(Assignment(partitions, active)) if partitions else Believed(1 / active)
+
+
+def consumers_for(consume: Consume, busy: float, hot: float = 0.0) -> float:
+    """Return how many consumers a load needs that keeps `busy` of them at work, with more partitions if necessary.
+
+    The result is infinite if the key with the share `hot` saturates a consumer by itself.
+    """
+    if hot * busy >= 1:
+        return math.inf
+    if hot and partitions_of(given(consume.topic)):
+        busy *= (1 - hot) / (1 - hot * busy)
+    partitions = _assigned_partitions(consume)
+    if not partitions or not 0 < busy <= partitions:
+        return busy
+    return math.ceil(partitions / math.floor(partitions / busy + 1e-9))
+
+
+def _assigned_partitions(consume: Consume) -> int | None:
+    """Return the partitions of a log that the consumers divide among themselves; else None."""
+    topic = consume.topic
+    if topic is None or is_function(consume.consumer) or consume.spec.broadcast:
+        return None
+    limit = parallelism(consume) if is_log(topic) else None
+    return limit.consumers if limit is not None and limit.field == "partitions" else None

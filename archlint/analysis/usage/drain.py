@@ -1,0 +1,204 @@
+"""Computes how fast a backlog drains: as the busiest consumer allows, and everything that its messages need."""
+
+from __future__ import annotations
+
+import math
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from functools import partial
+from typing import TypeAlias
+
+from archlint.analysis.formulas.thresholds import exceeds, quotient
+from archlint.analysis.load.connections.callers import sharing_pool
+from archlint.analysis.load.consumers import most_handled, sharing
+from archlint.analysis.load.instances import copies_read, is_function
+from archlint.analysis.load.rates.offered_load import Load
+from archlint.analysis.load.rates.propagation import Amount, RunningSum, Terms, solve_sums
+from archlint.analysis.requests.links import link_of, stated_links_from
+from archlint.analysis.requests.optional_caches import store_behind_optional_cache
+from archlint.analysis.requests.units import (
+    causes_of,
+    flows_into,
+    is_for_each_message,
+    may_make,
+    restriction_of,
+)
+from archlint.analysis.technology import served_at
+from archlint.analysis.timing.latency import Latencies
+from archlint.analysis.usage.capacities import Amounts, capacity_usages
+from archlint.analysis.usage.consumers import consumer_usage
+from archlint.analysis.usage.resources import held_by_requests
+from archlint.analysis.values import lower_bound_sum
+from archlint.records import NamedTuple, dataclass
+from archlint.system.elements import Cache, Call, Caller, Component, Consume, Publish, Service, given
+
+_Node: TypeAlias = Consume | Call | Publish | tuple[Component, str | None]
+"""A message, a call or publish, or a request to a component with its kind of access."""
+
+
+@dataclass(frozen=True, slots=True)
+class Drain:
+    """The messages per second that are `arriving`, and the `rate` at which they can be processed; infinite if unknown.
+
+    `limited_by` is the component whose limit is below the busiest consumer's, if any.
+    `best_rate` rests on no assumption or default.
+    """
+
+    arriving: float
+    rate: float
+    best_rate: float
+    limited_by: Component | None = None
+
+    @property
+    def keeps_up(self) -> bool:
+        return exceeds(self.rate, self.arriving)
+
+
+class Work(NamedTuple):
+    """The requests that one message causes at each component that it needs, and its calls to them."""
+
+    amounts: Mapping[Component, Amount]
+    calls: Mapping[Call, float]
+
+
+class Limit(NamedTuple):
+    """A limit with the share `used` by all load, and the share that one message per second `costs`."""
+
+    used: float
+    costs: float
+    is_firm: bool = True
+
+
+Ceilings: TypeAlias = Callable[[Component, Work], Iterable[tuple[str, Limit]]]
+"""Gives further limits of a component at peak, each with the part of its load that counts: reads, writes or total."""
+
+
+def drain(consume: Consume, load: Load, latencies: Latencies, ceilings: Ceilings, *, at_peak: bool) -> Drain:
+    """Return how fast the consumer's group can work while all other load is at its peak, or else at its mean."""
+    amounts = load.solution.handled.__getitem__ if at_peak else partial(_mean_amount, load)
+    topic = given(consume.topic)
+    arriving = load.at_least(topic) if at_peak else load.mean_of_topic_at_least(topic)
+    usage = consumer_usage(consume, load)
+    rate = math.inf if usage is None else usage.limit
+    best_rate = math.inf if usage is None else usage.basis.best_limit
+    limited_by = None
+    work, *of_others = (_work_per_message(member, load) for member in dict.fromkeys((consume, *sharing(consume))))
+    # The services of a group take over from each other, so only what they all need holds the group back.
+    for component in [part for part in work.amounts if all(part in other.amounts for other in of_others)]:
+        at_peak_only = (*_held_resources(component, work, load, latencies), *ceilings(component, work))
+        limits = _declared_limits(component, work, amounts, load)
+        limits += (limit if at_peak else _at_mean(limit, component, part, load) for part, limit in at_peak_only)
+        for limit in (limit for limit in limits if limit.costs):
+            spare = _rate_within(limit, _counted(consume, arriving))
+            best_rate = min(best_rate, spare) if limit.is_firm else best_rate
+            if exceeds(rate, spare):
+                rate = spare
+                limited_by = component
+    return Drain(arriving, rate, best_rate, limited_by)
+
+
+def _counted(consume: Consume, arriving: float) -> float:
+    """Return the group's messages per second whose calls the solved load already includes."""
+    return sum(min(arriving, most_handled(member)) for member in sharing(consume))
+
+
+def _rate_within(limit: Limit, counted: float) -> float:
+    """Return the messages per second that fit beside all other load."""
+    if limit.costs == math.inf:
+        return 0.0
+    taken = max(0.0, limit.used - limit.costs * counted)
+    return max(0.0, 1 - taken) / limit.costs
+
+
+def _mean_amount(load: Load, component: Component) -> Amount:
+    reads, writes = (RunningSum(load.mean_part_at_least(component, part)) for part in ("reads", "writes"))
+    return Amount(RunningSum(load.mean_at_least(component)), reads, writes, sources=1)
+
+
+def _at_mean(limit: Limit, component: Component, part: str, load: Load) -> Limit:
+    peak = load.solution.handled[component].part(part).value
+    mean = _mean_amount(load, component).part(part).value
+    return limit._replace(used=limit.used * mean / peak if peak else 0.0)
+
+
+def _declared_limits(component: Component, work: Work, amounts: Amounts, load: Load) -> list[Limit]:
+    totals = capacity_usages(component, amounts, load=load)
+    per_message = capacity_usages(component, lambda part: work.amounts.get(part, Amount()), load=load)
+    return [Limit(total.used, one.used) for total, one in zip(totals, per_message, strict=True)]
+
+
+def _held_resources(component: Component, work: Work, load: Load, latencies: Latencies) -> Iterator[tuple[str, Limit]]:
+    """Yield the component's pools, bulkheads and workers, at full scale."""
+    for usage in held_by_requests(component, load, latencies):
+        requests = load.at_least(component)
+        per_message = work.amounts[component].total.value
+        if isinstance(usage.element, Call):
+            calls = sharing_pool(usage.element) if usage.resource == "pool" else [usage.element]
+            requests = lower_bound_sum(map(load.of_call_at_least, calls))[0].value
+            per_message = sum(work.calls.get(call, 0.0) for call in calls)
+        used = usage.used * (usage.running / usage.growth.size.most if usage.growth else 1)
+        if per_message and requests:
+            yield "total", Limit(used, used * per_message / requests)
+
+
+def _work_per_message(consume: Consume, load: Load) -> Work:
+    terms: Terms[_Node] = {consume: [(None, copies_read(consume))]}
+    for node in (to_visit := list(terms)):
+        for following, count in _next_nodes(node, consume, load):
+            if count and following not in terms:
+                to_visit.append(following)
+            if count:
+                terms.setdefault(following, []).append((node, count))
+    counts = solve_sums(terms)
+    amounts: dict[Component, Amount] = defaultdict(Amount)
+    service = consume.consumer
+    # The topics of a worker share its replicas. Other services have a capacity for their requests.
+    is_worker = isinstance(service, Service) and load.only_consumes(service) and not is_function(service)
+    amounts[service].add(counts[consume], None, float(is_worker))
+    for node, requests in counts.items():
+        if isinstance(node, tuple):
+            amounts[node[0]].add(requests, node[1])
+    return Work(dict(amounts), {node: count.value for node, count in counts.items() if isinstance(node, Call)})
+
+
+def _next_nodes(node: _Node, consume: Consume, load: Load) -> Iterator[tuple[_Node, float]]:
+    """Yield the work that one node has to wait for, each with its count."""
+    if isinstance(node, Consume):
+        yield from ((send, _count_per_message(send, node, load)) for send in _awaited(node.consumer, load))
+    elif isinstance(node, Publish):
+        yield from (((topic, "write"), 1.0) for topic in link_of(node).targets)
+    elif isinstance(node, Call):
+        yield from (((target, node.access), 1 / split) for target, split in load.traffic.reached(node))
+        yield from (((network, node.access), 1.0) for network in node.through)
+    elif isinstance(component := node[0], Caller):
+        sends = (send for send in _awaited(component, load) if _is_for_all_flows(send, consume))
+        yield from ((send, load.traffic.factor(send) or 0.0) for send in sends)
+    elif (server := served_at(component)) is not component:
+        yield (server, node[1]), 1.0
+    elif isinstance(component, Cache):
+        links = (link for link in stated_links_from(component) if link.kind != "shadow" and link.access == node[1])
+        yield from (((link.targets[0], link.access), link.share or 0.0) for link in links)
+
+
+def _awaited(caller: Caller, load: Load) -> Iterator[Call | Publish]:
+    yield from (call for call in caller.calls if call.is_hard or store_behind_optional_cache(call))
+    yield from (publish for publish in caller.publishes if publish.is_hard and load.traffic.own_rate(publish) is None)
+
+
+def _count_per_message(send: Call | Publish, consume: Consume, load: Load) -> float:
+    count = (load.traffic.per_request(send) or 0.0) / load.traffic.batch_of(send, consume)
+    if is_for_each_message(send, consume):
+        return count
+    if list(causes_of(send).possible) != [consume]:
+        return count if _is_for_all_flows(send, consume, via=consume) else 0.0
+    # Only the messages of some flows make it.
+    rate = load.of_call_at_least(send) if isinstance(send, Call) else load.of_publish(send)
+    return min(count, quotient(lower_bound_sum([rate])[0].value, load.at_least(given(consume.topic))))
+
+
+def _is_for_all_flows(send: Call | Publish, consume: Consume, via: Consume | None = None) -> bool:
+    """Return whether `in` lets the work of every flow that reaches the consumer make this call or publish."""
+    if not restriction_of(send):
+        return True
+    flows = flows_into(consume)
+    return all(may_make(send, flow, via) for flow in flows) if flows else may_make(send, None, via)

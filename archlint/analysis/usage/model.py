@@ -1,0 +1,135 @@
+"""The record of how full one resource is."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from archlint.analysis.formulas.thresholds import at_least, exceeds, quotient
+from archlint.analysis.load.instances import Scale
+from archlint.records import dataclass, replace
+from archlint.system.elements import Consume, Element, Service, stated
+
+
+@dataclass(frozen=True, slots=True)
+class Growth:
+    """How autoscaling follows the `requests` of a service, of which one replica serves `rate`."""
+
+    service: Service
+    size: Scale
+    requests: float
+    rate: float
+
+    def count(self, multiple: float) -> int:
+        """Return the number of instances at this multiple of the requests."""
+        return self.size.at(self.requests * multiple, self.rate) or self.size.most
+
+
+@dataclass(frozen=True, slots=True)
+class Basis:
+    """How well a limit is known. Unless it `proves_room`, it can show an overload, but not that a load fits.
+
+    `best_limit` is the limit with parallel batches and the best placement of a hot key, where these apply.
+    """
+
+    proves_room: bool = True
+    assumes: str = ""
+    best_limit: float = 0.0
+
+
+EXACT = Basis()
+
+
+@dataclass(frozen=True, slots=True)
+class Usage:
+    """The `peak` demand for a resource that `serving` instances provide, `each` the amount that `field` sets.
+
+    `running` is the component's instances before any loss, or 0 if their number doesn't matter. `taken` is the share
+    that other work uses. `sustained` is the demand that consumers must keep up with, while the queue absorbs the rest.
+    `imbalance` is the load of the busiest instance as a multiple of the mean.
+    """
+
+    element: Element
+    resource: str
+    field: str
+    unit: str
+    peak: float
+    each: float
+    serving: float = 1
+    running: int = 0
+    taken: float = 0.0
+    growth: Growth | None = None
+    sustained: float | None = None
+    imbalance: float = 1.0
+    basis: Basis = EXACT
+
+    @property
+    def demand(self) -> float:
+        """Return the demand that must fit: the sustained one for consumers, and otherwise the peak."""
+        return self.peak if self.sustained is None else self.sustained
+
+    @property
+    def kind_of_demand(self) -> str:
+        return "sustained" if exceeds(self.peak, self.demand) else "peak"
+
+    @property
+    def consumes(self) -> Sequence[Consume]:
+        """Return the consumers whose messages wait for this resource; none if requests do."""
+        if isinstance(self.element, Consume):
+            return (self.element,)
+        return self.element.consumes if isinstance(self.element, Service) and self.sustained is not None else ()
+
+    @property
+    def limit(self) -> float:
+        """Return the total demand that saturates the busiest instance, without any other work."""
+        return self.each * self.serving / self.imbalance
+
+    @property
+    def available(self) -> float:
+        """Return what other work leaves of the limit. It is negative if that work alone is too much."""
+        return self.limit * (1 - self.taken)
+
+    @property
+    def busiest_share(self) -> float:
+        return quotient(self.imbalance, self.serving)
+
+    @property
+    def is_uneven(self) -> bool:
+        return exceeds(self.imbalance, 1.0)
+
+    @property
+    def if_even(self) -> Usage:
+        """Return the usage of the instances as a group, as if they shared the load evenly."""
+        return replace(self, imbalance=1.0)
+
+    @property
+    def used(self) -> float:
+        """Return the utilisation of the busiest instance at `demand`; 1 is saturated."""
+        return quotient(self.demand, self.limit) + self.taken
+
+    @property
+    def used_at_peak(self) -> float:
+        return quotient(self.peak, self.limit) + self.taken
+
+    @property
+    def is_overloaded(self) -> bool:
+        return exceeds(self.used, 1.0)
+
+    def enough(self, target: float = 1.0) -> str:
+        """Return the smallest value of `field` at which the demand uses this share, or "" if the field is no size."""
+        if self.field in ("instances", "connections.reuse", "settings") or not self.serving or self.taken >= 1:
+            return ""
+        today = stated(self.element.spec, self.field)
+        needed = self.demand / target / self.serving / (1 - self.taken)
+        # A memory limit also holds the working set, which doesn't grow.
+        value = today + needed - self.each if self.resource == "memory" else today * needed / self.each
+        return at_least(value, self.unit).text
+
+
+def fullest(usages: Iterable[Usage]) -> Usage:
+    # Kinds of access that share a datastore are equally full, so the largest one stands for them.
+    return max(usages, key=lambda usage: (round(usage.used, 9), -usage.taken, -usage.limit))
+
+
+def resource_title(name: str) -> str:
+    """Return a resource's name for display. JSON keeps the released names."""
+    return "concurrency" if name == "slots" else name

@@ -1,0 +1,140 @@
+"""Counts the instances of a component that keep working after a loss."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Set
+from typing import TypeAlias
+
+from archlint.analysis.availability.domains import Domain, Topologies
+from archlint.analysis.load.connections.callers import calls_to
+from archlint.analysis.load.instances import fullest_zone, greatest, placement, serving_nodes, zones
+from archlint.analysis.replication.counts import replication_of
+from archlint.analysis.technology import does, logical_stores, runs
+from archlint.analysis.timing.proxies import standbys
+from archlint.analysis.values import Known
+from archlint.records import dataclass
+from archlint.system.elements import Cache, Call, Component, Datastore, Network, stated
+
+
+@dataclass(frozen=True, slots=True)
+class ZonesDown:
+    """The loss of these zones. Without `names`, each resource loses the zone that costs it most."""
+
+    names: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class InstanceDown:
+    """The loss of one instance `of` a component. Without one, each resource loses the instance that costs it most."""
+
+    of: Component | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Outage:
+    """The failure domains that are lost, and the further instances of each component that get no requests."""
+
+    domains: Set[Domain]
+    topologies: Topologies
+    gone: tuple[tuple[Component, int], ...] = ()
+
+
+Scenario: TypeAlias = ZonesDown | InstanceDown | Outage | None
+"""What is lost. None is the healthy system."""
+
+LARGEST_ZONE = ZonesDown()
+ONE_INSTANCE = InstanceDown()
+
+
+def survivors(component: Component, running: int, loss: Scenario) -> int:
+    """Return how many of the component's `running` instances are left."""
+    if loss is None:
+        return running
+    if isinstance(loss, Outage):
+        return _left_in_outage(component, running, loss)
+    if isinstance(loss, InstanceDown):
+        return max(0, running - 1) if loss.of in (None, component) else running
+    if not loss.names:
+        return running - fullest_zone(component, running)
+    placed = placement(component, running)
+    return max(0, running - sum(placed.get(zone, 0) for zone in loss.names))
+
+
+def _left_in_outage(component: Component, running: int, loss: Outage) -> int:
+    gone = dict(loss.gone).get(component, 0)
+    left = running - lost_instances(component, running, loss.domains, loss.topologies) - gone
+    if left <= 0 and (spare := standbys(component)):  # standbys serve only if no other instance does
+        total = running + spare
+        left = min(running, total - lost_instances(component, total, loss.domains, loss.topologies) - gone)
+    return max(0, left)
+
+
+def serving_instances(component: Component, running: int, loss: Scenario = None) -> int:
+    """Return the survivors that share the load, which excludes a proxy's standby and nodes that serve no reads."""
+    left = survivors(component, running, loss)
+    if isinstance(component, Network):
+        return serving_nodes(component, left)
+    return readers(component, left) if isinstance(component, Datastore | Cache) else left
+
+
+def lost_instances(component: Component, count: int, lost: Set[Domain], topologies: Topologies) -> int:
+    """Return how many of the component's `count` instances are in lost domains."""
+    if not lost:
+        return 0
+    placed = placement(component, count)
+    lost_count = sum(
+        number for zone, number in placed.items() if not lost.isdisjoint(topologies.around(component.system, zone))
+    )
+    if lost_count or zones(component):
+        return min(count, lost_count)
+    shares = topologies.shares(component, count)
+    return min(count, sum(shares[domain].instances or 0 for domain in lost if domain in shares))
+
+
+def lost_shards(store: Component, lost: Set[Domain], topologies: Topologies) -> float:
+    """Return the share of keys that an unreplicated store loses with some, but not all, of its nodes; else 0."""
+    if not isinstance(store, Datastore | Cache) or replication_of(store).most_copies != 1 or is_asked_whole(store):
+        return 0.0
+    nodes = greatest(store)
+    if not isinstance(nodes, Known) or not nodes.value:
+        return 0.0
+    if any(share.whole for domain, share in topologies.shares(store, nodes.value).items() if domain in lost):
+        return 0.0
+    lost_count = lost_instances(store, nodes.value, lost, topologies)
+    return lost_count / nodes.value if lost_count < nodes.value else 0.0
+
+
+def is_asked_whole(store: Component) -> bool:
+    """Return whether a request to the store needs the answers of several shards at once."""
+    gathers = (call.spec.parallel > 1 and not call.spec.partial_results for call in _calls_served_by(store))
+    return isinstance(store, Datastore) and any(gathers)
+
+
+def readers(store: Component, nodes: int) -> int:
+    """Return how many of this many nodes of the store answer reads.
+
+    A replica replaces a lost primary, and the last node answers alone.
+    """
+    source, primaries = _source_of_reads(store), int(stated(store.spec, "shards") or 1)
+    if source == "any" or runs(store, "memcached"):
+        return nodes
+    return max(min(nodes, primaries), nodes - primaries) if source == "replicas" else min(nodes, 1)
+
+
+def _source_of_reads(store: Component) -> str | None:
+    """Return which nodes answer the store's reads, such as "replicas" or "any", or None if that is unknown.
+
+    The store's `reads_from` counts, or else what all reading calls state, or else the technology.
+    """
+    if (stated_source := stated(store.spec, "reads_from")) is not None:
+        return str(stated_source)
+    chosen = {call.spec.reads_from for call in _calls_served_by(store) if call.may_read}
+    if len(chosen) == 1 and None not in chosen:
+        return str(chosen.pop())
+    leaderless = does(store, "writes-on-every-node") or stated(store.spec, "replication.mode") == "multi-leader"
+    return "any" if leaderless or does(store, "reads-from-every-copy") else None
+
+
+def _calls_served_by(store: Component) -> Iterator[Call]:
+    """Yield the calls to the store and to the logical stores on it."""
+    return (call for served in (store, *logical_stores(store)) for call in calls_to(served))
