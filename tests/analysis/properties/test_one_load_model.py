@@ -1,0 +1,44 @@
+"""Only `analysis/usage` computes what survives a loss and what a consumer group handles."""
+
+import ast
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[3]
+OWNERS = (ROOT / "archlint/analysis/usage", ROOT / "archlint/compat")
+GUARDED = {"group_of", "group_without", "share_of_busiest", "rate_with_hot_key", "fullest_zone", "lost_instances"}
+
+
+def guarded_names_in(source):
+    """Return the guarded functions that the source imports, calls or reads from a module."""
+    names = set()
+    for node in ast.walk(ast.parse(source)):
+        if isinstance(node, ast.alias):
+            names.add(node.name)
+        elif isinstance(node, ast.Attribute):
+            names.add(node.attr)
+        elif isinstance(node, ast.Call) and isinstance(node.func, ast.Name):
+            names.add(node.func.id)
+    return names & GUARDED
+
+
+@pytest.mark.parametrize(
+    ("source", "expected"),
+    [
+        ("left = count - fullest_zone(service, count)", {"fullest_zone"}),
+        ("from archlint.analysis.usage.survivors import lost_instances as lost", {"lost_instances"}),
+        ("groups = map(consumers.group_of, consumes)", {"group_of"}),
+        ("group_of = {part.name: part.group for part in parts}", set()),
+    ],
+)
+def test_each_way_to_use_a_guarded_function_is_found(source, expected):
+    assert guarded_names_in(source) == expected
+
+
+def test_no_other_module_repeats_the_arithmetic():
+    files = {file.resolve() for package in ("archlint", "checks") for file in (ROOT / package).rglob("*.py")}
+    sources = {file: file.read_text("utf-8") for file in files if not any(map(file.is_relative_to, OWNERS))}
+    suspects = {file: source for file, source in sources.items() if any(name in source for name in GUARDED)}
+    assert suspects
+    assert {file: names for file, source in suspects.items() if (names := guarded_names_in(source))} == {}
