@@ -9,10 +9,10 @@ from pathlib import Path
 
 import pytest
 
-from archlint.analysis.cascades.supplies import supplies
 from archlint.analysis.formulas.onset import crossing, onset
 from archlint.analysis.formulas.polyline import Polyline
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
+from archlint.compat.supplies import supplies
 from archlint.compat.unused import too_few_from
 from archlint.engine.loading import load_workspace
 from archlint.engine.registration import load_registry
