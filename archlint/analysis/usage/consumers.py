@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Iterable
 
 from archlint.analysis.formulas.thresholds import exceeds, fewest, quotient
 from archlint.analysis.load.consumers import (
@@ -54,17 +55,29 @@ def usage_with_even_keys(consume: Consume, load: Load) -> Usage | None:
 
 def worker_usage(service: Component, load: Load) -> Usage | None:
     """Return the usage of a worker's replicas by all its topics, if that is above each of its consumer groups'."""
+    usage = replica_usage(service, load)
+    if usage is None:
+        return None
+    groups = _own_groups(usage.consumes, load)
+    return usage if groups and all(exceeds(usage.used, group.used) for group in groups) else None
+
+
+def _own_groups(consumes: Iterable[Consume], load: Load) -> list[Usage]:
+    groups = (consumer_usage(consume, load) for consume in consumes if len(sharing(consume)) == 1)
+    return [group.if_even for group in groups if group is not None]
+
+
+def replica_usage(service: Component, load: Load) -> Usage | None:
+    """Return the usage of a worker's replicas by all its topics, or None if it is no worker with a known capacity."""
     rate = rate_of_one(service)
     if not isinstance(rate, Known) or not isinstance(service, Service) or not load.only_consumes(service):
         return None
     most = greatest(service)
     if is_function(service) or not isinstance(most, Known) or not most.value * rate.value:
         return None
-    own = (consumer_usage(consume, load) for consume in service.consumes if len(sharing(consume)) == 1)
-    groups = [group.if_even for group in own if group is not None]
+    groups = _own_groups(service.consumes, load)
     usage = Usage(service, "capacity", "replicas", "/s", sum(group.peak for group in groups), rate.value)
-    usage = replace(usage, serving=most.value, running=most.value, sustained=sum(group.demand for group in groups))
-    return usage if groups and all(exceeds(usage.used, group.used) for group in groups) else None
+    return replace(usage, serving=most.value, running=most.value, sustained=sum(group.demand for group in groups))
 
 
 def as_hot_partition(usage: Usage, load: Load) -> Usage:

@@ -43,9 +43,9 @@ from archlint.analysis.usage.consumers import (
     consumers_for,
     first_in_group,
     has_hot_key,
+    replica_usage,
     uneven_assignment,
     usage_with_even_keys,
-    worker_usage,
 )
 from archlint.checks.fixes.replica_counts import add_consumers, count_that_leaves, run_consumers, scale_to
 from archlint.checks.fixes.settings import quote_settings
@@ -525,7 +525,7 @@ def _uneven_consumers_finding(consume: Consume, active: int, pace: Pace, analyse
 def _slow_service_finding(consume: Consume, analyses: Analyses) -> Finding | None:
     """Return the warning that the consumers keep up, but the replicas of their worker do not; or None."""
     service = consume.consumer
-    usage = worker_usage(service, analyses.load) if consume is service.consumes[0] else None
+    usage = replica_usage(service, analyses.load) if consume is service.consumes[0] else None
     if usage is None:
         return None
     needed = usage.demand
