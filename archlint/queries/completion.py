@@ -114,7 +114,7 @@ def _faults_of_pace(consume: Consume, topic: Topic, promised: float, analyses: A
         yield _Fault(None, f"set `rate` on each publisher to '{topic.label}'", is_question=True)
     elif exceeds(needed := rate_within_lag(topic, analyses.load, promised), peak.rate):
         reason = f"{_rate_text(consume, peak, analyses)}, but a one-hour peak needs {show(needed, '/s')}"
-        if peak.rate:
+        if peak.rate and given(group).is_uneven:  # the group's rates hide how late its busiest consumer is
             reason += f", so messages wait up to {show(longest_wait(topic, analyses.load, peak.rate), 's')}"
         yield _Fault(None, reason)
     elif peak.limited_by not in (None, consume.consumer) and exceeds(peak.arriving, peak.rate):
