@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.memo import once
 from archlint.analysis.modes import mode_in, word_in
-from archlint.system.elements import Cache, Call, Caller, Component, Datastore, External, Job, Service, stated
+from archlint.system.elements import Broker, Cache, Call, Caller, Component, Datastore, External, Job, Service, stated
 
 if TYPE_CHECKING:
     from archlint.knowledge.behaviours import BehaviourName
@@ -234,6 +234,11 @@ def served_at(store: Component) -> Component:
 def logical_stores(server: Component) -> list[Component]:
     """Return the stores and caches that run on the server, and share its connections, disk and capacity."""
     return [edge.source for edge in server.incoming if edge.kind == "runs_on" and server_of(edge.source) is server]
+
+
+def receivers(component: Component) -> tuple[Component, ...]:
+    """Return the components whose loads add up to this one's: a broker's topics, or else the component itself."""
+    return tuple(component.topics.values()) if isinstance(component, Broker) else (component,)
 
 
 def with_capacity(store: Component, field: str = "capacity") -> Component:

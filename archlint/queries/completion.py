@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.limits import use_at_peak
@@ -19,7 +19,7 @@ from archlint.analysis.values import Known
 from archlint.plugin import show
 from archlint.queries.completion_outages import long_outages
 from archlint.records import dataclass
-from archlint.system.elements import Consume, Flow, Topic, given, stated
+from archlint.system.elements import Consume, Flow, given, stated
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +53,8 @@ def completion_of(flow: Flow, analyses: Analyses, overloaded: Iterable[str] = ()
         return None
     work = work_started_by([(flow, flow.entry)])
     consumes = [part for part in work if isinstance(part, Consume)]
-    faults = [fault for consume in consumes for fault in _faults(consume, promised, analyses)]
+    at_peak = {consume: drain_of(consume, analyses, at_peak=True) for consume in consumes if consume.topic}
+    faults = [fault for consume in consumes for fault in _faults(consume, at_peak, promised, analyses)]
     outages = long_outages(flow, work, promised, analyses)
     faults += (_Fault(False if outage.is_certain else None, outage.reason) for outage in outages)
     faults += (_Fault(None, f"'{name}' is overloaded at peak") for name in overloaded)
@@ -68,7 +69,7 @@ def completion_of(flow: Flow, analyses: Analyses, overloaded: Iterable[str] = ()
     total = sum(map(_longest_step, consumes))
     if exceeds(total, promised):
         return Completion(promised, None, f"its steps take {show(total, 's')} if they run in sequence")
-    if waits := dict(_backlog_waits(consumes, analyses)):
+    if waits := dict(_backlog_waits(at_peak, analyses)):
         slowest = max(waits, key=waits.__getitem__)
         wait = waits[slowest]
         reason = (
@@ -79,31 +80,32 @@ def completion_of(flow: Flow, analyses: Analyses, overloaded: Iterable[str] = ()
     return Completion(promised, True, "consumers keep up at peak")
 
 
-def _backlog_waits(consumes: list[Consume], analyses: Analyses) -> Iterator[tuple[Consume, float]]:
+def _backlog_waits(at_peak: Mapping[Consume, Drain], analyses: Analyses) -> Iterator[tuple[Consume, float]]:
     """Yield each consumer that falls behind at peak, with the longest wait of a message in seconds."""
-    for consume in consumes:
-        drain = None if consume.topic is None else drain_of(consume, analyses, at_peak=True)
-        if drain is not None and exceeds(drain.arriving, drain.rate):
+    for consume, drain in at_peak.items():
+        if exceeds(drain.arriving, drain.rate):
             yield consume, longest_wait(given(consume.topic), analyses.load, drain.rate)
 
 
-def _faults(consume: Consume, promised: float, analyses: Analyses) -> Iterator[_Fault]:
+def _faults(
+    consume: Consume, at_peak: Mapping[Consume, Drain], promised: float, analyses: Analyses
+) -> Iterator[_Fault]:
     """Yield why the consumer misses the promise, or may miss it."""
     name = consume.consumer.label
     if exceeds(step := _longest_step(consume), promised):
         yield _Fault(False, f"a message takes up to {show(step, 's')} in '{name}'")
     elif consume.topic is not None:
-        yield from _faults_of_pace(consume, consume.topic, promised, analyses)
+        yield from _faults_of_pace(consume, at_peak[consume], promised, analyses)
         use = use_at_peak(consume.topic, analyses.load)
         if analyses.measures.is_throttled(consume.topic) or (use is not None and exceeds(use.share, 1.0)):
             yield _Fault(None, f"'{consume.topic.label}' can't accept all messages at peak")
 
 
-def _faults_of_pace(consume: Consume, topic: Topic, promised: float, analyses: Analyses) -> Iterator[_Fault]:
+def _faults_of_pace(consume: Consume, peak: Drain, promised: float, analyses: Analyses) -> Iterator[_Fault]:
+    topic = given(consume.topic)
     group = consumer_usage(consume, analyses.load)
     is_known = group is not None and group.basis.proves_room
     mean = drain_of(consume, analyses, at_peak=False)
-    peak = drain_of(consume, analyses, at_peak=True)
     if mean.arriving and not mean.keeps_up and (is_known or mean.limited_by):
         met = None if exceeds(mean.best_rate, mean.arriving) else False
         average = show(mean.arriving, "/s")

@@ -222,7 +222,7 @@ def loss_labels(loss: Loss) -> tuple[str, ...]:
 def _secondary_failures(cascade: Cascade) -> Iterator[Failed]:
     """Yield the components that fail in turn: by overload, a full pool, ejection, or lack of slots."""
     for overload in cascade.overloaded.values():
-        use = overload.last_use or overload.use
+        use = overload.final.use
         text = overload_text(overload)
         yield Failed(overload.component.label, "overload", use.load, use.capacity, overload.refused, text)
     pools = (pool for pool in cascade.full_pools.values() if _stops_healthy_calls(pool, cascade))

@@ -19,7 +19,7 @@ from archlint.analysis.cascades.cascade import (
     unknown_loads,
 )
 from archlint.analysis.cascades.contention import Contention
-from archlint.analysis.cascades.limits import use_at_peak
+from archlint.analysis.cascades.limits import Use, use_at_peak
 from archlint.analysis.cascades.loss import guests_of, instances_left, loses_instances, partly_lost
 from archlint.analysis.cascades.occupancy import hold_time
 from archlint.analysis.cascades.poolers import poolers_used
@@ -94,7 +94,7 @@ def notes(analyses: Analyses, course: Timeline, unhandled: Iterable[Unhandled]) 
     yield from _voter_notes(analyses, end)
     yield from _guest_notes(end)
     yield from _slot_and_pool_notes(end)
-    yield from _retry_notes(analyses, end)
+    yield from _overload_notes(analyses, end)
     yield from _warmup_notes(end)
     yield from _backlog_notes(unhandled)
     yield from _time_limit_notes(analyses, end)
@@ -128,34 +128,42 @@ def _voter_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
             yield f"Assumes {assumption}"
 
 
-def _retry_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
-    """Yield which components are overloaded even before their callers retry."""
+def _overload_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
+    """Yield which loads exclude retries, and the earlier loads that already overloaded a component."""
     tries = analyses.outages.amplification.of_errors
     names = [
         component.label
         for component, overload in end.overloaded.items()
-        if not (overload.includes_retries or overload.last_use)
-        and any(tries(call) > 1 for call in component.incoming_calls)
+        if not overload.final.includes_retries and any(tries(call) > 1 for call in component.incoming_calls)
     ]
     for overload in end.overloaded.values():
-        if overload.last_use and not overload.includes_retries:
-            yield f"'{overload.component.label}' is overloaded before any retry, at {show(overload.use.load, '/s')}"
+        if overload.later and not overload.includes_retries:
+            when = "before any retry" if overload.later.includes_retries else "before the failure spreads"
+            usage = f"{_load_text(overload.use)} against {_capacity_text(overload.use)}"
+            yield f"'{overload.component.label}' is overloaded {when}, with {usage}"
     if names:
         yield f"The load on {listed_names(names, most=3)} excludes the retries that follow the overload"
 
 
 def overload_text(overload: Overloaded) -> str:
     """Return in words how much load a component gets during a failure, and how much it can serve."""
-    use = overload.last_use or overload.use
-    load = show(use.load, "/s") + (f" of {use.kind}" if use.taken else "")
+    use = overload.final.use
+    load = _load_text(use)
     before = show(overload.before, "/s")
     # With reads and writes, `before` may be of the other kind.
     if not use.taken and 0 < overload.before < use.load and before != load:
         load += f" (up from {before})"
-    if overload.includes_retries or overload.last_use:
+    if overload.final.includes_retries:
         load += ", including retries,"
-    capacity = show(use.capacity, "/s") + (" alongside its other load" if use.taken else "")
-    return f"'{overload.component.label}' receives {load} but can serve {capacity}"
+    return f"'{overload.component.label}' receives {load} but can serve {_capacity_text(use)}"
+
+
+def _load_text(use: Use) -> str:
+    return show(use.load, "/s") + (f" of {use.kind}" if use.taken else "")
+
+
+def _capacity_text(use: Use) -> str:
+    return show(use.capacity, "/s") + (" alongside its other load" if use.taken else "")
 
 
 def unjudged_components(analyses: Analyses, end: Cascade) -> dict[Component, Unjudged]:

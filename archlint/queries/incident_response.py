@@ -120,7 +120,7 @@ def _pool_advice(end: Cascade) -> Iterator[str]:
 
 def _shedding_advice(analyses: Analyses, end: Cascade) -> Iterator[str]:
     """Yield how much load to refuse at each component that fails by overload, as a share or as a rate."""
-    failed = {overload.component: overload.use for overload in end.overloaded.values() if overload.refused >= 1}
+    failed = {part: overload.final.use for part, overload in end.overloaded.items() if overload.refused >= 1}
     if not failed:
         return
     shares = {part: math.ceil(100 * (1.0 - use.capacity / use.load)) / 100 for part, use in failed.items()}
@@ -132,7 +132,7 @@ def _shedding_advice(analyses: Analyses, end: Cascade) -> Iterator[str]:
         use = after.get(component, failed[component])
         # Advise a share only if the rest then fits: callers may retry refused requests.
         fits = share <= MOST_REFUSED and not exceeds(use.load * (1 - share), use.capacity)
-        if fits and end.overloaded[component].last_use is None:
+        if fits and end.overloaded[component].later is None:
             yield f"shed {show(share, 'fraction')} of {failed[component].kind} to '{component.label}'"
         elif most := failed[component].capacity:
             yield f"rate-limit {failed[component].kind} to '{component.label}' at {show(rounded_down(most), '/s')}"

@@ -15,6 +15,7 @@ from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.replication.recovery import restore_time
 from archlint.analysis.technology import behaves, keeps_objects, served_at
 from archlint.analysis.timing.retry_policy import try_limit
+from archlint.analysis.usage.capacities import peak_usages
 from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.values import Derived, combine
 from archlint.plugin import (
@@ -324,7 +325,8 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
 
     For background processing with none of these, the limit is one minute.
 
-    The capacity of an external service is its `rate_limit` or `capacity.rate`.
+    The capacity of an external service is its `rate_limit` or `capacity.rate`. A datastore's reads and writes share
+    its capacity, as in LAW130.
 
     Why it matters: most authors have a few hundred followers, but some have millions. A single post by one of those
     celebrities floods the queues, and the average load gives no sign of it.
@@ -414,8 +416,9 @@ def _free_capacity(edge: Call | Publish, target: Component, analyses: Analyses) 
         return Known(min(known_rates) - load)
     if isinstance(target, Datastore | Cache):
         part = "reads" if isinstance(edge, Call) and edge.reads else "writes"
-        capacity = stated(target.spec, f"capacity.{part}")
-        return Unknown(f"capacity.{part}") if capacity is None else Known(float(capacity) - load)
+        field = f"capacity.{part}"
+        usage = next((usage for usage in peak_usages(target, analyses.load) if usage.field == field), None)
+        return Unknown(field) if usage is None else Known(usage.available - usage.peak)
     if isinstance(target, Service):
         return combine(lambda rate, count: rate * count - load, rate_of_one(target), greatest(target))
     limits = [float(limit) for limit in (stated(target.spec, "capacity.rate"), rate_limit(target)) if limit]

@@ -6,6 +6,7 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.retry_storms import MUCH, Hit, judge
 from archlint.analysis.load.overload.amplification import (
     ENDLESS,
     REPORTED,
@@ -15,7 +16,6 @@ from archlint.analysis.load.overload.amplification import (
     reconnects_calmly,
 )
 from archlint.analysis.load.overload.mitigations import confines_retries, is_shed
-from archlint.analysis.load.overload.retry_storms import MUCH, Hit, judge
 from archlint.analysis.memo import once
 from archlint.analysis.operations.settable import can_be_set
 from archlint.analysis.timing.balancers import assumed_of, balancer_of, most_behind, tries_on_the_path

@@ -19,37 +19,27 @@ from archlint.analysis.cascades.loss import Loss as Loss
 from archlint.analysis.cascades.loss import OutageModel as OutageModel
 from archlint.analysis.cascades.loss import instances_left, loses_instances, refused_at_first, use_after
 from archlint.analysis.cascades.occupancy import FullPool, Occupancy
-from archlint.analysis.cascades.shifted_load import offered, shifted
+from archlint.analysis.cascades.overloads import Overloaded as Overloaded
+from archlint.analysis.cascades.overloads import with_last_loads
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.connections.callers import is_pooler
 from archlint.analysis.load.overload.mitigations import sheds_load
 from archlint.analysis.load.rates.propagation import Amount, RunningSum
+from archlint.analysis.technology import receivers
 from archlint.analysis.values import Known
 from archlint.records import dataclass, field, replace
-from archlint.system.elements import NONE, Broker, Call, Component, Service, Topic, stated
+from archlint.system.elements import NONE, Call, Component, Service, Topic, stated
 
 ROUNDS = 200
 """After this many rounds, shares that still grow slightly are assumed to be settled."""
 
 SETTLED = 1e-6
 
+SHEDDERS_IN_A_ROW = 8
+"""The most components along one path whose load shedding takes effect within one round."""
+
 _PROBE_LOAD = Amount(RunningSum(3.0), RunningSum(1.0), RunningSum(1.0))
 """A load that shows whether a component has a known capacity."""
-
-
-@dataclass(frozen=True, slots=True)
-class Overloaded:
-    """A component that gets more load than it can serve. `before` is its load while all is well.
-
-    `use` is what overloaded it. `last_use` adds the retries of the last round, if other overloads include those.
-    """
-
-    component: Component
-    before: float
-    use: Use
-    refused: float
-    includes_retries: bool = False
-    last_use: Use | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,39 +104,20 @@ def cascade(figures: OutageModel, loss: Loss, *, follow: bool = True, unstated: 
         if not _next_round(figures, state):
             break
         state.answers = answers_after(figures, loss, refused, pools=state.full_pools)
-    if len(state.overloaded) > 1 and any(overload.includes_retries for overload in state.overloaded.values()):
-        _add_last_loads(figures, state)
+    if state.overloaded and len(state.failed) > 1:
+        state.overloaded = with_last_loads(figures, loss, state.answers, refused, state.overloaded)
     return state
-
-
-def _add_last_loads(figures: OutageModel, state: Cascade) -> None:
-    """Recompute the load of all overloaded components from the last round, because they failed in different ones."""
-    load = figures.capacity.load
-    # They still receive and pass on requests, and only answer too late.
-    failed = {component: 0.0 for component, overload in state.overloaded.items() if overload.refused >= 1}
-    tries = figures.amplification.relayed if state.loss.slow else figures.amplification.of_errors
-    now = shifted(
-        load,
-        state.answers,
-        tries,
-        state.refused | failed,
-        lambda part: part not in failed and state.answers.is_down(part),
-    )
-    for component, overload in state.overloaded.items():
-        use = use_after(figures, state.loss, component, lambda part: offered(load.solution, part, now.arriving[part]))
-        if use is not None and exceeds(use.load, overload.use.load):
-            state.overloaded[component] = replace(overload, last_use=use)
 
 
 def _next_round(figures: OutageModel, state: Cascade) -> bool:
     """Add the components and pools that fail in this round to the state, and return whether any did."""
-    contention = Contention(figures, state.loss, state.answers, state.refused)
+    contention, overloads = _after_shedding(figures, state)
     changed = _keep_fullest(state.full_servers, contention.connections(hanging_in(figures, state)))
     state.occupancies, state.added = contention.occupancies(hanging_in(figures, state)), contention.added
     service_pools = (pool for occupancy in state.occupancies.values() for pool in occupancy.pools)
     changed |= _keep_fullest(state.full_pools, (*state.full_servers.values(), *service_pools))
     failing: tuple[Overloaded | OutOfSlots | Ejected, ...] = (
-        *_find_overloads(figures, state, contention),
+        *overloads,
         *_out_of_slots(state.occupancies.items()),
         *_out_of_slots(contention.networks(hanging_in(figures, state)).items()),
         *_find_ejections(figures, state),
@@ -161,6 +132,25 @@ def _next_round(figures: OutageModel, state: Cascade) -> bool:
             else:
                 state.out_of_slots[failure.component] = failure
     return changed
+
+
+def _after_shedding(figures: OutageModel, state: Cascade) -> tuple[Contention, list[Overloaded]]:
+    """Return this round's load and overloads. Rejected requests never reach a component's dependencies."""
+    shed: dict[Component, float] = {}
+    for _ in range(SHEDDERS_IN_A_ROW):
+        contention = Contention(figures, state.loss, state.answers, state.refused | shed)
+        overloads = list(_find_overloads(figures, state, contention))
+        rejected = {
+            overload.component: overload.refused
+            for overload in overloads
+            if state.refused.get(overload.component, 0.0) + SETTLED < overload.refused < 1
+        }
+        if rejected == shed:
+            return contention, overloads
+        shed = rejected
+    # In a call cycle, shedding lowers a component's own load, so the shares may not settle. Assume the worst.
+    contention = Contention(figures, state.loss, state.answers, state.refused)
+    return contention, list(_find_overloads(figures, state, contention))
 
 
 def _keep_fullest(fullest: dict[Call, FullPool], pools: Iterable[FullPool]) -> bool:
@@ -319,12 +309,8 @@ def unknown_loads(figures: OutageModel, end: Cascade) -> list[Component]:
     return [
         component
         for component in strained(figures, end)
-        if has_capacity(component) and not all(isinstance(load.requests(part), Known) for part in _receivers(component))
+        if has_capacity(component) and not all(isinstance(load.requests(part), Known) for part in receivers(component))
     ]
-
-
-def _receivers(component: Component) -> Iterable[Component]:
-    return component.topics.values() if isinstance(component, Broker) else (component,)
 
 
 def if_hanging(figures: OutageModel, end: Cascade) -> Cascade:

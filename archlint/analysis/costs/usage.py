@@ -14,6 +14,7 @@ from archlint.analysis.costs.traffic import delivered, least_size, moved_through
 from archlint.analysis.load.rates.known_load import KnownMeans
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.replication.counts import keeps_data, replication_of
+from archlint.analysis.requests.links import is_dead_letter
 from archlint.analysis.technology import runs
 from archlint.analysis.values import Known, Unknown
 from archlint.renamed_parameters import old_keyword
@@ -114,6 +115,8 @@ def _monthly_messages(component: Component, load: Load, price: Price) -> Amount:
     for topic in topics:
         rate = load.mean_of_topic(topic)
         if isinstance(rate, Unknown):
+            if is_dead_letter(topic) and not topic.publishers:  # it gets no messages while all is well
+                continue
             return rate
         size = min((publish.spec.size or 0.0 for publish in topic.publishers), default=topic.spec.message_size)
         # Sending and receiving carry the message; deleting does not.

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.analysis.load.instances import rate_of_one, scale
+from archlint.analysis.technology import receivers
 from archlint.analysis.usage.resources import share_used
 from archlint.analysis.values import Known
 from archlint.system.elements import Broker, Cache, Call, Component, Datastore, Element, Network, System
@@ -31,7 +32,7 @@ def drivers_of(element: Element) -> Iterator[Driver]:
     if isinstance(component, Datastore | Cache):
         yield lambda analyses: analyses.load.access_at_least(component, "writes")
         yield lambda analyses: analyses.load.access_at_least(component, "reads")
-    parts = tuple(component.topics.values()) if isinstance(component, Broker) else (component,)
+    parts = receivers(component)
     yield lambda analyses: sum(map(analyses.load.at_least, parts))
     yield lambda analyses: sum(analyses.load.solution.arriving[part].total.value for part in parts)
     yield lambda analyses: sum(getattr(analyses.load.mean_of(part), "value", 0.0) for part in parts)

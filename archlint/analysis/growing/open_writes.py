@@ -5,12 +5,14 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.comparison import Measures
 from archlint.analysis.limits.key_ceilings import lanes_of_keys
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.partitions.hot_keys import hot_key
+from archlint.analysis.usage.capacities import usages_of_mix
 from archlint.records import NamedTuple
-from archlint.system.elements import Component, Element, stated
+from archlint.system.elements import Component, Element
 
 
 class OpenWrites(NamedTuple):
@@ -41,11 +43,12 @@ def _write_limits(store: Component, rate: float, measures: Measures) -> Iterator
     """Yield the further writes a second that fill the stated capacity, a documented limit, or the hottest key."""
     load = measures.load
     writes = load.access_at_least(store, "writes")
-    write_capacity = stated(store.spec, "capacity.writes")
-    read_capacity = stated(store.spec, "capacity.reads") or math.inf
-    if write_capacity and write_capacity < read_capacity:
-        busy = writes / write_capacity + (load.access_at_least(store, "reads") + rate) / read_capacity
-        yield (1 - busy) / (1 / write_capacity - 1 / read_capacity)
+    reads = load.access_at_least(store, "reads")
+    if_all_read = usages_of_mix(store, reads + rate, writes)
+    if_all_write = usages_of_mix(store, reads, writes + rate)
+    for reading, writing in zip(if_all_read, if_all_write, strict=True):
+        if exceeds(writing.used, reading.used):
+            yield rate * (1 - reading.used) / (writing.used - reading.used)
     for measure in ("write_rate", "write_units"):
         bounds = measures.limits_on(store, measure)
         yield from (bound.usable - writes for bound in bounds if bound.limit.kind != "tested")

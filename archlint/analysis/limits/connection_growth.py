@@ -39,6 +39,11 @@ class Caller:
     most: int = 0
     full: float = 0.0
 
+    @property
+    def held(self) -> int:
+        """Return the connections of the replicas that run at today's peak."""
+        return self.size * min(self.replicas(1.0), max(self.least, self.most))
+
     def replicas(self, multiple: float) -> int:
         """Return the number of replicas at this multiple of today's load."""
         if not self.each:
@@ -70,7 +75,7 @@ class Crowded:
     @property
     def held(self) -> int:
         """Return the connections of the replicas that can run today. The load may need more replicas than that."""
-        return sum(caller.size * min(caller.replicas(1.0), max(caller.least, caller.most)) for caller in self.callers)
+        return sum(caller.held for caller in self.callers)
 
     @property
     def size_that_fits(self) -> int:
@@ -139,6 +144,11 @@ def limit_or_default(store: Component, measures: Measures | None) -> ConnectionL
 def opened_at_peak(store: Component, load: Load) -> int:
     """Return the connections of all pools with a known size, with the replicas that the peak load needs."""
     return _open_connections(tuple(_callers_with_pools(store, load)), 1.0)
+
+
+def held_at_peak(store: Component, load: Load) -> int:
+    """Return the connections of all pools with a known size, with the replicas that run at peak."""
+    return sum(caller.held for caller in _callers_with_pools(store, load))
 
 
 def _open_connections(callers: Sequence[Caller], multiple: float) -> int:

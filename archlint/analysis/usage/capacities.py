@@ -60,6 +60,11 @@ def peak_usages(component: Component, load: Load, running: int | None = None) ->
     return capacity_usages(component, known_peak, None, load, running)
 
 
+def usages_of_mix(store: Component, reads: float, writes: float) -> list[Usage]:
+    """Return the `capacity_usages` of a healthy store at these reads and writes per second."""
+    return capacity_usages(store, lambda _: Amount(RunningSum(reads + writes), RunningSum(reads), RunningSum(writes)))
+
+
 def _replica_usage(service: Service, requests: float, loss: Scenario, running: int | None) -> Iterator[Usage]:
     rate = measured_rate(service)
     if isinstance(rate, Known) and isinstance(most := greatest(service), Known):

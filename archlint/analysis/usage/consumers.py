@@ -17,6 +17,7 @@ from archlint.analysis.load.consumers import (
     sharing,
 )
 from archlint.analysis.load.instances import greatest, is_function, possible_zones, rate_of_one
+from archlint.analysis.load.partitions.busiest_units import fewest_units, with_other_keys
 from archlint.analysis.load.partitions.hot_keys import can_have_hot_key, hot_key, partitions_of
 from archlint.analysis.load.partitions.lanes import Lane
 from archlint.analysis.load.plausibility import Assignment, Believed, believe
@@ -202,7 +203,7 @@ def busiest_share(consume: Consume, serving: int, hot: float = 0.0, *, at_best: 
         return max(hot, assigned)
     if at_best and (partitions := _assigned_partitions(consume)):
         return max((1 - hot) * assigned, hot + (1 - hot) * (partitions // serving) / partitions)
-    return hot + (1 - hot) * assigned
+    return with_other_keys(hot, 1 / assigned)
 
 
 def share_of_other_keys(lane: Lane, partitions: int) -> float:
@@ -252,8 +253,8 @@ def consumers_for(consume: Consume, busy: float, hot: float = 0.0) -> float:
     """
     if hot * busy >= 1:
         return math.inf
-    if hot and partitions_of(given(consume.topic)):
-        busy *= (1 - hot) / (1 - hot * busy)
+    if hot and busy and partitions_of(given(consume.topic)):
+        busy = fewest_units(1 / busy, hot)
     partitions = _assigned_partitions(consume)
     if not partitions or not 0 < busy <= partitions:
         return busy

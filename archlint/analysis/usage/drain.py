@@ -82,6 +82,8 @@ def drain(consume: Consume, load: Load, latencies: Latencies, ceilings: Ceilings
     rate = math.inf if usage is None else usage.limit
     best_rate = math.inf if usage is None else usage.basis.best_limit
     limited_by = None
+    # The solved load already includes the calls of these messages.
+    counted = sum(min(arriving, most_handled(member)) for member in sharing(consume))
     work, *of_others = (_work_per_message(member, load) for member in dict.fromkeys((consume, *sharing(consume))))
     # The services of a group take over from each other, so only what they all need holds the group back.
     for component in [part for part in work.amounts if all(part in other.amounts for other in of_others)]:
@@ -89,17 +91,12 @@ def drain(consume: Consume, load: Load, latencies: Latencies, ceilings: Ceilings
         limits = _declared_limits(component, work, amounts, load)
         limits += (limit if at_peak else _at_mean(limit, component, part, load) for part, limit in at_peak_only)
         for limit in (limit for limit in limits if limit.costs):
-            spare = _rate_within(limit, _counted(consume, arriving))
+            spare = _rate_within(limit, counted)
             best_rate = min(best_rate, spare) if limit.is_firm else best_rate
             if exceeds(rate, spare):
                 rate = spare
                 limited_by = component
     return Drain(arriving, rate, best_rate, limited_by)
-
-
-def _counted(consume: Consume, arriving: float) -> float:
-    """Return the group's messages per second whose calls the solved load already includes."""
-    return sum(min(arriving, most_handled(member)) for member in sharing(consume))
 
 
 def _rate_within(limit: Limit, counted: float) -> float:

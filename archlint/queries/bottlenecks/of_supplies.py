@@ -150,7 +150,10 @@ def _basis_notes(curve: UsageCurve, name: str) -> Iterator[str]:
         if usage.running < most:
             yield f"After autoscaling to `replicas.max`, it keeps {scaled.serving} of {most} ({scaled.used:.0%} used)"
     elif usage.growth is not None:
-        yield f"Usage of the pools and workers of '{name}' counts the {show(usage.running, 'replicas')} of today's peak"
+        counted = f"the {show(usage.running, 'replicas')} of today's peak"
+        if curve.loss:
+            counted = f"{show(usage.serving)} of {counted}, before autoscaling"
+        yield f"Usage of the pools and workers of '{name}' counts {counted}"
 
 
 def _amount_of_each(usage: Usage) -> str:

@@ -105,10 +105,12 @@ def _user_lines(lost: Impact, flows: Mapping[str, Flow]) -> Iterator[Line]:
 
 def _failure_text(hit: Affected) -> str:
     """Return a sentence on how much of a flow fails."""
-    rate = f" ({show(hit.rate * hit.at_most, '/s')} at peak)" if hit.rate else ""
+    share = hit.failing if hit.risk else hit.at_most
+    rate = f" ({show(hit.rate * share, '/s')} at peak)" if hit.rate else ""
     if hit.state == "down":
         return f"The '{hit.flow}' flow fails{rate}."
-    return f"Up to {show(hit.at_most, 'fraction')} of '{hit.flow}' requests fail{rate}."
+    bound = "At least" if hit.risk else "Up to"
+    return f"{bound} {show(share, 'fraction')} of '{hit.flow}' requests fail{rate}."
 
 
 def _time_lines(lost: Impact) -> Iterator[Line]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.limits.connection_growth import held_at_peak
 from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.operations.platforms import Platform, offers, platform_of
 from archlint.analysis.settings.configuration import named_setting
@@ -29,7 +30,7 @@ def looks(series: Series, known: Technology | None, analyses: Analyses) -> tuple
     """Return the first three diagnostic queries: what users see, the technology's signals, instances and callers."""
     component = series.component
     platform = platform_of(component)
-    signals = list(_signal_looks(series, known)) if known else []
+    signals = list(_signal_looks(series, known, analyses)) if known else []
     if answers := series.answers():  # its alert does not depend on a place among the three
         look = _without_alert(_look(ANSWERS, answers, "below 1", 1, is_above=False))
         look = replace(look, query=series.node_states(), _is_status=True)
@@ -83,14 +84,14 @@ def _consumes(component: Component) -> list[Consume]:
     return list(getattr(component, "consumes", ()))
 
 
-def _signal_looks(series: Series, known: Technology) -> Iterator[Look]:
+def _signal_looks(series: Series, known: Technology, analyses: Analyses) -> Iterator[Look]:
     """Yield a look for each signal of the technology that the component offers."""
     for signal in known.signals:
-        if offers(series.component, signal.needs) and (look := _signal_look(signal, series, known)):
+        if offers(series.component, signal.needs) and (look := _signal_look(signal, series, known, analyses)):
             yield look
 
 
-def _signal_look(signal: Signal, series: Series, known: Technology) -> Look | None:
+def _signal_look(signal: Signal, series: Series, known: Technology, analyses: Analyses) -> Look | None:
     """Return the look for a signal of a technology, or None if its reference figure is not stated."""
     share, word = (signal.above, "above") if signal.above is not None else (signal.below, "below")
     whole = (1.0, "") if signal.of is None else _reference_figure(series.component, signal.of, known)
@@ -100,6 +101,10 @@ def _signal_look(signal: Signal, series: Series, known: Technology) -> Look | No
     why = "" if not reference else f" ({share:.0%} of {reference})" if share != 1 else f" ({reference})"
     if signal.of == "rpo" and not figure:  # a lag is never measured as 0
         figure, why = 1.0, " (rpo is 0s)"
+    if signal.of == "connections.max" and figure <= (held := held_at_peak(series.component, analyses.load)) < whole[0]:
+        # The usual threshold would be exceeded at every peak.
+        figure = (held + whole[0]) // 2
+        why = f" (halfway between the {show(held)} that pools hold at peak and {reference})"
     wrong = f"{word} {show(figure, signal.unit)}{why}"
     look = _look(signal.shows, series.watched(signal.query), wrong, figure, known=not why, is_above=word == "above")
     may_have_no_copy = signal.of == "rpo" and stated(series.component.spec, "nodes") is None

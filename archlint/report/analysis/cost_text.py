@@ -155,8 +155,10 @@ def _gaps(system: SystemPrice) -> Iterator[tuple[str, str, str]]:
     for gap in sorted(system.unpriced, key=lambda gap: gap.part):
         path = "" if gap.component == OTHERS else gap.field
         yield gap.component, f"no price for {gap.why}" if gap.part else gap.why, path
+    charged = {(price.component, part.what) for price in system.components for part in price.parts}
     for usage in system.usage:
-        yield usage.component, f"{usage.what} at {usd(usage.usd)}/{usage.unit}", usage.fields[0]
+        what = f"further {usage.what}" if (usage.component, usage.what) in charged else usage.what
+        yield usage.component, f"{what} at {usd(usage.usd)}/{usage.unit}", usage.fields[0]
 
 
 def _system_notes(system: SystemPrice) -> Iterator[str]:

@@ -82,8 +82,12 @@ def _remarks(loss: RankedSet) -> Iterator[str]:
         yield f"includes outages of {listed(loss.domains)}"
     if all(flow.until_failover for flow in loss.flows):
         yield "until failover"
-    if all(flow.at_least is not None for flow in loss.flows if flow.failing >= 1):
+    if _is_partial(loss):
         yield f"up to {rough_share(max(flow.failing for flow in loss.flows))} of requests"
+
+
+def _is_partial(loss: RankedSet) -> bool:
+    return all(flow.at_least is not None for flow in loss.flows if flow.failing >= 1)
 
 
 def _notes(ranking: Ranking, losses: Sequence[RankedSet]) -> Iterator[str]:
@@ -98,6 +102,8 @@ def _notes(ranking: Ranking, losses: Sequence[RankedSet]) -> Iterator[str]:
         yield "Error budget is the share used by failed requests, in the flow that is hit hardest"
     if any(flow.by_load_on for loss in losses for flow in loss.flows):
         yield "Downtime by overloading assumes peak load. The estimates of `archlint slo` exclude it"
+    if any(map(_is_partial, losses)):
+        yield "A share of requests assumes that calls fail at once. If they hang, more may fail"
     yield from ranking.notes
     yield from assumption_notes(ranking.assumptions)
     worst = (ranking.singles or ranking.sets)[0]

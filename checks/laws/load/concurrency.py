@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import may_be_late
 from archlint.analysis.cascades.held_slots import fills_its_bulkhead, holds_a_slot, is_held_apart, requests_publishing
+from archlint.analysis.cascades.retry_storms import queue_wait
 from archlint.analysis.formulas.tail import slowest_healthy
 from archlint.analysis.formulas.thresholds import at_most, exceeds, quotient, round_down
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.overload.breakers import FEW, largest_single_cause
-from archlint.analysis.load.overload.retry_storms import queue_wait
 from archlint.analysis.load.overload.waiting import requests_making, requests_waiting
 from archlint.analysis.requests.kinds import calls_to_same_targets
 from archlint.analysis.requests.units import restriction_of

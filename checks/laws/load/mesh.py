@@ -19,8 +19,7 @@ from archlint.analysis.load.instances import (
     surge,
 )
 from archlint.analysis.load.rate_limits import rate_limit
-from archlint.analysis.load.rates.propagation import Amount, RunningSum
-from archlint.analysis.usage.capacities import capacity_usages
+from archlint.analysis.usage.capacities import usages_of_mix
 from archlint.fix import named_edit
 from archlint.plugin import (
     ERROR,
@@ -303,8 +302,7 @@ def _mixed_capacity(store: Component, rates: dict[Call, Known[float] | Unknown])
     """
     known = [(call.writes, rate.value) for call, rate in rates.items() if isinstance(rate, Known)]
     reads, writes = (sum(rate for is_write, rate in known if is_write == kind) for kind in (False, True))
-    mix = Amount(RunningSum(reads + writes), RunningSum(reads), RunningSum(writes))
-    used = [usage.used for usage in capacity_usages(store, lambda _: mix) if usage.peak]
+    used = [usage.used for usage in usages_of_mix(store, reads, writes) if usage.peak]
     return (reads + writes) / max(used) if len(used) > 1 else None
 
 

@@ -13,6 +13,7 @@ from archlint.analysis.load.concurrency import field_of_runs, is_switched_off
 from archlint.analysis.load.instances import greatest, measured_rate, scale, servers, shared_capacities
 from archlint.analysis.replication.counts import nodes_to_keep_replicas
 from archlint.analysis.timing.balancers import method_before
+from archlint.analysis.usage.capacities import peak_usages
 from archlint.checks.findings.access_traits import access_traits
 from archlint.checks.findings.harms import overload_harm
 from archlint.checks.fixes.replica_counts import replica_count_field, run_replicas
@@ -364,7 +365,10 @@ def _combined_load_findings(component: Component, analyses: Analyses, parts: lis
         if part.capacity == 0 and part.load:
             yield serves_nothing(component, part.capacity_field, Evidence(part.load_field, part.load, "/s"))
             return
-    busy, missing = sum(part.busy for part in parts), [name for part in parts for name in part.missing]
+    fields = {part.capacity_field for part in parts if part.capacity}
+    usages = peak_usages(component, analyses.load) if fields else ()
+    busy = max((usage.used for usage in usages if usage.field in fields), default=0.0)
+    missing = [name for part in parts for name in part.missing]
     if not exceeds(busy, BUSY):
         if missing:
             raise Unknown(*missing)

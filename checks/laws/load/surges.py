@@ -24,6 +24,7 @@ from archlint.analysis.load.overload.mitigations import refuses_excess, sheds_lo
 from archlint.analysis.load.rate_limits import admitted_in_a_second
 from archlint.analysis.requests.objectives import LATENCY_GOALS, LatencyLimit, limits_of
 from archlint.analysis.requests.slo_scope import SloScope
+from archlint.analysis.technology import receivers
 from archlint.analysis.timing.balancers import method_before
 from archlint.analysis.usage.capacities import peak_usages
 from archlint.analysis.usage.model import fullest
@@ -523,7 +524,7 @@ def _service_usage(service: Component, analyses: Analyses) -> _Busy:
 
 def _rate_limit_usage(component: Component, limit: float, analyses: Analyses) -> _Busy:
     """Return the share of the rate limit that the peak uses, its evidence and the missing fields."""
-    parts = list(component.topics.values()) if isinstance(component, Broker) else [component]
+    parts = receivers(component)
     offered = sum(map(analyses.load.at_least, parts))
     missing = (name for load in map(analyses.load.requests, parts) if isinstance(load, Unknown) for name in load.fields)
     return offered / limit, (Evidence("peak load", offered, "/s"), Evidence("capacity", limit, "/s")), tuple(missing)

@@ -163,15 +163,16 @@ class Simulator:
                 total += math.prod(share if side else 1 - share for (_, share), side in zip(coins, sides, strict=True))
         return total
 
-    def loads(self, *, healthy: bool) -> dict[str, float]:
-        """Requests a second at each service: callers come first."""
+    def loads(self, *, healthy: bool, shed: dict[str, float] | None = None) -> dict[str, float]:
+        """Requests a second at each service: callers come first. `shed` has the shares rejected in this round."""
+        refused = self.refused | (shed or {})
         found = dict.fromkeys(self.services, 0.0)
         for flow in self.flows.values():
             found[flow["entry"]] += float(flow["peak"].removesuffix("/s"))
         for name, spec in self.services.items():
             if not healthy and self.dead(name):
                 continue
-            handled = found[name] * (1.0 if healthy else 1 - self.refused.get(name, 0.0))
+            handled = found[name] * (1.0 if healthy else 1 - refused.get(name, 0.0))
             for call in spec["calls"]:
                 made = handled * percent(call.get("share"))
                 targets = targets_of(call)
@@ -224,6 +225,8 @@ class Simulator:
                     share = 1 - limit / now[name] if "load_shedding" in spec else 1.0
                     if share > self.refused.get(name, 0.0) + 1e-6:
                         more[name] = share
+                        # Services only call later ones, which never see what this one rejects.
+                        now = self.loads(healthy=False, shed={key: part for key, part in more.items() if part < 1})
             left = [name for name in self.services if not self.dead(name) and more.get(name, 0.0) < 1]
             shares = {name: self.without_slots(name, now[name]) for name in left if self.slow}
             known = self.refused | more

@@ -410,3 +410,126 @@ def test_shedding_advice_names_the_kind_of_request(ask):
 def test_impact_names_an_overload_that_the_loss_does_not_cause(ask, scale, is_named):
     notes = ask(MIXED, "impact", "--down=web:1", f"--scale-load={scale}")["notes"]
     assert any("'db'" in note for note in notes) is is_named
+
+
+BEHIND_SHEDDING = """
+flows: {view: {entry: web, peak: 500/s, slo: 99.9%}}
+services:
+  web: {calls: [{to: main, timeout: 1s, fallback: {use: alternate, to: backup}}]}
+  main: {replicas: 3}
+  backup: {replicas: 2, capacity: {per_replica: 150/s}, load_shedding: {policy: random}, calls: [lookup]}
+  lookup: {replicas: 2, capacity: {per_replica: 100/s}, load_shedding: {policy: random}, calls: [db]}
+datastores: {db: {capacity: {reads: READS}}}
+"""
+
+
+@pytest.mark.parametrize(("reads", "at_db", "failing"), [("210/s", {}, 0.6), ("190/s", {"db": 200}, 1)])
+def test_rejected_requests_load_no_dependency(ask, reads, at_db, failing):
+    impact = ask(BEHIND_SHEDDING.replace("READS", reads), "impact", "--down=main")
+    demands = {part["component"]: part["demand"] for part in impact["failed"]}
+    assert demands == pytest.approx({"backup": 500, "lookup": 300, **at_db})
+    assert impact["flows"][0]["failing"] == pytest.approx(failing)
+
+
+def test_shedding_in_a_call_cycle_is_still_an_overload(ask):
+    manifest = """
+flows: {view: {entry: web, peak: 100/s, slo: 99.9%}}
+services:
+  web: {replicas: 2, capacity: {per_replica: 600/s}, load_shedding: {policy: random}, calls: [peer]}
+  peer: {calls: [{to: web, share: 90%}]}
+"""
+    assert [part["component"] for part in ask(manifest, "impact", "--down=web:1")["failed"]] == ["web"]
+
+
+SHARDED_CACHE = """
+flows: {view: {entry: web, peak: 900/s, slo: 99.9%}}
+services: {web: {replicas: 3, calls: [{to: memo, access: read, required: false}]}}
+caches: {memo: {technology: memcached, nodes: 3, backed_by: db, hit_ratio: 80%, capacity: {reads: 1200/s}}}
+datastores: {db: {capacity: {reads: 400/s}}}
+"""
+
+
+@pytest.mark.parametrize(("reads", "demands"), [("1200/s", {"memo": 900, "db": 900}), ("1500/s", {"db": 420})])
+def test_a_store_gets_all_reads_once_its_cache_is_overloaded_too(ask, reads, demands):
+    """A lost node first sends 300/s to the store, beside 20% of the other 600/s."""
+    failed = ask(SHARDED_CACHE.replace("1200/s", reads), "impact", "--down=memo:1")["failed"]
+    assert {part["component"]: part["demand"] for part in failed} == pytest.approx(demands)
+
+
+def test_a_fallback_gets_the_load_of_a_service_that_fails_later(ask):
+    manifest = """
+flows: {view: {entry: web, peak: 300/s, slo: 99.9%}}
+services:
+  web: {calls: [spare, {to: main, timeout: 1s, fallback: {use: alternate, to: spare}}]}
+  main: {replicas: 2, capacity: {per_replica: 200/s}}
+  spare: {replicas: 2, capacity: {per_replica: 200/s}}
+"""
+    failed = ask(manifest, "impact", "--down=main:1,spare:1")["failed"]
+    assert {part["component"]: part["demand"] for part in failed} == {"main": 300, "spare": 600}
+
+
+def test_a_lost_shard_is_ranked_once(ask):
+    lost = [loss["lost"] for loss in ask(SHARDED_CACHE, "impact")["sets"]]
+    assert [names for names in lost if "memo" in names[0]] == [["memo"]]
+
+
+@pytest.mark.parametrize(("pool", "threshold"), [(14, 150), (16, 180), (21, 150)])
+def test_the_connection_alert_allows_for_pools_that_fit(ask, pool, threshold):
+    manifest = f"""
+services: {{web: {{replicas: 10, calls: [{{to: db, pool: {pool}}}]}}}}
+datastores: {{db: {{technology: postgresql, connections: 200}}}}
+"""
+    assert f"unhealthy above {threshold} " in ask(manifest, "runbook", "--of=db", form="markdown")
+
+
+@pytest.mark.parametrize(("workers", "bound"), [(10, "at least 90%"), (100, "up to 90%")])
+def test_the_runbook_and_impact_give_the_same_bound(ask, workers, bound):
+    """If 'cards' hangs, its 90/s hold 90 workers."""
+    manifest = f"""
+flows: {{pay: {{entry: web, peak: 100/s, slo: 99.9%}}}}
+services:
+  web:
+    replicas: 3
+    capacity: {{concurrency: {workers}, service_time: 50ms}}
+    calls: [{{to: cards, share: 90%, timeout: 1s}}]
+externals: {{cards: {{}}}}
+"""
+    for command, form in (("impact", "text"), ("runbook", "markdown")):
+        assert bound in ask(manifest, command, "--of=cards", form=form).lower()
+
+
+@pytest.mark.parametrize(("dead_letter", "is_complete"), [(", dead_letter: mq/other", True), ("", False)])
+def test_an_idle_dead_letter_queue_leaves_no_gap_in_the_cost(ask, dead_letter, is_complete):
+    manifest = f"""
+services: {{worker: {{cost: none, consumes: [{{from: mq/jobs{dead_letter}}}]}}}}
+brokers: {{mq: {{technology: sqs, topics: {{jobs: {{load: {{mean: 40/s}}}}, other: {{}}}}}}}}
+"""
+    assert ("further messages" not in ask(manifest, "cost", form="text")) is is_complete
+
+
+READ_AND_WRITTEN = """
+flows: {post: {entry: web, peak: 400/s, slo: 99.9%}}
+services:
+  web:
+    calls:
+      - {to: db, access: read}
+      - {to: db, access: write, per_request_max: 9000, timeout: 10s}
+datastores: {db: {technology: TECHNOLOGY, capacity: {reads: 1000/s, writes: 1000/s}}}
+"""
+
+
+@pytest.mark.parametrize(("technology", "spare"), [("postgresql", 200), ("dynamodb", 600)])
+def test_a_fan_out_gets_what_reads_and_writes_leave(ask, technology, spare):
+    (finding,) = ask(READ_AND_WRITTEN.replace("TECHNOLOGY", technology), "check", "--select=OPS072")["findings"]
+    assert finding["exposure"] == pytest.approx(9000 / spare / 10)
+
+
+@pytest.mark.parametrize(("technology", "writes"), [("mysql", "125/s"), ("dynamodb", "200/s")])
+def test_calls_without_access_may_write_until_the_store_is_full(ask, technology, writes):
+    """On shared machines, 375/s of reads and 125/s of writes make 100%."""
+    manifest = f"""
+flows: {{post: {{entry: web, peak: 500/s, slo: 99.9%}}}}
+services: {{web: {{calls: [db]}}}}
+datastores: {{db: {{technology: {technology}, capacity: {{reads: 1000/s, writes: 200/s}}}}}}
+"""
+    assert writes in ask(manifest, "headroom", form="text")

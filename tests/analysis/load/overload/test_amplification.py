@@ -10,6 +10,7 @@ import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
+from archlint.analysis.cascades.retry_storms import judge
 from archlint.analysis.load.capacity import Capacity
 from archlint.analysis.load.overload.amplification import (
     Amplification,
@@ -18,7 +19,6 @@ from archlint.analysis.load.overload.amplification import (
     tries_under_failure,
     tries_within,
 )
-from archlint.analysis.load.overload.retry_storms import judge
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.timing.retries import Retries
 from archlint.analysis.values import Known, Unknown
@@ -276,6 +276,21 @@ def test_each_call_of_a_long_chain_has_its_storm() -> None:
     amplification = amplification_of(system)
     storms = amplification.storms
     assert len(storms) == length
+
+
+@pytest.mark.parametrize(("technology", "capacity"), [("postgresql", 1000), ("dynamodb", 2000)])
+def test_reads_and_writes_of_a_storm_add_up_only_on_shared_machines(technology: str, capacity: float) -> None:
+    text = f"""
+archlint: 1
+system: {{name: shop}}
+defaults: {{call: {{timeout: 1s, retries: {{attempts: 3, backoff: none}}}}}}
+services: {{web: {{load: {{peak: 400/s}}, calls: [{{to: db, access: read}}, {{to: db, access: write}}]}}}}
+datastores: {{db: {{technology: {technology}, capacity: {{reads: 1k/s, writes: 1k/s}}, connections: 9000}}}}
+"""
+    (system,) = link([load(text.encode(), "x.archlint.yaml")]).systems.values()
+    amplification = amplification_of(system)
+    target, storm = next(pair for reached in amplification.storms.values() for pair in reached)
+    assert judge(target, storm, amplification).overload.capacity == pytest.approx(capacity)
 
 
 @pytest.mark.tier("ci")

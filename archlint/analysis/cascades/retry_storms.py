@@ -17,7 +17,9 @@ from archlint.analysis.load.overload.amplification import (
 )
 from archlint.analysis.load.overload.mitigations import adapts, overrun, sheds_load
 from archlint.analysis.load.rate_limits import rate_limit
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.technology import with_capacity
+from archlint.analysis.usage.capacities import peak_usages
 from archlint.analysis.values import Derived, Known, Unknown, combine
 from archlint.records import dataclass
 from archlint.system.elements import NONE, Cache, Component, Datastore, Service, stated
@@ -138,11 +140,7 @@ def _capacity_and_wait_of_store(
         unknown = Unknown("externals.*.capacity.rate")
         return unknown, unknown
     load = amplification.capacity.load
-    busy = combine(
-        lambda reads, writes: reads + writes,
-        _utilisation(load.reads(store), store, "capacity.reads"),
-        _utilisation(load.writes(store), store, "capacity.writes"),
-    )
+    busy = _utilisation(store, load)
     capacity = combine(
         lambda total, used_share: total / used_share if used_share else math.inf, load.requests(store), busy
     )
@@ -152,9 +150,14 @@ def _capacity_and_wait_of_store(
     return capacity, combine(lambda number, rate: number / rate, connections, capacity)
 
 
-def _utilisation(load: Derived[float], store: Component, field: str) -> Derived[float]:
-    """Return the share of the store's capacity in `field` that this load uses."""
-    capacity = stated(store.spec, field)
-    if isinstance(load, Known) and not load.value:
-        return Known(0.0)
-    return combine(lambda rate, limit: rate / limit, load, Known(capacity) if capacity else Unknown(field))
+def _utilisation(store: Component, load: Load) -> Derived[float]:
+    """Return the share of the store that its peak uses, if each kind of load and its capacity are known."""
+    missing: list[str] = []
+    for field, rate in (("capacity.reads", load.reads(store)), ("capacity.writes", load.writes(store))):
+        if isinstance(rate, Unknown):
+            missing += rate.fields
+        if (isinstance(rate, Unknown) or rate.value) and not stated(store.spec, field):
+            missing.append(field)
+    if missing:
+        return Unknown(*missing)
+    return Known(max((usage.used for usage in peak_usages(store, load)), default=0.0), "derived")
