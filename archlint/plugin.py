@@ -439,7 +439,7 @@ class Rise:
     most: Severity
 
 
-EVEN_LOAD_EXPOSURE = "exposure if spread evenly"
+NOMINAL_EXPOSURE = "exposure at nominal capacity"
 """The name of the evidence that baselines from before release 9 are compared with, because they recorded that value."""
 
 CheckFunction = Callable[..., Iterable[Finding]]

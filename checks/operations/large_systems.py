@@ -18,6 +18,7 @@ from archlint.analysis.timing.retry_policy import try_limit
 from archlint.analysis.usage.capacities import peak_usages
 from archlint.analysis.usage.consumers import consumer_usage
 from archlint.analysis.values import Derived, combine
+from archlint.checks.findings.nominal_exposure import nominal_evidence
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -33,6 +34,7 @@ from archlint.plugin import (
     NotApplicable,
     Publish,
     Related,
+    Rise,
     Service,
     Topic,
     Unknown,
@@ -315,6 +317,7 @@ def _states_per_request_max(edge: Call | Publish) -> bool:
     mentions=("per_request_max",),
     harm=2,
     when=3,
+    rises=(Rise(9, WARNING, WARNING),),
 )
 def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
     """One request fans out into so many writes that all other requests queue behind them.
@@ -368,6 +371,9 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
         return  # without free capacity, the load of every day is the problem, and other checks report it
     largest_fan_out = at_most(free.value * allowed.value)
     noun = "messages" if isinstance(edge, Publish) else "calls"
+    exposure = time / allowed.value if allowed.value else None
+    nominal = _free_capacity(edge, target, analyses, is_nominal=True)
+    share_of_nominal = free.value / nominal.value if isinstance(nominal, Known) else 1.0
     yield Finding(
         at=edge,
         field="per_request_max",
@@ -377,12 +383,13 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
             f"limit is {show(allowed.value, 's')}"
         ),
         summary=f"fan-out keeps '{target.label}' busy for {show(time, 's')}",
-        exposure=time / allowed.value if allowed.value else None,
+        exposure=exposure,
         evidence=(
             Evidence(f"{noun} of one request", fan_out),
             Evidence("free capacity", free.value, "/s"),
             Evidence("time", time, "s"),
             Evidence("allowed", allowed.value, "s"),
+            *(nominal_evidence(exposure * share_of_nominal, exposure) if exposure else ()),
         ),
         formula="time = per_request_max / (capacity - load)",
         clears=(Clear("per_request_max", largest_fan_out.value, largest_fan_out.text, WARNING),),
@@ -404,21 +411,25 @@ def _target_load(edge: Call | Publish, target: Component, analyses: Analyses) ->
     return analyses.load.of_topic(target) if isinstance(target, Topic) else analyses.load.requests(target)
 
 
-def _free_capacity(edge: Call | Publish, target: Component, analyses: Analyses) -> Derived[float]:
+def _free_capacity(
+    edge: Call | Publish, target: Component, analyses: Analyses, *, is_nominal: bool = False
+) -> Derived[float]:
     """Return the requests or messages a second that the target can take on top of its known peak load."""
     peak = _target_load(edge, target, analyses)
     load = peak.value if isinstance(peak, Known) else 0.0
     if isinstance(target, Topic):
         groups = [consumer_usage(consume, analyses.load) for consume in target.consumers]
-        known_rates = [group.limit for group in groups if group is not None and group.basis.proves_room]
-        if not known_rates or len(known_rates) < len(groups):
+        known = [group for group in groups if group is not None and group.basis.proves_room]
+        if not known or len(known) < len(groups):
             return Unknown("consumes.*.per_instance")
-        return Known(min(known_rates) - load)
+        return Known(min(group.if_even.limit if is_nominal else group.limit for group in known) - load)
     if isinstance(target, Datastore | Cache):
         part = "reads" if isinstance(edge, Call) and edge.reads else "writes"
         field = f"capacity.{part}"
         usage = next((usage for usage in peak_usages(target, analyses.load) if usage.field == field), None)
-        return Unknown(field) if usage is None else Known(usage.available - usage.peak)
+        if usage is None:
+            return Unknown(field)
+        return Known(usage.limit - load if is_nominal else usage.available - usage.peak)
     if isinstance(target, Service):
         return combine(lambda rate, count: rate * count - load, rate_of_one(target), greatest(target))
     limits = [float(limit) for limit in (stated(target.spec, "capacity.rate"), rate_limit(target)) if limit]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from archlint.engine.findings.results import ReportedFinding
-from archlint.plugin import EVEN_LOAD_EXPOSURE, INFO, WARNING, Rise, Severity
+from archlint.plugin import INFO, NOMINAL_EXPOSURE, WARNING, Rise, Severity
 from archlint.records import replace
 
 SEVERITIES = 9
@@ -40,6 +40,6 @@ def is_raised_by_release(finding: ReportedFinding, severity: Severity, exposure:
 def as_measured_by(release: int, finding: ReportedFinding) -> ReportedFinding:
     """Return the finding with the exposure that this release would have recorded."""
     for row in finding.evidence if release < FIRST_WITH_BUSIEST_CONSUMER else ():
-        if row.name == EVEN_LOAD_EXPOSURE:
+        if row.name == NOMINAL_EXPOSURE:
             return replace(finding, exposure=float(row.value))
     return finding

@@ -12,7 +12,7 @@ from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.resources import Shortage, after_loss, may_lack_spare_instance, shortages, usages
 from archlint.analysis.usage.survivors import LARGEST_ZONE, ONE_INSTANCE
-from archlint.checks.findings.even_load import even_load_evidence
+from archlint.checks.findings.nominal_exposure import nominal_evidence
 from archlint.checks.fixes.alternatives import quoted_on_each
 from archlint.checks.fixes.replica_counts import edit_instances, partitions_for_survivors
 from archlint.fix import manual_step
@@ -129,7 +129,7 @@ def _shortage_finding(component: Component, shortage: Shortage, resources: list[
             Evidence("demand", usage.demand, usage.unit),
             Evidence("instances at peak", healthy.serving),
             Evidence("capacity left", usage.limit, usage.unit),
-            *even_load_evidence(exposed.if_even.used, exposed.used),
+            *nominal_evidence(exposed.if_even.used, exposed.used),
         ),
         formula="capacity left = (instances at peak - 1) x capacity per instance",
         clears=(Clear(field, needed.value, needed.text, INFO),) if is_fixed and usage.resource == "rate" else (),

@@ -12,7 +12,7 @@ from archlint.analysis.usage.consumers import consumers_needed
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.resources import Shortage, after_loss, shortages, usages
 from archlint.analysis.usage.survivors import LARGEST_ZONE, survivors
-from archlint.checks.findings.even_load import even_load_evidence
+from archlint.checks.findings.nominal_exposure import nominal_evidence
 from archlint.checks.fixes.replica_counts import (
     count_that_leaves,
     edit_instances,
@@ -156,7 +156,7 @@ def _shortage_finding(component: Component, shortage: Shortage, analyses: Analys
             Evidence("instances", healthy.serving),
             Evidence("instances left", usage.serving),
             Evidence("capacity left", usage.limit, usage.unit),
-            *even_load_evidence(exposed.if_even.used, exposed.used),
+            *nominal_evidence(exposed.if_even.used, exposed.used),
         ),
         formula="capacity left = (instances at peak - instances in the largest zone) x capacity per instance",
         remedy=_shortage_remedy(component, usage, analyses),

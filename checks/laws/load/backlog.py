@@ -25,7 +25,7 @@ from archlint.analysis.usage.consumers import consumer_usage, consumers_for, hot
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.values import unless_undecided
 from archlint.analysis.work_outages import arrival_rate, catch_up_after_outage, consumer_outage, tolerated_downtime
-from archlint.checks.findings.even_load import even_load_evidence
+from archlint.checks.findings.nominal_exposure import nominal_evidence
 from archlint.checks.fixes.alternatives import with_step_in_each
 from archlint.checks.fixes.replica_counts import add_consumers
 from archlint.fix import in_lower_case
@@ -351,7 +351,7 @@ def _slow_catch_up_finding(outage: _Outage, group: Usage, flow: Flow | None, ana
             f"the {busy} above 80% utilisation"
         ),
         exposure=exposure,
-        evidence=(*outage.figures, *even_load_evidence(exposure * evenly.time / catch_up.time, exposure)),
+        evidence=(*outage.figures, *nominal_evidence(exposure * evenly.time / catch_up.time, exposure)),
         formula=FORMULA,
         clears=(
             *((Clear("instances", needed_consumers, str(needed_consumers), WARNING),) if more_instances_help else ()),

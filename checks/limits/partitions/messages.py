@@ -22,7 +22,7 @@ from archlint.analysis.load.partitions.lanes import Lane
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.protections.model import Shortfall
 from archlint.checks.findings.access_traits import access_traits
-from archlint.checks.findings.even_load import even_load_evidence
+from archlint.checks.findings.nominal_exposure import nominal_evidence
 from archlint.checks.fixes.split_keys import asking_for_split, with_shortfalls
 from archlint.checks.limits.limit_findings import bare_figure, breach_clears, figure_of, plain_finding_of, source_of
 from archlint.checks.limits.partitions import fixes
@@ -200,7 +200,7 @@ def _hot_partition_finding(overload: HotPartition, severity: Severity, analyses:
         evidence=(
             Evidence("share of the hottest key", share, "fraction"),
             *_evidence_of_lane(overload),
-            *_even_load_evidence(overload.fullest or overload),
+            *_nominal_evidence(overload.fullest or overload),
         ),
         formula=_load_formula(overload.fullest or overload),
         clears=cooler_key_clears(overload, severity, analyses),
@@ -211,10 +211,10 @@ def _hot_partition_finding(overload: HotPartition, severity: Severity, analyses:
     )
 
 
-def _even_load_evidence(unit: HotPartition) -> tuple[Evidence, ...]:
+def _nominal_evidence(unit: HotPartition) -> tuple[Evidence, ...]:
     if not unit.few_consumers:
         return ()
-    return even_load_evidence(unit.lane.of_partition(unit.key.share, unit.partitions) / unit.takes, unit.exposure)
+    return nominal_evidence(unit.lane.of_partition(unit.key.share, unit.partitions) / unit.takes, unit.exposure)
 
 
 def _hot_row_finding(overload: HotRow, load: Load) -> Finding:

@@ -28,6 +28,14 @@ def ask(tmp_path, capsys):
     return answer
 
 
+def old_baseline(folder, finding, exposure):
+    entry = {key: finding[key] for key in ("fingerprint", "code", "severity")}
+    entry |= {"system": "shop", "route": finding["path"], "exposure": exposure}
+    baseline = folder / "baseline.json"
+    baseline.write_text(json.dumps({"version": 1, "findings": [entry]}))
+    return baseline
+
+
 def by_name(items):
     return {item["name"]: item for item in items}
 
@@ -374,10 +382,7 @@ def test_consumers_at_exactly_their_limit_are_still_reported(ask):
 def test_a_baseline_with_the_exposure_of_the_whole_group_still_matches(ask, tmp_path, scale, is_suppressed):
     (finding,) = ask(BILLING, "check", "--select=LAW027")["findings"]
     assert finding["exposure"] == pytest.approx(600 * 2 / 6 / 140, rel=0.01)
-    entry = {key: finding[key] for key in ("fingerprint", "code", "severity")}
-    entry |= {"system": "shop", "route": finding["path"], "exposure": 600 / 4 / 140}
-    baseline = tmp_path / "baseline.json"
-    baseline.write_text(json.dumps({"version": 1, "findings": [entry]}))
+    baseline = old_baseline(tmp_path, finding, 600 / 4 / 140)
     report = ask(BILLING, "check", "--select=LAW027", f"--baseline={baseline}", f"--scale-load={scale}")
     assert all(finding["suppressed"] for finding in report["findings"]) is is_suppressed
 
@@ -522,6 +527,15 @@ datastores: {db: {technology: TECHNOLOGY, capacity: {reads: 1000/s, writes: 1000
 def test_a_fan_out_gets_what_reads_and_writes_leave(ask, technology, spare):
     (finding,) = ask(READ_AND_WRITTEN.replace("TECHNOLOGY", technology), "check", "--select=OPS072")["findings"]
     assert finding["exposure"] == pytest.approx(9000 / spare / 10)
+
+
+@pytest.mark.parametrize(("scale", "is_suppressed"), [("1x", True), ("1.2x", False)])
+def test_a_baseline_with_the_exposure_of_writes_alone_still_matches(ask, tmp_path, scale, is_suppressed):
+    manifest = READ_AND_WRITTEN.replace("TECHNOLOGY", "postgresql")
+    (finding,) = ask(manifest, "check", "--select=OPS072")["findings"]
+    baseline = old_baseline(tmp_path, finding, 9000 / 600 / 10)
+    report = ask(manifest, "check", "--select=OPS072", f"--baseline={baseline}", f"--scale-load={scale}")
+    assert all(finding["suppressed"] for finding in report["findings"]) is is_suppressed
 
 
 @pytest.mark.parametrize(("technology", "writes"), [("mysql", "125/s"), ("dynamodb", "200/s")])
