@@ -159,7 +159,8 @@ def _page(series: Series, analyses: Analyses, drills: tuple[Line, ...], scaling:
     if component in scaling.refused:
         count, finding = scaling.refused[component]
         harm = f"At that scale, {finding.summary or finding.message} ({finding.code})."
-        warnings = (Line(f"Do not run {count} instances. {harm}"), *warnings)
+        condition = " if you also scale out other services" if component in scaling.only_with_others else ""
+        warnings = (Line(f"Do not run {count} instances{condition}. {harm}"), *warnings)
     return RunbookPage(
         name=component.label,
         system=component.system.name,

@@ -17,17 +17,21 @@ from archlint.records import dataclass, replace
 from archlint.system.elements import Component, Service, stated
 
 RUNS = 24
-"""The most trials. A service that is not judged by then gets no advice to grow."""
+"""The most trials of the search. A service that is not judged by then gets no advice to grow."""
 
 Counts = Mapping[Component, int]
 
 
 @dataclass(frozen=True, slots=True)
 class Growth:
-    """`safe`: numbers of instances that bring no finding. `refused`: the smallest that was tried and brings one."""
+    """`safe`: numbers of instances that bring no finding. `refused`: the smallest that was tried and brings one.
+
+    The services in `only_with_others` are refused only because the others grow to their `safe` numbers too.
+    """
 
     safe: Mapping[Component, int]
     refused: Mapping[Component, tuple[int, ReportedFinding]]
+    only_with_others: frozenset[Component] = frozenset()
 
 
 def growth(components: list[Component], request: Request, trials: Trials[str]) -> Growth:
@@ -54,7 +58,19 @@ def growth(components: list[Component], request: Request, trials: Trials[str]) -
             finding for finding in added if finding.fingerprint not in shortages and not _needs_more(finding, counts)
         ]
 
-    return _search(now, targets, harms)
+    return _with_harms_alone(_search(now, targets, harms), harms)
+
+
+def _with_harms_alone(found: Growth, harms: Callable[[Counts], list[ReportedFinding]]) -> Growth:
+    """Return the result with the finding that each refused count causes if no other service grows."""
+    refused = dict(found.refused)
+    harmless = set()
+    for service, (count, _) in found.refused.items():
+        if worse := harms({service: count}):
+            refused[service] = count, worse[0]
+        else:
+            harmless.add(service)
+    return Growth(found.safe, refused, frozenset(harmless))
 
 
 def _added_by_growth(now: Counts, counts: Counts, trials: Trials[str]) -> list[ReportedFinding]:

@@ -204,6 +204,14 @@ def test_more_instances_are_not_advised_where_a_check_would_report_them(folder, 
     assert "scale to 6 instances" in str(found["api"]["steps"])
 
 
+def test_a_count_that_only_harms_beside_other_growth_says_so(folder, capsys):
+    # 107 connections are usable: 6 + 4 pools of 10 fit, but 6 + 5 don't.
+    service = "{replicas: 4, calls: [{to: db, pool: 10}]}"
+    stores = "datastores: {db: {technology: postgresql, connections: 110}}"
+    found = pages_of(f"services: {{api: {service}, web: {service}}}\n{stores}", folder, capsys)
+    assert texts(found["web"], "avoid")[0].startswith("Do not run 5 instances if you also scale out other services.")
+
+
 def test_commands_and_queries_are_those_of_the_platform(folder, capsys):
     found = pages_of(
         """\
