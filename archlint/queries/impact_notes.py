@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import places_known
@@ -22,6 +22,7 @@ from archlint.analysis.cascades.contention import Contention
 from archlint.analysis.cascades.limits import Use, use_at_peak
 from archlint.analysis.cascades.loss import guests_of, instances_left, loses_instances, partly_lost
 from archlint.analysis.cascades.occupancy import hold_time
+from archlint.analysis.cascades.paths import SLIGHT
 from archlint.analysis.cascades.poolers import poolers_used
 from archlint.analysis.costs.estimated_capacity import estimated_use
 from archlint.analysis.formulas.chances import SAMPLES
@@ -52,6 +53,7 @@ from archlint.system.elements import (
     NONE,
     Cache,
     Call,
+    Caller,
     Component,
     Datastore,
     Job,
@@ -84,7 +86,7 @@ class Unjudged:
     question: str = "whether the remaining capacity is enough"
 
 
-def notes(analyses: Analyses, course: Timeline, unhandled: Iterable[Unhandled]) -> Iterator[str]:
+def notes(analyses: Analyses, course: Timeline, unhandled: Sequence[Unhandled]) -> Iterator[str]:
     """Yield the notes on an outage, the most urgent first: warnings, missing fields and assumptions."""
     end = course.lasting
     yield from _restart_warnings(end)
@@ -97,6 +99,8 @@ def notes(analyses: Analyses, course: Timeline, unhandled: Iterable[Unhandled]) 
     yield from _overload_notes(analyses, end)
     yield from _warmup_notes(end)
     yield from _backlog_notes(unhandled)
+    yield from _publisher_notes(end, unhandled)
+    yield from _repeated_call_notes(end)
     yield from _time_limit_notes(analyses, end)
     if end.answers.is_sampled:
         yield f"Percentages are estimated from {SAMPLES:,} sampled requests, because many calls have a `share`"
@@ -373,6 +377,39 @@ def _backlog_notes(unhandled: Iterable[Unhandled]) -> Iterator[str]:
             else:
                 time = show(messages.catch_up, "s")
                 yield f"{backlog}. '{messages.consumer}' needs {time} to clear each minute of backlog{pace}"
+
+
+def _publisher_notes(end: Cascade, unhandled: Iterable[Unhandled]) -> Iterator[str]:
+    """Yield the failing publishers of a backlog. A manifest doesn't say whether a request publishes before it fails."""
+    topics = {messages.topic for messages in unhandled if messages.rate and messages.waiting}
+    names = [
+        caller.label
+        for caller in end.answers.touched
+        if isinstance(caller, Caller)
+        and any(publish.topic and publish.topic.label in topics for publish in caller.publishes)
+        and end.answers.failing(caller) > SLIGHT
+    ]
+    if names:
+        yield f"The backlog is an upper bound, because failures in {listed_names(names, most=3)} may stop new messages"
+
+
+def _repeated_call_notes(end: Cascade) -> Iterator[str]:
+    """Yield how many more requests fail if the repeats of one call fail independently, for the worst such call."""
+    answers = end.answers
+    calls = (call for part in answers.touched for call in part.incoming_calls if call.spec.per_request > 1)
+    needed = (call for call in calls if call.is_hard and SLIGHT < answers.failing(call.caller) < 1 - SLIGHT)
+    shares = {
+        call: 1 - (1 - failing) ** call.spec.per_request
+        for call in needed
+        if SLIGHT < (failing := answers.none_of(call.targets)) < 1 - SLIGHT
+    }
+    if shares:
+        call = max(shares, key=shares.__getitem__)
+        yield (
+            f"Assumes that a request's {show(call.spec.per_request, 'calls')} from '{call.caller.label}' to "
+            f"'{call.name}' fail together. If they fail independently, {show(shares[call], 'fraction')} of those "
+            "requests fail"
+        )
 
 
 def _restart_warnings(end: Cascade) -> Iterator[str]:

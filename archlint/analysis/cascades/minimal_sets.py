@@ -26,7 +26,7 @@ from archlint.analysis.cascades.stopping import MOST_FOR_PAIRS as MOST_FOR_PAIRS
 from archlint.analysis.cascades.stopping import Element as Element
 from archlint.analysis.cascades.stopping import SharedFate as SharedFate
 from archlint.analysis.cascades.stopping import Stopping
-from archlint.analysis.cascades.transitions import failing_over
+from archlint.analysis.cascades.transitions import cached_for, failing_over
 from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.structure import all_stopped, any_stopped
@@ -136,7 +136,7 @@ def failure_sets(figures: OutageModel, entries: Sequence[Flow | Component]) -> F
                 stop if store in leaders[stop.entry] else _for_reader(stop, part) for stop in stops
             ]
     _add_failovers(figures, sets, stops_by_set)
-    followed = _add_cascades(figures, entries, sets.fates, stops_by_set)
+    followed = _add_cascades(figures, entries, sets.fates, stops_by_set, times=sets.times)
     all_sets = (
         FailureSet(elements, stops, sets.times.together(elements), sets.times.included_domains(elements))
         for elements, stops in _with_shared_tuples(stops_by_set)
@@ -426,8 +426,12 @@ def _add_cascades(
     fates: SharedFate,
     stops_by_set: dict[_LossSet, list[Stops]],
     work: int = WORK,
+    times: LostTimes | None = None,
 ) -> bool:
-    """Add the single losses that stop a flow by the load that they move. Return whether all losses were tried."""
+    """Add the single losses that stop a flow by the load that they move. Return whether all losses were tried.
+
+    With `times`, the requests that fail once cached answers have expired count too.
+    """
     tried, rest = _split_by_budget(figures, fates, work)
     for element in tried:
         end = cascade(figures, loss_of((element,)))
@@ -441,10 +445,28 @@ def _add_cascades(
             for entry, share in shares
             if share > _immediate_share(stops.get(entry)) + 1e-6
         }
+        if worse and times is not None:
+            worse |= {stop.entry: stop for stop in _after_expiry(figures, end, element, worse.values(), times)}
         if worse:
             stops_by_set[(element,)] = list((stops | worse).values())
             _drop_pairs_with(stops_by_set, element, worse)
     return not rest
+
+
+def _after_expiry(
+    figures: OutageModel, end: Cascade, element: Element, stops: Iterable[Stops], times: LostTimes
+) -> Iterator[Stops]:
+    """Yield the stops that grow when the cached answers in front of an overloaded component expire."""
+    age = max((age for _, age in cached_for(figures, end) if age < math.inf), default=0.0)
+    partial_stops = [stop for stop in stops if stop.share < 1]
+    if not age or not partial_stops:
+        return
+    later = cascade(figures, replace(end.loss, age=age)).answers
+    for stop in partial_stops:
+        share = later.failing(stop.entry)
+        if share > stop.share and (impact := _impact_after(times, (element,), share, age)):
+            share, _, uncovered = _combine_impacts(_full_impact(stop.share), impact)
+            yield replace(stop, share=share, uncovered=uncovered)
 
 
 def _overload_behind(figures: OutageModel, end: Cascade, paths: FailingPaths, entry: Entry) -> Component:

@@ -6,7 +6,7 @@ from archlint.analysis.load.connections.callers import calls_to, reads_from
 from archlint.analysis.replication.redundancy import Redundancy
 from archlint.analysis.values import Known, Unknown
 from archlint.records import dataclass
-from archlint.system.elements import Component, Datastore, Dependency, stated
+from archlint.system.elements import Cache, Component, Datastore, Dependency, stated
 
 _READS_FROM_COPIES = ("replicas", "any")
 _WRITE_STRATEGIES = frozenset({"write-through", "write-back"})
@@ -34,10 +34,8 @@ def needs_leader(edge: Dependency) -> bool:
     if edge.kind == "backed_by":
         return stated(edge.source.spec, "strategy") in _WRITE_STRATEGIES
     call = edge.call
-    return (
-        call is None
-        or call.may_write
-        or not any(
-            reads_from(call, store) in _READS_FROM_COPIES for store in (*edge.targets, *filter(None, edge.fallbacks))
-        )
-    )
+    if call is None or call.may_write:
+        return True
+    behind_caches = (target.backed_by for target in edge.targets if isinstance(target, Cache))
+    stores = filter(None, (*edge.targets, *edge.fallbacks, *behind_caches))
+    return not any(reads_from(call, store) in _READS_FROM_COPIES for store in stores)

@@ -547,3 +547,56 @@ services: {{web: {{calls: [db]}}}}
 datastores: {{db: {{technology: {technology}, capacity: {{reads: 1000/s, writes: 200/s}}}}}}
 """
     assert writes in ask(manifest, "headroom", form="text")
+
+
+CACHED_READS = """
+topology: {regions: {eu: {zones: [a, b, c]}}}
+flows: {browse: {entry: web, peak: 9000/s, slo: 99.9%}}
+services: {web: {replicas: 3, zones: [a, b, c], calls: [{to: items, access: read}]}}
+caches:
+  items: {technology: redis, nodes: 3, zones: [a, b, c], failover: {automatic: true}, backed_by: db, hit_ratio: 90%,
+          ttl: 5m, on_error: pass-through}
+datastores:
+  db: {technology: postgresql, nodes: 3, zones: [a, b, c], reads_from: any, capacity: {reads: 1200/s},
+       failover: {automatic: true, time: 30s}}
+"""
+
+
+def ranked(ask, manifest, name):
+    return next(loss for loss in ask(manifest, "impact")["sets"] if loss["lost"] == [name])
+
+
+@pytest.mark.parametrize(("ttl", "failing"), [("5m", 1.0), ("365d", 0.1)])
+def test_the_ranking_follows_an_overload_until_the_cache_expires(ask, ttl, failing):
+    """Two nodes serve 800/s of the 900/s of misses."""
+    (flow,) = ranked(ask, CACHED_READS.replace("5m", ttl), "zone a")["flows"]
+    assert flow["failing"] == pytest.approx(failing)
+
+
+def test_reads_past_a_cache_wait_for_no_failover_if_replicas_serve_them(ask):
+    assert ranked(ask, CACHED_READS, "db") == ranked(ask, CACHED_READS.replace("30s", "4m"), "db")
+
+
+@pytest.mark.parametrize(("calls", "has_note"), [(1, False), (2, True)])
+def test_repeated_calls_may_fail_independently(ask, calls, has_note):
+    """A fifth of the calls are rejected, and 1 - 0.8 x 0.8 is 36%."""
+    manifest = f"""
+flows: {{buy: {{entry: web, peak: {500 // calls}/s, slo: 99.9%}}}}
+services:
+  web: {{calls: [{{to: stock, per_request: {calls}}}]}}
+  stock: {{replicas: 3, capacity: {{per_replica: 200/s}}, load_shedding: {{}}}}
+"""
+    assert ("independently, 36%" in ask(manifest, "impact", "--down=stock:1", form="text")) is has_note
+
+
+@pytest.mark.parametrize(("calls", "is_bound"), [("[db]", True), ("[]", False)])
+def test_a_backlog_is_an_upper_bound_while_its_publisher_fails(ask, calls, is_bound):
+    manifest = f"""
+flows: {{buy: {{entry: web, peak: 100/s, slo: 99.9%}}}}
+services:
+  web: {{calls: {calls}, publishes: [{{to: bus/orders, share: 100%}}]}}
+  worker: {{replicas: 2, consumes: [{{from: bus/orders, per_instance: 100/s}}], calls: [db]}}
+datastores: {{db: {{}}}}
+brokers: {{bus: {{technology: kafka, topics: {{orders: {{partitions: 2}}}}}}}}
+"""
+    assert ("upper bound" in ask(manifest, "impact", "--down=db", form="text")) is is_bound
