@@ -88,7 +88,7 @@ def unhandled_in(analyses: Analyses, course: Timeline) -> list[Unhandled]:
 
     A consumer that recovers automatically counts only if a deadline comes before that.
     """
-    recovery = next((moment.after for moment in course.moments if moment.by == "automatic"), None)
+    recovery = next((moment.after for moment in reversed(course.moments) if moment.by == "automatic"), None)
     at_first = _unhandled_by_consume(analyses, course.moments[0].end.answers) if recovery else {}
     too_late = {consume: messages for consume, messages in at_first.items() if _first_time(messages) < given(recovery)}
     return sorted((too_late | _unhandled_by_consume(analyses, course.lasting.answers)).values(), key=_urgency)

@@ -48,9 +48,14 @@ def stages(moments: Sequence[tuple[Moment, FlowsByEntry]]) -> tuple[Stage, ...]:
     """Return the stages of an outage in which flows change, or none if no flow changes after the start."""
     (_, before), later = moments[0], []
     now = Stage("now", 0.0, (), tuple(flow for flow in before.values() if flow.state != "untouched"))
+    unseen: tuple[Event, ...] = ()  # automatic events that only take effect with later ones
     for moment, flows in moments[1:]:
+        is_automatic = moment.by == "automatic"
         if changed := tuple(flow for entry, flow in flows.items() if _differs(flow, before[entry])):
-            later.append(Stage(moment.by, moment.after, tuple(_timed_events(moment)), changed))
+            shown = replace(moment, events=(*unseen, *moment.events)) if is_automatic else moment
+            later.append(Stage(shown.by, shown.after, tuple(_timed_events(shown)), changed))
+        elif is_automatic:
+            unseen = moment.events
         before = flows
     return (now, *later) if later else ()
 

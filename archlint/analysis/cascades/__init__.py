@@ -21,7 +21,8 @@ An outage has stages, and each is solved independently from the initial failure.
 
 - The automatic stage ends after the longest of `failover.time`, `autoscaling.reaction` + `startup`, and a probe's
   `interval` x `failures` + `timeout`. A failover that failed its last test, or whose `controller` is down, counts as
-  manual. Autoscaling adds no instances while something it `needs` is down.
+  manual. Autoscaling adds no instances while something it `needs` is down. An overload that begins when failed
+  instances leave rotation, and ends with autoscaling, is a stage of its own.
 - A cache still serves hits while its datastore is down. A datastore that doesn't set `primary` loses its primary with
   any of its zones. Only replica reads work until the failover completes.
 - A component that is down sends no traffic, but a surviving caller may overload its dependencies.

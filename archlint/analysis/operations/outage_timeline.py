@@ -60,7 +60,7 @@ class Timeline:
         """Return the longest known time of the automatic recovery in seconds, or 0 if the flow works throughout."""
         events = (event for moment in self.moments if moment.by == "automatic" for event in moment.events)
         seconds = max((event.seconds or 0.0 for event in events), default=0.0)
-        earlier = takewhile(lambda moment: moment.by != "automatic", self.moments)
+        earlier = takewhile(lambda moment: moment.end is not self.lasting, self.moments)
         return seconds if seconds and any(moment.end.answers.failing(flow) for moment in earlier) else 0.0
 
 
@@ -86,9 +86,35 @@ def timeline(figures: OutageModel, loss: Loss) -> Timeline:
             "expiry", events, cascade(figures, replace((now if age < recovered else lasting).loss, age=age))
         )
         later.insert(len(later) - (age < recovered), moment)
+    if overload := _overload_before_scaling(figures, loss, repairs, automatic, now):
+        later = _with_earlier_events(later, overload)
     if manual:
         later.append(Moment("person", manual, cascade(figures, _loss_before_events(loss, repairs, ()))))
     return Timeline((Moment("now", (), now), *later), lasting)
+
+
+def _overload_before_scaling(
+    figures: OutageModel, loss: Loss, repairs: list[Event], automatic: tuple[Event, ...], now: Cascade
+) -> Moment | None:
+    """Return the moment at which the survivors get all requests, if that overloads them until autoscaling reacts."""
+    scaling = [event for event in automatic if event.kind == "autoscaling" and event.component not in now.overloaded]
+    scaled_at = max((math.inf if event.seconds is None else event.seconds for event in scaling), default=0.0)
+    done = tuple(event for event in automatic if event.kind != "autoscaling" and (event.seconds or 0.0) < scaled_at)
+    if not done:
+        return None
+    pending = (*scaling, *(event for event in repairs if event not in done))
+    end = cascade(figures, _loss_before_events(loss, repairs, pending))
+    return Moment("automatic", done, end) if any(event.component in end.overloaded for event in scaling) else None
+
+
+def _with_earlier_events(moments: list[Moment], earlier: Moment) -> list[Moment]:
+    """Return the moments in time order, with some of their automatic events moved to an earlier one."""
+    rest = [
+        replace(moment, events=tuple(event for event in moment.events if event not in earlier.events))
+        for moment in moments
+    ]
+    before = list(takewhile(lambda moment: moment.by == "expiry" and (moment.after or 0) < (earlier.after or 0), rest))
+    return [*before, earlier, *rest[len(before) :]]
 
 
 def outage_after(figures: OutageModel, loss: Loss) -> Cascade:
