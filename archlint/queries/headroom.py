@@ -12,7 +12,7 @@ from archlint.analysis.limits.disks import disk_use, is_enlarged
 from archlint.analysis.limits.forecasts import Forecast, forecast_for
 from archlint.analysis.load.instances import scale
 from archlint.analysis.load.rates.offered_load import Load
-from archlint.analysis.usage.consumers import first_in_group, usage_while_up
+from archlint.analysis.usage.consumers import consumer_usage, first_in_group, usage_while_up
 from archlint.analysis.usage.survivors import LARGEST_ZONE, Scenario, lost_shards
 from archlint.analysis.values import Known
 from archlint.engine.findings.places import route_of
@@ -164,6 +164,8 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         wall.component for wall in walls if wall.resource in ("capacity", "consumers") and wall.code != "LAW125"
     }
     known = dict.fromkeys(part for part in busy if part.label in limited or use_at_peak(part, analyses.load))
+    without_row = [part for part in busy if part not in known and _is_sized(part)]
+    assumed_rates = dict(_assumed_consumer_rates(without_row, analyses.load))
     exceeded_today, at_full_scale = _other_limits(sweep, walls)
     behind = _falling_behind(analyses.load, LARGEST_ZONE if loss else None)
     failed = (f"Check {fault.name} failed, so its limits may be missing" for fault in sweep.faults)
@@ -174,7 +176,7 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         tuple(sweep.missing)[:10],
         loaded=bool(busy),
         measured=tuple(sorted(set[str]().union(*{builder.flows.loading(part) for part in known}))),
-        unknown=tuple(sorted(part.label for part in busy if part not in known and _is_sized(part))),
+        unknown=tuple(sorted(part.label for part in without_row if part not in assumed_rates)),
         stopped=tuple(_stopped_by_a_zone(analyses)) if loss else (),
         after=loss,
         partly_known=tuple(
@@ -182,7 +184,7 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         ),
         other_limits=(*exceeded_today, *at_full_scale),
         open=tuple(open_limits(opened, to, zone_loss=loss is not None)),
-        not_compared=(*failed, *uncounted, *not_compared(opened, to)),
+        not_compared=(*failed, *uncounted, *not_compared(opened, to), *assumed_rates.values()),
         assumed_loads=tuple(assumed_loads(opened)),
         behind=tuple(sorted((group for group in behind if group.at <= to), key=lambda group: group.at)),
         faults=sweep.faults,
@@ -190,6 +192,16 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         _autoscaled=tuple(part.label for part in busy if part.label in at_maximum and _autoscales(part)),
         _near_limit=() if loss else tuple(_near_limit((part for part in known if part.label not in limited), sweep)),
     )
+
+
+def _assumed_consumer_rates(components: Iterable[Component], load: Load) -> Iterator[tuple[Component, str]]:
+    """Yield the consumers whose declared capacity gives their throughput only with an assumption, each with a note."""
+    for component in (part for part in components if stated(part.spec, "capacity")):
+        for consume in getattr(component, "consumes", ()):
+            group = consumer_usage(consume, load)
+            if group is not None and group.basis.assumes and not group.basis.proves_room:
+                usage = f"'{component.label}' is {group.used_at_peak:.0%} used at peak if {group.basis.assumes}"
+                yield component, f"{usage}. Set `per_instance` to include it"
 
 
 def _falling_behind(load: Load, loss: Scenario) -> Iterator[Behind]:

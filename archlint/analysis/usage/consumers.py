@@ -261,6 +261,16 @@ def consumers_for(consume: Consume, busy: float, hot: float = 0.0) -> float:
     return math.ceil(partitions / math.floor(partitions / busy + 1e-9))
 
 
+def replicas_that_relieve(consume: Consume, replicas: int) -> int | None:
+    """Return the fewest replicas that take a partition off the busiest of these, or None if partitions don't decide."""
+    partitions = _assigned_partitions(consume)
+    count = consumers(consume)
+    is_one_each = consume.spec.instances is None and isinstance(count, Known) and count.value == replicas
+    if not partitions or not is_one_each or len(sharing(consume)) > 1 or not 0 < replicas < partitions:
+        return None
+    return math.ceil(partitions / (math.ceil(partitions / replicas) - 1))
+
+
 def _assigned_partitions(consume: Consume) -> int | None:
     """Return the partitions of a log that the consumers divide among themselves; else None."""
     topic = consume.topic

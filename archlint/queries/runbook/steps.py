@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import fewest
+from archlint.analysis.usage.consumers import replicas_that_relieve
 from archlint.analysis.values import Known
 from archlint.queries.commands import Commands
 from archlint.queries.impact import Impact
@@ -54,11 +55,18 @@ def _redrive_steps(lost: Impact) -> Iterator[Step]:
         yield Step(do, "", "partly processed messages are processed again", NOT_NEEDED, ON_CALL)
 
 
+def _cost_of_scaling(service: Component, current: int, count: int) -> str:
+    needed = (replicas_that_relieve(consume, current) or 0 for consume in getattr(service, "consumes", ()))
+    if (relief := max(needed, default=0)) > count:
+        return f"extra compute, and the busiest consumer keeps as many partitions until there are {relief} instances"
+    return "extra compute"
+
+
 def _scale_up_step(service: Component, commands: Commands, count: int) -> Step:
     before = fewest(service)
     current = before.value if isinstance(before, Known) else 0
     do = f"if it is overloaded and its dependencies are healthy, scale to {count} instances"
-    step = Step(do, "", "extra compute", f"scale back to {current} after the peak", ON_CALL)
+    step = Step(do, "", _cost_of_scaling(service, current, count), f"scale back to {current} after the peak", ON_CALL)
     is_scaled = stated(service.spec, "replicas.min") is not None or stated(service.spec, "autoscaling") not in (
         None,
         NONE,

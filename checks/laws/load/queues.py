@@ -28,6 +28,7 @@ from archlint.analysis.load.instances import rate_of_one
 from archlint.analysis.load.overload.mitigations import limit_in_flight, sheds_load
 from archlint.analysis.load.plausibility import Backlog, MoreConsumers, SharedService, believe
 from archlint.analysis.load.rate_limits import limiters
+from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.topics.consumer_demand import (
     peak_for_consumer,
     rate_within_lag,
@@ -40,6 +41,7 @@ from archlint.analysis.requests.kinds import calls_of_message
 from archlint.analysis.technology import runs
 from archlint.analysis.usage.consumers import (
     busiest_share,
+    consumer_usage,
     consumers_for,
     first_in_group,
     has_hot_key,
@@ -477,15 +479,15 @@ def _finding_at_peak(
     # After the run of a job, its messages are worked off.
     has_mean = isinstance(load.mean_of_topic(topic), Known)
     if not has_mean and exceeds(peak_for_consumer(topic, load, None), capacity):
-        return _peak_backlog_finding(consume, topic, peak, active, per_consumer, lag, peak)
+        return _peak_backlog_finding(consume, load, peak, active, per_consumer, lag, peak)
     length = length_of(topic)
     for_lag = 0.0 if lag is None else rate_within_lag(topic, load, lag)
     for_length = 0.0 if length is None else rate_within_length(topic, load, length)
     if exceeds(for_lag, capacity):
-        return _peak_backlog_finding(consume, topic, peak, active, per_consumer, lag, max(for_lag, for_length))
+        return _peak_backlog_finding(consume, load, peak, active, per_consumer, lag, max(for_lag, for_length))
     backlog = believe(Backlog(topic.label, length or 0.0, for_length, capacity))
     if backlog.shortfall is not None:
-        finding = _peak_backlog_finding(consume, topic, peak, active, per_consumer, None, backlog.figure)
+        finding = _peak_backlog_finding(consume, load, peak, active, per_consumer, None, backlog.figure)
         return with_shortfalls(finding, [backlog.shortfall])
     if lag is None:
         raise Unknown("max_lag")
@@ -551,7 +553,7 @@ def _slow_service_finding(consume: Consume, analyses: Analyses) -> Finding | Non
 
 def _peak_backlog_finding(
     consume: Consume,
-    topic: Topic,
+    load: Load,
     peak: float,
     active: int,
     per_consumer: float,
@@ -559,14 +561,16 @@ def _peak_backlog_finding(
     needed_rate: float,
 ) -> Finding:
     """Return the warning that a backlog grows at peak, since the consumers handle less than `needed_rate`."""
-    # A peak of length T leaves (peak - capacity) T messages, which are (peak / capacity - 1) T late.
-    time_to_max_lag = None if lag is None else lag * active * per_consumer / (peak - active * per_consumer)
-    lag_note = (
-        ""
-        if time_to_max_lag is None or lag is None
-        else f", and lag exceeds {show(lag, 's')} after {show(time_to_max_lag, 's')} of peak load"
-    )
-    effect = f"The backlog grows by {show(peak - active * per_consumer, '/s')}{lag_note}"
+    effect = f"The backlog grows by {show(peak - active * per_consumer, '/s')}"
+    if lag is not None:
+        group = consumer_usage(consume, load)
+        imbalance = 1.0 if group is None else group.imbalance
+        whose = "the busiest consumer's lag" if imbalance > 1 else "lag"
+        limit = active * per_consumer / imbalance
+        # A peak of length T leaves (peak - capacity) T messages, which are (peak / capacity - 1) T late.
+        time = lag * limit / (peak - limit)
+        effect += f", and {whose} exceeds {show(lag, 's')} after {show(time, 's')} of peak load"
+    topic = given(consume.topic)
     return _growing_backlog_finding(consume, topic, peak, active, per_consumer, WARNING, effect, needed_rate)
 
 

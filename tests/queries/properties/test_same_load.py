@@ -600,3 +600,62 @@ datastores: {{db: {{}}}}
 brokers: {{bus: {{technology: kafka, topics: {{orders: {{partitions: 2}}}}}}}}
 """
     assert ("upper bound" in ask(manifest, "impact", "--down=db", form="text")) is is_bound
+
+
+AUTOSCALED = """
+flows: {look: {entry: portal, through: [lb], peak: 640/s, slo: 99.9%}}
+networks: {lb: {technology: alb}}
+services:
+  portal:
+    replicas: {min: 3, max: 9}
+    autoscaling: {metric: cpu, target: 80%, reaction: 10s, startup: STARTUP}
+    capacity: {per_replica: 200/s}
+"""
+
+
+@pytest.mark.parametrize(
+    ("startup", "shares"), [("170s", {0: 0.25, 65: 1.0, 180: 0.0}), ("20s", {0: 0.25, 65: 0.0})], ids=["slow", "fast"]
+)
+def test_survivors_are_overloaded_between_the_health_check_and_autoscaling(ask, startup, shares):
+    """Three of four replicas serve 600/s."""
+    stages = ask(AUTOSCALED.replace("STARTUP", startup), "impact", "--down=portal:1")["timeline"]
+    assert {stage["after"]: stage["flows"][0]["failing"] for stage in stages} == shares
+
+
+def test_the_lag_target_is_first_missed_by_the_busiest_consumer(ask):
+    """It gets 2 of 3 partitions, so 200/s against 100/s, and its lag grows by a minute per minute."""
+    manifest = """
+services:
+  web: {publishes: [{to: bus/orders, rate: 300/s, mean: 50/s}]}
+  worker: {replicas: 2, consumes: [{from: bus/orders, per_instance: 100/s, max_lag: 10m}]}
+brokers: {bus: {technology: kafka, topics: {orders: {partitions: 3}}}}
+"""
+    (finding,) = ask(manifest, "check", "--select=LAW133")["findings"]
+    assert "after 10m of peak" in finding["message"]
+
+
+@pytest.mark.parametrize(("replicas", "has_caveat"), [(6, True), (4, False)])
+def test_a_runbook_says_if_scaling_leaves_the_busiest_consumer_its_partitions(ask, replicas, has_caveat):
+    manifest = f"""
+services: {{worker: {{replicas: {replicas}, consumes: [{{from: bus/orders, per_instance: 100/s}}]}}}}
+brokers: {{bus: {{technology: kafka, topics: {{orders: {{partitions: 12}}}}}}}}
+"""
+    page = str(ask(manifest, "runbook", "--of=worker"))
+    assert f"scale to {replicas * 3 // 2} instances" in page
+    assert ("until there are 12 instances" in page) is has_caveat
+
+
+def test_headroom_asks_for_no_capacity_that_a_function_declares(ask):
+    manifest = """
+services:
+  web: {publishes: [{to: mq/notices, rate: 60/s}]}
+  notifier:
+    technology: lambda
+    replicas: {min: 0, max: 20}
+    capacity: {concurrency: 1, service_time: 250ms}
+    consumes: [{from: mq/notices}]
+brokers: {mq: {technology: sqs, topics: {notices: {}}}}
+"""
+    room = ask(manifest, "headroom", "--to=1.2x")
+    assert room["unknown"] == []
+    assert any("75%" in note and "per_instance" in note for note in room["not_compared"])
