@@ -72,6 +72,11 @@ class Affected:
     risk: str = ""
 
     @property
+    def failing_bound(self) -> float:
+        """Return the share to report: a lower bound if there is a `risk`, and otherwise an upper bound."""
+        return self.failing if self.risk else self.at_most
+
+    @property
     def budget_lasts(self) -> float | None:
         """Return the seconds until the error budget is gone at worst, a mere `risk` aside; None if not known."""
         if self.budget_gone is None or self.risk:

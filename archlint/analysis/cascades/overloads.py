@@ -54,13 +54,14 @@ def with_last_loads(
     first_attempts = amounts_with(lambda _: 1.0)
     amounts = first_attempts
     # Retries that overloaded nothing would only hide how much capacity is missing.
-    if any(overload.includes_retries for overload in overloads.values()):
+    counts_retries = any(overload.includes_retries for overload in overloads.values())
+    if counts_retries:
         amounts = amounts_with(figures.amplification.relayed if loss.slow else figures.amplification.of_errors)
     updated = dict(overloads)
     for component, overload in overloads.items():
         use = use_after(figures, loss, component, amounts)
         if use is not None and _replaces(use, overload):
-            includes_retries = use != use_after(figures, loss, component, first_attempts)
+            includes_retries = counts_retries and use != use_after(figures, loss, component, first_attempts)
             later = replace(overload, use=use, includes_retries=includes_retries)
             updated[component] = replace(overload, later=later)
     return updated

@@ -142,10 +142,11 @@ def _work_per_message(consume: Consume, load: Load) -> Work:
     terms: Terms[_Node] = {consume: [(None, copies_read(consume))]}
     for node in (to_visit := list(terms)):
         for following, count in _next_nodes(node, consume, load):
-            if count and following not in terms:
+            if not count:
+                continue
+            if following not in terms:
                 to_visit.append(following)
-            if count:
-                terms.setdefault(following, []).append((node, count))
+            terms.setdefault(following, []).append((node, count))
     counts = solve_sums(terms)
     amounts: dict[Component, Amount] = defaultdict(Amount)
     service = consume.consumer

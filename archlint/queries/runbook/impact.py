@@ -105,7 +105,7 @@ def _user_lines(lost: Impact, flows: Mapping[str, Flow]) -> Iterator[Line]:
 
 def _failure_text(hit: Affected) -> str:
     """Return a sentence on how much of a flow fails."""
-    share = hit.failing if hit.risk else hit.at_most
+    share = hit.failing_bound
     rate = f" ({show(hit.rate * share, '/s')} at peak)" if hit.rate else ""
     if hit.state == "down":
         return f"The '{hit.flow}' flow fails{rate}."

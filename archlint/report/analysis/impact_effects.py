@@ -162,14 +162,14 @@ def reduced_share(flow: Affected) -> str:
 
 def failing_share(flow: Affected) -> str:
     """Return the share of requests that fail with its bound, such as "up to 30%"."""
-    return f"at least {rough_share(flow.failing)}" if flow.risk else f"up to {rough_share(flow.at_most)}"
+    return f"{'at least' if flow.risk else 'up to'} {rough_share(flow.failing_bound)}"
 
 
 def failing_rate(flow: Affected) -> str:
     """Return the rate of failed requests at peak, such as "80/s", or "" if that is unknown."""
     if not flow.rate:
         return ""
-    rate = flow.rate * (flow.failing if flow.risk else flow.at_most)
+    rate = flow.rate * flow.failing_bound
     unit, seconds = next((pair for pair in _PERIODS if rate * pair[1] >= 1), _PERIODS[-1])
     digits = 3 if rate * seconds >= 100 else 2
     return f"{show(float(f'{rate * seconds:.{digits}g}'))}/{unit}"

@@ -460,7 +460,7 @@ def _backlog_finding(consume: Consume, active: int, per_consumer: float, analyse
     peak_rate = peak.value if isinstance(peak, Known) else analyses.load.at_least(topic)
     if exceeds(mean_rate, capacity):
         return _growing_backlog_finding(
-            consume, topic, mean_rate, active, per_consumer, ERROR, "It never catches up", mean_rate
+            consume, mean_rate, active, per_consumer, ERROR, "It never catches up", mean_rate
         )
     if exceeds(peak_rate, capacity):
         return _finding_at_peak(consume, peak_rate, active, per_consumer, analyses)
@@ -570,13 +570,11 @@ def _peak_backlog_finding(
         # A peak of length T leaves (peak - capacity) T messages, which are (peak / capacity - 1) T late.
         time = lag * limit / (peak - limit)
         effect += f", and {whose} exceeds {show(lag, 's')} after {show(time, 's')} of peak load"
-    topic = given(consume.topic)
-    return _growing_backlog_finding(consume, topic, peak, active, per_consumer, WARNING, effect, needed_rate)
+    return _growing_backlog_finding(consume, peak, active, per_consumer, WARNING, effect, needed_rate)
 
 
 def _growing_backlog_finding(
     consume: Consume,
-    topic: Topic,
     rate: float,
     active: int,
     per_consumer: float,
@@ -585,6 +583,7 @@ def _growing_backlog_finding(
     needed_rate: float,
 ) -> Finding:
     """Return the finding that consumers fall behind. `needed_rate` is the lowest rate out that avoids it."""
+    topic = given(consume.topic)
     needed, instances = at_least(consumers_for(consume, needed_rate / per_consumer)), stated(consume.spec, "instances")
     parallel_limit = parallelism(consume)
     more_instances_help = instances is not None and (parallel_limit is None or needed.value <= parallel_limit.consumers)
@@ -681,7 +680,7 @@ def _advise_consumers(consume: Consume, busy: float, analyses: Analyses) -> Reme
     """Return the instruction to run enough consumers for a load that keeps `busy` of them at 100%, without a period."""
     advised = int(at_least(busy / NEAR).value)  # consumers that are always busy never work off a backlog
     advised = max(advised, math.ceil(consumers_for(consume, busy)))
-    with_spare_zone = (_with_spare_zone(consume, busy)) if len(sharing(consume)) == 1 else 0
+    with_spare_zone = _with_spare_zone(consume, busy) if len(sharing(consume)) == 1 else 0
     limit = parallelism(consume)
     if with_spare_zone > advised and (limit is None or with_spare_zone <= limit.consumers):
         return add_consumers(consume, with_spare_zone, analyses) + ", enough to keep up even with one zone down"
