@@ -32,7 +32,7 @@ class Breach(NamedTuple):
 
     `message` says the fact and who is hurt; who requires the capability is appended later. `explains` lists elements
     whose findings have the same cause. If `reported` is false, there is no finding, because another check judges the
-    same fact.
+    same fact. `others` are the breaches by other settings of the same hop.
     """
 
     at: Element
@@ -50,6 +50,7 @@ class Breach(NamedTuple):
     unstated: str = ""
     reported: bool = True
     also_assumes: tuple[str, ...] = ()
+    others: tuple[Breach, ...] = ()
 
 
 class Kept(NamedTuple):
@@ -118,4 +119,5 @@ def technology_breach(gap: Missing, name: str, summary: str, *related: Related) 
         severity=WARNING if gap.said is None else ERROR,
         evidence=() if gap.key is None else (Evidence(gap.key, gap.said or f"{gap.value} (default)"),),
         related=related,
+        others=tuple(technology_breach(other, name, summary, *related) for other in gap.others),
     )

@@ -222,12 +222,12 @@ def _judge_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[
         yield weak_acks_breach(publish, ack_setting)
     elif ack_setting is not None and min_in_sync is not None and min_in_sync.value < 2:
         yield from _judge_low_min_in_sync(publish, topic, ack_setting, min_in_sync, analyses)
-    elif (election := unclean(topic, analyses.measures) or unclean(topic.broker, analyses.measures)) and election.value:
-        yield _unclean_election_breach(topic, election)
     elif ack_setting is None and does(topic, "keeps-partitions"):
         yield Open(publish, ("acks",))
     elif min_in_sync is None and waits_for_in_sync(topic, analyses):
         yield Open(topic, ("min_insync_replicas",))
+    if (election := unclean(topic, analyses.measures) or unclean(topic.broker, analyses.measures)) and election.value:
+        yield _unclean_election_breach(topic, election)
     settled = () if publish.spec.acks is None else ("publisher_confirms",)
     answer = answer_of(topic, "DurableWrite", "messages", analyses, publish.publisher, settled=settled)
     field = "durability.acknowledged_after"

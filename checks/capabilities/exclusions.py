@@ -77,19 +77,20 @@ def mutually_exclusive(system: System, analyses: Analyses) -> Iterator[Finding]:
     for fast_read in (requirement for requirement in requirements if requirement.capability == "SubMillisecondRead"):
         for entrance in entrances(fast_read):
             if entrance in linearizable:
-                yield from _distant_leader_finding(fast_read, linearizable[entrance], journey(entrance), analyses)
+                yield from _distant_leader_findings(fast_read, linearizable[entrance], journey(entrance), analyses)
 
 
-def _distant_leader_finding(
+def _distant_leader_findings(
     fast_read: Requirement, linearizable: Requirement, route: Journey, analyses: Analyses
 ) -> Iterator[Finding]:
-    """Yield a finding for the first store whose leader is 1 ms or more away from a reader."""
+    """Yield a finding for each store whose leader is 1 ms or more away from a reader."""
     geography, written = (
         analyses.geography,
         route.written() or {component for component in route.components if isinstance(component, Datastore)},
     )
+    reported: set[Component] = set()
     for call, store in route.possible_reads():
-        if call.spec.max_staleness is not None:
+        if call.spec.max_staleness is not None or store in reported:
             continue
         leader = geography.region(stated(store.spec, "primary")) if store in written else None
         if leader is None and store in written and geography.regions(store):
@@ -125,7 +126,7 @@ def _distant_leader_finding(
             ),
             key=store.name,
         )
-        return
+        reported.add(store)
 
 
 def _best_leader_region(reader: Component, store: Component, analyses: Analyses) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.capabilities.guaranteed import Capability, answer_of, has_one_consumer, missing
+from archlint.analysis.capabilities.guaranteed import Answer, Capability, answer_of, has_one_consumer, missing
 from archlint.analysis.capabilities.journeys import Journey
 from archlint.analysis.capabilities.requirements import Requirement
 from archlint.analysis.primitives.messages import is_spread_at_random, sequences_of
@@ -39,24 +39,42 @@ def per_key_order(requirement: Requirement, journey: Journey, analyses: Analyses
                 remedy="Partition by message key (`key`), and use one consumer per partition.",
                 severity=ERROR,
             )
+            yield from _independent_breaches(topic, summary, analyses)
         else:
             yield from _judge_topic_order(topic, "PerKeyOrder", summary, analyses)
 
 
-def _judge_topic_order(topic: Topic, capability: Capability, summary: str, analyses: Analyses) -> Iterator[Hop]:
-    """Yield whether the topic keeps the required order, by its technology, keys and dead letters."""
+def _order_by_technology(topic: Topic, capability: Capability, analyses: Analyses) -> Answer:
     settled = ("enable.idempotence",) if all(publish.spec.idempotent for publish in topic.publishers) else ()
     one_consumer = has_one_consumer(topic, unstated=topic.spec.ordering is not None)
-    answer = answer_of(topic, capability, "messages", analyses, *clients(topic), alone=one_consumer, settled=settled)
+    return answer_of(topic, capability, "messages", analyses, *clients(topic), alone=one_consumer, settled=settled)
+
+
+def _independent_breaches(topic: Topic, summary: str, analyses: Analyses) -> Iterator[Hop]:
+    """Yield the declared settings and redrives that would still reorder messages once the partitioning is fixed."""
+    if lost := _order_by_technology(topic, "PerKeyOrder", analyses).lost:
+        yield from (technology_breach(gap, topic.label, summary) for gap in lost[0].declared)
+    for consume in _consumers_with_dead_letters(topic):
+        if consume.spec.redrive:
+            yield _judge_dead_letter_order(consume, topic, summary, analyses)
+
+
+def _consumers_with_dead_letters(topic: Topic) -> list[Consume]:
+    places = set(places_with_dead_letter(topic))
+    return [consume for consume in topic.consumers if topic in places or consume in places]
+
+
+def _judge_topic_order(topic: Topic, capability: Capability, summary: str, analyses: Analyses) -> Iterator[Hop]:
+    """Yield whether the topic keeps the required order, by its technology, keys and dead letters."""
+    answer = _order_by_technology(topic, capability, analyses)
     # A stated `ordering` is what the team relies on. It counts only where the technology does not deny it.
     claimed = topic.spec.ordering is not None and not answer.lost
     yield judge_by_technology(answer, topic, summary, field="ordering", claimed=claimed)
     keyed = all(publish.spec.key or topic.spec.key for publish in topic.publishers)
     if (sequences_of(topic) or 1) > 1 and not keyed and not claimed:
         yield Open(topic, ("key",))
-    for consume in topic.consumers:
-        if any(place in (topic, consume) for place in places_with_dead_letter(topic)):
-            yield _judge_dead_letter_order(consume, topic, summary, analyses)
+    for consume in _consumers_with_dead_letters(topic):
+        yield _judge_dead_letter_order(consume, topic, summary, analyses)
 
 
 def _judge_dead_letter_order(consume: Consume, topic: Topic, summary: str, analyses: Analyses) -> Hop:
@@ -118,3 +136,5 @@ def total_order(requirement: Requirement, journey: Journey, analyses: Analyses) 
             )
         else:
             yield from _judge_topic_order(topic, "TotalOrder", _no_order_summary(topic), analyses)
+            continue
+        yield from _independent_breaches(topic, _no_order_summary(topic), analyses)

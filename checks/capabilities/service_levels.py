@@ -70,7 +70,6 @@ def sub_millisecond_read(requirement: Requirement, journey: Journey, analyses: A
                 formula="round trip < 1 ms",
                 related=(reader,),
             )
-            continue
         if isinstance(p99, int | float) and p99 >= MILLISECOND:
             yield Breach(
                 at=target,

@@ -101,6 +101,8 @@ def _judge_hops(requirement: Requirement, route: Journey, analyses: Analyses) ->
     """Return the outcomes of all hops for a requirement. Of several outcomes for an element, only the worst count."""
     capability = requirement.capability
     hops = list(rule_of(capability)(requirement, route, analyses)) if capability in RULES else []
+    for breach in [hop for hop in hops if isinstance(hop, Breach)]:
+        hops += (other._replace(explains=breach.explains, reported=breach.reported) for other in breach.others)
     if capability not in RULES or RULES[capability].startswith(_MODULES_NEEDING_PROOF):
         from archlint.checks.capabilities.stated_levels import SHOWN_BY
 

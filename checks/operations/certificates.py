@@ -86,9 +86,10 @@ def certificate_expiry(system: System, analyses: Analyses) -> Iterator[Finding]:
                 and 0 <= days_left < min(URGENT_DAYS, alert_before // DAY)
             ):
                 yield _stalled_renewal_finding(place, certificate.expires)
-        elif days_left is not None and days_left <= notice_days:
+            continue
+        if days_left is not None and days_left <= notice_days:
             yield _expiry_finding(place, certificate.expires, days_left)
-        elif alert_before == NONE:
+        if alert_before == NONE:
             yield _no_alert_finding(place, certificate)
 
 

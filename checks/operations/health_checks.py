@@ -107,31 +107,34 @@ def health_check_can_remove_everything(service: Service, analyses: Analyses) -> 
     if not probes:
         return
     proxies = [*balancers_of(service), *(call.caller for call in service.incoming_calls)]
-    is_replaced = is_replaced_by_any_probe(service)
     is_effect_known = (
-        is_replaced
+        is_replaced_by_any_probe(service)
         or is_scheduled(service, analyses.knowledge)
         or any(behaves(proxy, "fails-closed") for proxy in proxies)
     )
-    worst = next(
-        (probe for probe in probes if is_effect_known or probe.when_all_fail or kind_of(probe) != "balancer"), None
-    )
-    if worst is None:
+    harmful = [probe for probe in probes if is_effect_known or probe.when_all_fail or kind_of(probe) != "balancer"]
+    if not harmful:
         raise Unknown("health_check.when_all_fail")
-    restarts = is_replaced or kind_of(worst) == "liveness"
+    # Reports merge these findings, so each one has the fix for all probes.
     shallow = (
         "Check only the instance itself, not its dependencies (" + _on_probes("deep: false", probes, service) + ")"
     )
+    for probe in harmful:
+        yield _deep_probe_finding(service, probe, dependency, shallow)
+
+
+def _deep_probe_finding(service: Service, probe: object, dependency: Component, shallow: Remedy) -> Finding:
+    restarts = is_replaced_by_any_probe(service) or kind_of(probe) == "liveness"
     keep = (
         "Keep routing traffic when all instances are unhealthy ("
-        + _on_probes("when_all_fail: keep", [worst], service)
+        + _on_probes("when_all_fail: keep", [probe], service)
         + ")"
     )
-    yield Finding(
+    return Finding(
         at=service,
         field="health_check",
         message=(
-            f"The {name_probe(kind_of(worst))} for '{service.label}' depends on '{dependency.label}'. If "
+            f"The {name_probe(kind_of(probe))} for '{service.label}' depends on '{dependency.label}'. If "
             f"'{dependency.label}' is slow or down, every instance is marked unhealthy and "
             f"{'restarts' if restarts else 'stops receiving traffic'}"
         ),

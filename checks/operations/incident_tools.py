@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
+from typing import Any
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.operations.tools import lost_with, needed_by_users, primaries
 from archlint.analysis.orchestration import is_platform
 from archlint.analysis.requests.graph import shared_graph
-from archlint.phrases import listed, listed_names
+from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -21,10 +22,10 @@ from archlint.plugin import (
     Iterator,
     NotApplicable,
     Related,
+    Severity,
     System,
     Unknown,
     check,
-    show,
     stated,
 )
 
@@ -108,16 +109,11 @@ def incident_tools_depend_on_the_incident(system: System, analyses: Analyses) ->
         references = _tool_dependencies(system, tool)
         tool_components = [resolved for name in references if (resolved := _find_component(system, name)) is not None]
         has_foreign = has_foreign or any("/" in name and _find_component(system, name) is None for name in references)
-        for component in dict.fromkeys(
-            shared
-            for tool_component in tool_components
-            if (shared := _first_shared_dependency(tool_component, needed)) is not None
-        ):
+        for component in _shared_dependencies(tool_components, lambda component: component in needed):
             tools_lost_with.setdefault(component, []).append(tool)
+    place = Element(system, "independence", ("operations", "independence"), independence)
     for component, tools in tools_lost_with.items():
-        yield _shared_component_finding(
-            Element(system, "independence", ("operations", "independence"), independence), component, tools
-        )
+        yield from (_shared_component_finding(place, component, tool) for tool in tools)
     reported = {tool for tools in tools_lost_with.values() for tool in tools}
     yield from _shared_domain_findings(system, independence, [tool for tool in TOOLS if tool not in reported], analyses)
     if has_foreign and not tools_lost_with:
@@ -177,18 +173,16 @@ def _find_component(system: System, reference: str) -> Component | None:
     return system.components.get(reference) or (other_system.components.get(rest) if other_system is not None else None)
 
 
-def _first_shared_dependency(tool: Component, needed: dict[Component, None]) -> Component | None:
-    """Return the nearest component that both the tool and the users need, which may be the tool itself, or None."""
-    return next(
-        (component for component in shared_graph().needed_by([tool], with_timers=True) if component in needed), None
-    )
+def _shared_dependencies(tools: list[Component], is_shared: Callable[[Component], bool]) -> list[Component]:
+    """Return the first shared component on each dependency path from the tools, which may be a tool itself."""
+    needed = shared_graph().needed_by(tools, with_timers=True, follows=lambda edge: not is_shared(edge.source))
+    return list(filter(is_shared, needed))
 
 
-def _advise_removal(system: System, component: Component, tools: list[str]) -> str:
-    """Return the sentence that says which names to remove from which lists, once the tools work without them."""
-    references = [name for tool in tools for name in _tool_dependencies(system, tool)]
-    fields = [f"`{_field_of_tool(system, tool)}`" for tool in tools]
-    return f"Then remove {listed_names(_names_that_need(system, references, component))} from {listed(fields)}."
+def _advise_removal(system: System, component: Component, tool: str) -> str:
+    """Return the sentence that says which names to remove from the tool's list, once it works without them."""
+    names = _names_that_need(system, _tool_dependencies(system, tool), component)
+    return f"Then remove {listed_names(names)} from `{_field_of_tool(system, tool)}`."
 
 
 def _names_that_need(system: System, references: Iterable[str], component: Component) -> list[str]:
@@ -207,27 +201,32 @@ def _key_of_domain(domain: Domain) -> str:
     return f"{domain.kind.replace('_', ' ').replace('-', ' ')} {domain.name}"
 
 
-def _shared_component_finding(place: Element, component: Component, tools: list[str]) -> Finding:
-    """Return the finding for incident tools that fail with a component which users need too."""
-    words = [_TOOL_NAMES[tool] for tool in tools]
-    names = listed(words)
-    example = _EXAMPLES.get(tools[0], "") if len(tools) == 1 else ""
-    delay_text = ", which delays recovery" if NEEDED_TO_REPAIR.intersection(tools) else ""
-    is_inherent = tools == ["deploy"] and stated(component.spec, "plane") == "control"
-    blocks_repair = NEEDED_TO_REPAIR.intersection(tools) - ({"rollback"} if is_platform(component) else set())
+def _severity_of_loss(tool: str, component: Component) -> Severity:
+    if tool == "deploy" and stated(component.spec, "plane") == "control":
+        return INFO
+    if tool == "rollback" and is_platform(component):
+        return WARNING
+    return ERROR if tool in NEEDED_TO_REPAIR else WARNING
+
+
+def _shared_component_finding(place: Element, component: Component, tool: str) -> Finding:
+    """Return the finding for an incident tool that fails with a component which users need too."""
+    name = _TOOL_NAMES[tool]
+    example = _EXAMPLES.get(tool, "")
+    delay_text = ", which delays recovery" if tool in NEEDED_TO_REPAIR else ""
     return Finding(
         at=place,
-        field=tools[0],
-        severity=ERROR if blocks_repair else INFO if is_inherent else WARNING,
-        message=f"An outage of '{component.label}' affects users and also breaks {names}{delay_text}",
-        summary=f"losing '{component.label}' breaks {words[0]}",
-        evidence=(Evidence("tools", listed([TOOLS[tool] for tool in tools])),),
+        field=tool,
+        severity=_severity_of_loss(tool, component),
+        message=f"An outage of '{component.label}' affects users and also breaks {name}{delay_text}",
+        summary=f"losing '{component.label}' breaks {name}",
+        evidence=(Evidence("tools", TOOLS[tool]),),
         remedy=(
-            f"Make {names} independent of '{component.label}'{example}. "
-            f"{_advise_removal(place.system, component, tools)}"
+            f"Make {name} independent of '{component.label}'{example}. {_advise_removal(place.system, component, tool)}"
         ),
         related=(Related(component, "users depend on it"),),
         key=component.name,
+        shares=(f"incident tools on {component.label}",),
     )
 
 
@@ -284,31 +283,30 @@ def break_glass_depends_on_the_system(system: System, analyses: Analyses) -> Ite
     usual_access_needs = shared_graph().needed_by(
         _find_components(system, stated(independence, "admin_access") or ()), with_timers=True
     )
-    shared = [
-        component
-        for component in shared_graph().needed_by(_find_components(system, access.depends_on), with_timers=True)
-        if (component in usual_access_needs and component not in needed)
-        or (component in needed and independence is None)
-    ]
-    if not shared:
-        return
-    first = shared[0]
-    other_users = "normal admin access" if first in usual_access_needs else "user traffic"
-    more_text = f" and {show(len(shared) - 1)} more" if len(shared) > 1 else ""
-    yield Finding(
+
+    def is_shared(component: Component) -> bool:
+        return independence is None if component in needed else component in usual_access_needs
+
+    for component in _shared_dependencies(_find_components(system, access.depends_on), is_shared):
+        other_users = "normal admin access" if component in usual_access_needs else "user traffic"
+        yield _break_glass_finding(system, access, component, other_users)
+
+
+def _break_glass_finding(system: System, access: Any, shared: Component, other_users: str) -> Finding:
+    return Finding(
         at=Element(system, "access", ("operations", "access"), access),
         field="depends_on",
         message=(
-            f"Break-glass access and {other_users} both depend on '{first.label}'{more_text}. If '{first.label}' "
+            f"Break-glass access and {other_users} both depend on '{shared.label}'. If '{shared.label}' "
             "fails, nobody can log in to fix it"
         ),
-        summary=f"break-glass access depends on '{first.label}'",
+        summary=f"break-glass access depends on '{shared.label}'",
         remedy=(
-            f"Set up a separate login and network path for break-glass access, so it works without '{first.label}'. "
-            f"Then remove {listed_names(_names_that_need(system, access.depends_on, first))} from `depends_on`."
+            f"Set up a separate login and network path for break-glass access, so it works without '{shared.label}'. "
+            f"Then remove {listed_names(_names_that_need(system, access.depends_on, shared))} from `depends_on`."
         ),
-        related=(Related(first, f"{other_users} also depends on it"),),
-        key=first.name,
+        related=(Related(shared, f"{other_users} also depends on it"),),
+        key=shared.name,
     )
 
 

@@ -119,11 +119,16 @@ def schema_change_at_scale(store: Datastore, analyses: Analyses) -> Iterator[Fin
     offline = [name for name in change_names if store.system.manifest.changes[name].strategy == "offline"]
     if store_strategy is None and not change_names:
         raise NotApplicable
-    if store_strategy != "offline" and (store_strategy is not None or not offline):
-        return
-    element: Element = store
-    if store_strategy is None:
-        element = Element(store.system, offline[0], ("changes", offline[0]), store.system.manifest.changes[offline[0]])
+    if store_strategy == "offline":
+        yield from _offline_change_findings(store, store, analyses)
+    elif store_strategy is None:
+        for name in offline:
+            change = Element(store.system, name, ("changes", name), store.system.manifest.changes[name])
+            yield from _offline_change_findings(store, change, analyses)
+
+
+def _offline_change_findings(store: Datastore, element: Element, analyses: Analyses) -> Iterator[Finding]:
+    """Yield a finding if the datastore is too large for the offline schema changes that `element` declares."""
     from archlint.analysis.operations.allowances import allowance_of
 
     promise = analyses.objectives.availability(store)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import cache
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
@@ -82,14 +83,17 @@ def monitoring_depends_on_what_it_watches(system: System, analyses: Analyses) ->
         raise NotApplicable
     place = Element(system, "monitoring", ("operations", "monitoring"), monitoring)
     hosts, has_foreign = _resolve_references(system, monitoring.runs_on or ())
-    paths = [path for component in hosts if (path := dependency_path(system, component, hosts))]
-    is_watched_from_outside = any(
-        isinstance(host, External) and not dependency_path(system, host, hosts) for host in hosts
-    )
+    shared_by_host = {host: _watched_dependencies(system, host, hosts) for host in hosts}
+    is_watched_from_outside = any(isinstance(host, External) and not shared_by_host[host] for host in hosts)
     if monitoring.out_of_band and is_watched_from_outside:
         return
-    if paths:
-        yield _shared_component_finding(place, paths, monitoring)
+    hosts_lost_with: dict[Component, list[Component]] = {}
+    for host, components in shared_by_host.items():
+        for component in components:
+            hosts_lost_with.setdefault(component, []).append(host)
+    if hosts_lost_with:
+        for component in sorted(hosts_lost_with, key=lambda component: component not in shared_by_host):
+            yield _shared_component_finding(place, component, hosts_lost_with[component], monitoring)
     elif (shared := _shared_zone(system, monitoring.runs_on or (), hosts, has_foreign)) or (
         shared := _shared_domain(system, monitoring, hosts, analyses)
     ):
@@ -156,14 +160,16 @@ def _shared_domain(
     return None
 
 
-def dependency_path(system: System, start: Component, hosts: list[Component]) -> tuple[Component, ...]:
-    """Return `start` and the first watched component that it needs; empty if it needs none.
+def _watched_dependencies(system: System, start: Component, hosts: list[Component]) -> list[Component]:
+    """Return the first monitored component on each dependency path from `start`, which may be `start` itself.
 
     `hosts` are the components that the monitoring runs on.
     """
-    needed = shared_graph().needed_by([start], with_timers=True, follows=lambda edge: not _scrapes(edge))
-    watched = next((component for component in needed if _is_watched(system, component, hosts)), None)
-    return () if watched is None else tuple(dict.fromkeys((start, watched)))
+    is_watched = cache(lambda component: _is_watched(system, component, hosts))
+    needed = shared_graph().needed_by(
+        [start], with_timers=True, follows=lambda edge: not _scrapes(edge) and not is_watched(edge.source)
+    )
+    return list(filter(is_watched, needed))
 
 
 def _runs_monitoring(component: Component) -> bool:
@@ -215,15 +221,16 @@ def _is_monitoring_tool(component: Component, hosts: list[Component]) -> bool:
     return bool(users) and all(isinstance(edge.item, Call) and not edge.item.is_required for edge in users)
 
 
-def _shared_component_finding(place: Element, paths: list[tuple[Component, ...]], monitoring: Any) -> Finding:
+def _shared_component_finding(place: Element, shared: Component, hosts: list[Component], monitoring: Any) -> Finding:
     """Return the finding for monitoring that runs on, or needs, a component of the system that it watches."""
-    direct = [path[0].label for path in paths if len(path) == 1]
-    hosts, lost = listed_names(direct or [paths[0][0].label]), direct[0] if direct else paths[0][-1].label
-    if not direct and isinstance(paths[0][-1], External):
+    is_direct = shared in hosts
+    lost = shared.label
+    host = lost if is_direct else hosts[0].label
+    if not is_direct and isinstance(shared, External):
         relation = f"depends on '{lost}'. The monitored system depends on '{lost}' too"
-    elif not direct:
+    elif not is_direct:
         relation = f"depends on '{lost}', one of the monitored components"
-    elif any(isinstance(path[0], External) for path in paths):
+    elif isinstance(shared, External):
         relation = "the monitored system also depends on"
     else:
         relation = "it also monitors"
@@ -231,11 +238,11 @@ def _shared_component_finding(place: Element, paths: list[tuple[Component, ...]]
     return Finding(
         at=place,
         field="runs_on",
-        message=f"Monitoring runs on {hosts}, which {relation}. If '{lost}' fails, nobody is alerted{although}",
+        message=f"Monitoring runs on '{host}', which {relation}. If '{lost}' fails, nobody is alerted{although}",
         summary=f"monitoring goes down with '{lost}'",
         remedy=(
             "Move monitoring and alerting to independent infrastructure, such as a hosted service. "
-            f"Then remove {listed_names(path[0].label for path in paths)} from `runs_on`."
+            f"Then remove {listed_names(component.label for component in hosts)} from `runs_on`."
         ),
     )
 

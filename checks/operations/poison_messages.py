@@ -170,17 +170,16 @@ def dead_letter_missing(subject: Consume | Topic, analyses: Analyses) -> Iterato
 
 
 def _topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
-    """Yield a finding if the dead letters of the topic are missing, unwatched or expire early, or it never retries."""
-    dead_letters = _dead_letters_of(topic)
+    """Yield findings if the topic never retries, or a dead-letter queue is missing, unwatched or expires early."""
+    queues = _dead_letter_queues_of(topic)
     delivery_limit = None if topic.consumers else setting_for("deliveries", topic)
     if delivery_limit is not None and str(delivery_limit.value) == "1" and runs(topic, "sqs"):
         yield _single_delivery_finding(topic, topic, delivery_limit.field)
-        return
-    if dead_letters is not None and dead_letters.spec.alert is False and not dead_letters.consumers:
-        yield _unwatched_dead_letters_finding(topic, dead_letters)
-        return
-    if dead_letters is not None and runs(topic, "sqs") and mode_of(topic) in (None, "standard"):
-        yield from _short_dead_letter_retention_findings(topic, dead_letters)
+    for queue in queues:
+        if queue.spec.alert is False and not queue.consumers:
+            yield _unwatched_dead_letters_finding(topic, queue)
+    if queues and runs(topic, "sqs") and mode_of(topic) in (None, "standard"):
+        yield from _short_dead_letter_retention_findings(topic, queues)
         return
     if topic.spec.dead_letter != NONE or topic.consumers or topic.spec.delivery == "at-most-once":
         raise NotApplicable
@@ -202,11 +201,11 @@ def _topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     )
 
 
-def _dead_letters_of(topic: Topic) -> Topic | None:
-    """Return the dead letter topic that the topic or one of its consumers names; first one without an alert."""
+def _dead_letter_queues_of(topic: Topic) -> list[Topic]:
+    """Return the dead-letter queues of the topic and its consumers, those without an alert first."""
     names = [topic.spec.dead_letter, *(consume.spec.dead_letter for consume in topic.consumers)]
     queues = filter(None, (topic.system.topics.get(str(name)) for name in names))
-    return min(queues, key=lambda queue: queue.spec.alert is not False, default=None)
+    return sorted(dict.fromkeys(queues), key=lambda queue: queue.spec.alert is not False)
 
 
 def _single_delivery_finding(subject: Consume | Topic, topic: Topic, field: str) -> Finding:
@@ -284,12 +283,15 @@ def _may_have_no_consumer(topic: Topic) -> bool:
     return is_filled and any(other.consumers for other in topic.system.topics.values())
 
 
-def _short_dead_letter_retention_findings(topic: Topic, dead_letters: Topic) -> Iterator[Finding]:
-    """Yield a finding if the dead letter queue keeps messages for less time than the topic does."""
-    retention, dead_retention = topic.spec.retention, dead_letters.spec.retention
-    if not isinstance(retention, float | int) or not isinstance(dead_retention, float | int):
+def _short_dead_letter_retention_findings(topic: Topic, queues: list[Topic]) -> Iterator[Finding]:
+    """Yield a finding for each dead-letter queue that keeps messages for less time than the topic does."""
+    retention = topic.spec.retention
+    retentions = {queue: queue.spec.retention for queue in queues if isinstance(queue.spec.retention, float | int)}
+    if not isinstance(retention, float | int) or not retentions:
         raise NotApplicable
-    if exceeds(retention, dead_retention):
+    for dead_letters, dead_retention in retentions.items():
+        if not exceeds(retention, dead_retention):
+            continue
         yield Finding(
             at=topic,
             field="dead_letter",

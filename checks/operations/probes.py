@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from typing import Any
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
@@ -17,7 +18,6 @@ from archlint.analysis.operations.probes import (
     probes_of,
     removing_probes,
     restarting_probes,
-    slow_answers,
     slow_probe,
     start_of,
     starved_probe,
@@ -158,32 +158,11 @@ def probe_kills_the_healthy(service: Service, analyses: Analyses) -> Iterator[Fi
             health_check: {kind: liveness, startup_grace: 2m, interval: 10s, failures: 3}
     """
     scheduled = is_scheduled(service, analyses.knowledge)
-    start, slow = start_of(service, scheduled=scheduled), slow_answers(service, scheduled=scheduled)
+    start = start_of(service, scheduled=scheduled)
     startup = stated(service.spec, "startup")
     if startup is not None and isinstance(start, Known) and exceeds(float(startup), start.value.allowed):
         yield _restart_during_start_finding(service, float(startup), start.value)
-        return
-    copies = fewest(service)
-    count = copies.value if isinstance(copies, Known) else 1
-    restarting = (
-        [(slow.value, MONTHLY_RESTARTS)]
-        if isinstance(slow, Known) and not _probes_a_dependency(service, slow.value)
-        else []
-    )
-    for candidate, threshold in (
-        *restarting,
-        *((removal, MONTHLY_REMOVALS) for removal in _slow_balancer_probes(service)),
-    ):
-        if candidate.restarts_a_month(count) >= threshold:
-            yield _slow_request_restart_finding(service, candidate, count)
-            return
-    starved = starved_probe(service, scheduled=scheduled)
-    if starved is not None and (waited_for := _slot_filling_dependency(service, starved)) is not None:
-        yield _busy_restart_finding(service, starved, waited_for)
-        return
-    if (hasty_finding := _hasty_probe_finding(service, scheduled=scheduled)) is not None:
-        yield hasty_finding
-        return
+    yield from _timeout_findings(service, scheduled=scheduled)
     if start is None:
         return
     if (
@@ -198,6 +177,34 @@ def probe_kills_the_healthy(service: Service, analyses: Analyses) -> Iterator[Fi
         raise Unknown("startup")
     if isinstance(start, Unknown):
         raise Unknown(*start.fields)
+
+
+def _timeout_findings(service: Service, *, scheduled: bool) -> Iterator[Finding]:
+    """Yield one finding for each probe whose timeout is too short, those for slow requests first."""
+    copies = fewest(service)
+    count = copies.value if isinstance(copies, Known) else 1
+    other_probes = []
+    for probe in probes_of(service, "liveness"):
+        slow = _slow_liveness_probe(service, probe, scheduled=scheduled)
+        if slow is not None and slow.restarts_a_month(count) >= MONTHLY_RESTARTS:
+            yield _slow_request_restart_finding(service, slow, count)
+        else:
+            other_probes.append(probe)
+    for slow in _slow_balancer_probes(service):
+        if slow.restarts_a_month(count) >= MONTHLY_REMOVALS:
+            yield _slow_request_restart_finding(service, slow, count)
+    for probe in other_probes:
+        starved = starved_probe(service, probe, scheduled=scheduled)
+        if starved is not None and (dependency := _slot_filling_dependency(service, starved)) is not None:
+            yield _busy_restart_finding(service, field_of_probe(service, probe), starved, dependency)
+        elif (finding := _hasty_probe_finding(service, probe, scheduled=scheduled)) is not None:
+            yield finding
+
+
+def _slow_liveness_probe(service: Service, probe: Any, *, scheduled: bool) -> Slow | None:
+    """Return how the probe times out on slow requests, or None if it isn't known to."""
+    slow = slow_probe(service, probe, scheduled=scheduled) if is_as_slow_as_requests(service, probe) else None
+    return slow.value if isinstance(slow, Known) and not _probes_a_dependency(service, slow.value) else None
 
 
 def _probes_a_dependency(service: Service, slow: Slow) -> bool:
@@ -222,9 +229,8 @@ def _ends_within(call: Call, seconds: float) -> bool:
     return isinstance(call.timeout, int | float) and call.timeout <= seconds
 
 
-def _busy_restart_finding(service: Service, starved: Starved, dependency: Component) -> Finding:
+def _busy_restart_finding(service: Service, probe_field: str, starved: Starved, dependency: Component) -> Finding:
     """Return the finding for a liveness probe that shares the slots of requests, and so restarts busy instances."""
-    probe = field_of_probe(service, next(probe for probe in probes_of(service, "liveness") if probe.takes_slot))
     name, timeout = service.label, show(starved.timeout, "s")
     return Finding(
         at=service,
@@ -246,9 +252,9 @@ def _busy_restart_finding(service: Service, starved: Starved, dependency: Compon
         formula="time to restart = interval x (failures - 1) + timeout",
         remedy=either(
             "Set the liveness probe's `timeout` to "
-            + edit(probe + ".timeout", "10s")
+            + edit(probe_field + ".timeout", "10s")
             + ", and raise `failures` so it tolerates several minutes of slow responses",
-            "Switch to a TCP probe" + in_manifest(service, "takes_slot: false", probe),
+            "Switch to a TCP probe" + in_manifest(service, "takes_slot: false", probe_field),
         ),
         cause="restarted when busy",
         harm=3,
@@ -256,39 +262,37 @@ def _busy_restart_finding(service: Service, starved: Starved, dependency: Compon
     )
 
 
-def _hasty_probe_finding(service: Service, *, scheduled: bool) -> Finding | None:
+def _hasty_probe_finding(service: Service, probe: Any, *, scheduled: bool) -> Finding | None:
     """Return a finding if a liveness probe waits 1 second or less, and loads the application or allows no failure."""
-    for probe in probes_of(service, "liveness"):
-        timeout = TIMEOUT if probe.timeout is None and scheduled else probe.timeout
-        if timeout is None or timeout > HASTY_TIMEOUT or not (probe.boots or probe.failures == 1):
-            continue
-        wait_text = f"times out after {show(timeout, 's')}"
-        reason = (
-            f"loads the application on every run and {wait_text}. Loading takes longer on a busy node, so the probe"
-            if probe.boots
-            else f"{wait_text} and tolerates no failures, so one slow response"
-        )
-        field = field_of_probe(service, probe)
-        return Finding(
-            at=service,
-            field="health_check",
-            severity=WARNING,
-            message=f"The liveness probe for '{service.label}' {reason} restarts a healthy instance",
-            summary=f"'{service.label}' liveness probe is too strict",
-            mistake=True,
-            remedy=(
-                "Set the liveness probe's `timeout` to "
-                + edit(f"{field}.timeout", "10s")
-                + " and `failures` to "
-                + edit(f"{field}.failures", 3)
-                + "."
-            ),
-            rule="hasty",
-            cause="hasty probe",
-            harm=3,
-            when=2,
-        )
-    return None
+    timeout = TIMEOUT if probe.timeout is None and scheduled else probe.timeout
+    if timeout is None or timeout > HASTY_TIMEOUT or not (probe.boots or probe.failures == 1):
+        return None
+    wait_text = f"times out after {show(timeout, 's')}"
+    reason = (
+        f"loads the application on every run and {wait_text}. Loading takes longer on a busy node, so the probe"
+        if probe.boots
+        else f"{wait_text} and tolerates no failures, so one slow response"
+    )
+    field = field_of_probe(service, probe)
+    return Finding(
+        at=service,
+        field="health_check",
+        severity=WARNING,
+        message=f"The liveness probe for '{service.label}' {reason} restarts a healthy instance",
+        summary=f"'{service.label}' liveness probe is too strict",
+        mistake=True,
+        remedy=(
+            "Set the liveness probe's `timeout` to "
+            + edit(f"{field}.timeout", "10s")
+            + " and `failures` to "
+            + edit(f"{field}.failures", 3)
+            + "."
+        ),
+        rule="hasty",
+        cause="hasty probe",
+        harm=3,
+        when=2,
+    )
 
 
 def _little_start_time_finding(service: Service, start: Start) -> Finding:

@@ -100,8 +100,9 @@ def rto_not_achievable(store: Component, analyses: Analyses) -> Iterator[Finding
       network keeps the address unchanged.
 
     This is an error. It is a warning if only the TTL pushes recovery past the RTO, because some users get the new
-    address sooner. A datastore gets one finding for failover and one for restore, each for the failure class with the
-    largest overrun. OPS013 reports a restore that exceeds the RTO on its own, and OPS051 does the same for the TTL.
+    address sooner. A datastore gets one finding for `failover`, one for `failover.within_region` and one for restore,
+    each for the failure class with the largest overrun. OPS013 reports a restore that exceeds the RTO on its own, and
+    OPS051 does the same for the TTL.
 
     A manual failover with no declared time takes detection + acknowledge + mitigate. A datastore with a replica in
     another region needs no restore after a region loss. A single-zone datastore needs one if its zone is lost.
@@ -152,16 +153,17 @@ def rto_not_achievable(store: Component, analyses: Analyses) -> Iterator[Finding
     no_failover = next((repair for repair in repairs if exceeds(repair.seconds, repair.promised)), None)
     if no_failover:
         yield _no_failover_finding(store, no_failover)
-    late: dict[str, Recovery] = {}
+    late: dict[tuple[str, bool], Recovery] = {}
     # A default never proves that the RTO is met.
     missing = [_field_that_proves(repair) for repair in repairs if not repair.is_stated]
     for recovery in all_recoveries:
         if _is_reported_elsewhere(recovery):
             continue
         if exceeds(recovery.total, recovery.promised):
-            worst = late.get(recovery.by)
+            method = (recovery.by, recovery.by == "failover" and fails_over_within_region(store, recovery.kind))
+            worst = late.get(method)
             if worst is None or recovery.total * worst.promised > worst.total * recovery.promised:
-                late[recovery.by] = recovery
+                late[method] = recovery
         else:
             missing += recovery.missing
     for recovery in late.values():

@@ -198,9 +198,17 @@ def backup_in_the_same_failure_domain(store: Datastore | Cache | Broker, analyse
     if has_copy_far_away(store, analyses.geography):
         shared = [place for place in shared if place.kind in ("account", "provider")]
     certain = [place for place in shared if place.kind not in WIDE or _promises_to_survive(store, place.kind)]
-    place = next(iter(certain or [place for place in shared if place.kind == "account"]), None)
-    if place is None:
-        return
+    # Moving a backup to another site leaves it in the same account, and vice versa.
+    first_by_fix: dict[bool, Domain] = {}
+    for place in (*certain, *(place for place in shared if place.kind == "account")):
+        first_by_fix.setdefault(place.kind == "account", place)
+    for place in first_by_fix.values():
+        yield _shared_backup_finding(store, place, is_certain=place in certain)
+
+
+def _shared_backup_finding(store: Datastore | Cache | Broker, place: Domain, *, is_certain: bool) -> Finding:
+    location = stated(store.spec, "backup.location")
+    domains = stated(store.spec, "backup.domains")
     label = place.label if place.name else f"the {place.kind} of {store.label}"
     where = place.quoted_label if place.name else f"the {place.kind} of '{store.label}'"
     kind = place.kind.replace("_", " ")
@@ -216,10 +224,10 @@ def backup_in_the_same_failure_domain(store: Datastore | Cache | Broker, analyse
             f"'{store.label}' shares a zone with its backup, so losing {where} destroys both the data and the backup"
         )
         summary = f"'{store.label}' shares a zone with its backup"
-    yield Finding(
+    return Finding(
         at=store,
         field="backup.location" if location in SHARED_DOMAIN_KINDS else "backup.domains",
-        severity=WARNING if store.spec.tier == "best-effort" or not certain else ERROR,
+        severity=WARNING if store.spec.tier == "best-effort" or not is_certain else ERROR,
         message=message,
         summary=summary,
         evidence=(Evidence("shared", label), *_size_evidence(store)),

@@ -82,12 +82,9 @@ def unbounded_neighbour(store: Component, analyses: Analyses) -> Iterator[Findin
         datastores:
           orders: {disk: {size: 100GB, alert_at: 80%, shared_with: [web]}}
     """
-    for other, neighbour in crowded_by(store, analyses.measures):
-        alerts = [outcome.value for outcome in map(alert_of, (store, other)) if isinstance(outcome, Known)]
-        if not any(alerts) and (alerts or neighbour.forever):
-            finding = _shared_disk_finding(other, [neighbour], alerted=not alerts)
-            yield replace(finding, at=store, concerns=(store, *finding.concerns))
-            return
+    if findings := list(_crowded_store_findings(store, analyses)):
+        yield from findings
+        return
     if stated(store.spec, "tier") == "best-effort":
         raise NotApplicable
     neighbours, alert = neighbours_of(store, analyses.measures), alert_of(store)
@@ -98,23 +95,33 @@ def unbounded_neighbour(store: Component, analyses: Analyses) -> Iterator[Findin
     growing = [candidate for candidate in neighbours if candidate.forever]
     if isinstance(alert, Unknown) and not growing:
         raise Unknown(*alert.fields)
-    yield _shared_disk_finding(store, growing or neighbours, alerted=isinstance(alert, Unknown))
+    # Any other neighbour is only reported if the alert is known to be missing.
+    others = [neighbour for neighbour in neighbours if not neighbour.forever and isinstance(alert, Known)]
+    for neighbour in (*growing, *others):
+        yield _shared_disk_finding(store, neighbour, alerted=isinstance(alert, Unknown))
 
 
-def _shared_disk_finding(store: Component, neighbours: list[Neighbour], *, alerted: bool) -> Finding:
-    """Return the finding for a store whose disk its neighbours can fill. `alerted`: an alert may exist."""
-    first = neighbours[0]
-    topics = [topic for neighbour in neighbours for topic in neighbour.forever]
-    name = first.component.label
+def _crowded_store_findings(component: Component, analyses: Analyses) -> Iterator[Finding]:
+    """Yield a finding for each datastore in the component's `disk.shared_with` whose disk it can fill."""
+    for store, neighbour in crowded_by(component, analyses.measures):
+        alerts = [outcome.value for outcome in map(alert_of, (component, store)) if isinstance(outcome, Known)]
+        if not any(alerts) and (alerts or neighbour.forever):
+            finding = _shared_disk_finding(store, neighbour, alerted=not alerts)
+            yield replace(finding, at=component, concerns=(component, *finding.concerns))
+
+
+def _shared_disk_finding(store: Component, neighbour: Neighbour, *, alerted: bool) -> Finding:
+    """Return the finding for a store whose disk a neighbour can fill. `alerted`: an alert may exist."""
+    topics = neighbour.forever
+    name = neighbour.component.label
     reason = f"retains '{topics[0].name}' messages forever" if topics else "declares no limit on its disk usage"
-    more_text = f" (and {len(neighbours) - 1} more)" if len(neighbours) > 1 else ""
     alert_text = "" if alerted else ", with no alert beforehand"
     size = stated(store.spec, "disk.size")
     return Finding(
         at=store,
         field="disk.shared_with",
         message=(
-            f"'{name}'{more_text} shares a disk with '{store.label}' and {reason}. When the disk fills up, "
+            f"'{name}' shares a disk with '{store.label}' and {reason}. When the disk fills up, "
             f"'{store.label}' stops accepting writes{alert_text}"
         ),
         summary=f"'{name}' can fill the disk used by '{store.label}'",
@@ -122,6 +129,6 @@ def _shared_disk_finding(store: Component, neighbours: list[Neighbour], *, alert
         also_assumes=assume_data_matters(store),
         remedy=f"Set up a separate volume or quota for '{name}', and remove it from `disk.shared_with`.",
         related=tuple(Related(topic, "has unlimited retention", "retention") for topic in topics[:3])
-        or (Related(first.component, "writes to the same disk"),),
+        or (Related(neighbour.component, "writes to the same disk"),),
         concerns=(store, *topics),
     )

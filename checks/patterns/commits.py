@@ -91,20 +91,19 @@ def two_phase_commit(transaction: Transaction, analyses: Analyses) -> Iterator[F
     cannot_prepare = [
         store for store in stores if isinstance(store, External) or (several and _cannot_prepare(store, analyses))
     ]
-    if cannot_prepare:
+    for store in cannot_prepare:
         yield Finding(
             at=transaction,
             field="protocol",
             message=(
-                f"'{transaction.name}' uses two-phase commit, but '{cannot_prepare[0].label}' doesn't support the "
-                f"prepare phase. If another participant aborts, the change in '{cannot_prepare[0].label}' isn't rolled "
-                "back"
+                f"'{transaction.name}' uses two-phase commit, but '{store.label}' doesn't support the "
+                f"prepare phase. If another participant aborts, the change in '{store.label}' isn't rolled back"
             ),
-            summary=f"'{cannot_prepare[0].label}' can't do two-phase commit",
+            summary=f"'{store.label}' can't do two-phase commit",
             remedy=manual_step("Use a saga (`protocol: saga`), and add a compensation to each step (`undo`)."),
-            related=(Related(cannot_prepare[0], "doesn't support the prepare phase"),),
+            related=(Related(store, "doesn't support the prepare phase"),),
         )
-    elif len(participants) >= MANY_PARTICIPANTS:
+    if len(participants) >= MANY_PARTICIPANTS:
         yield Finding(
             at=transaction,
             field="protocol",

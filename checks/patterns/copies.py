@@ -15,6 +15,7 @@ from archlint.plugin import (
     INFO,
     WARNING,
     Cache,
+    Call,
     Component,
     Datastore,
     Evidence,
@@ -191,12 +192,20 @@ def write_through_not_atomic(cache: Cache, analyses: Analyses) -> Iterator[Findi
     accepted = [call.spec.max_staleness for call in cache.incoming_calls if call.may_read]
     if accepted and isinstance(cache.spec.ttl, float) and all((age or 0) >= cache.spec.ttl for age in accepted):
         return
+    first_by_writer: dict[Component, Call] = {}
+    for call in bypassing:
+        first_by_writer.setdefault(call.caller, call)
+    yield from (_bypass_finding(cache, call) for call in first_by_writer.values())
+
+
+def _bypass_finding(cache: Cache, write: Call) -> Finding:
     ttl = cache.spec.ttl
     duration_text = (
         f"for up to {show(ttl, 's')}" if isinstance(ttl, int | float) else "until the entry is removed manually"
     )
-    writer, source_name = bypassing[0].caller.label, name_targets(bypassing[0])
-    yield Finding(
+    writer = write.caller.label
+    source_name = name_targets(write)
+    return Finding(
         at=cache,
         field="invalidation",
         message=(
@@ -206,7 +215,7 @@ def write_through_not_atomic(cache: Cache, analyses: Analyses) -> Iterator[Findi
         summary=f"writes from '{writer}' bypass '{cache.label}'",
         remedy=f"Invalidate entries when {source_name} changes (" + quoted_edit("invalidation: commit-log") + ").",
         evidence=(Evidence("ttl", ttl, "s"),) if isinstance(ttl, int | float) else (),
-        related=(Related(bypassing[0], "bypasses the cache"),),
+        related=(Related(write, "bypasses the cache"),),
     )
 
 

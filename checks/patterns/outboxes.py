@@ -23,6 +23,7 @@ from archlint.plugin import (
     NotApplicable,
     Publish,
     Related,
+    Remedy,
     Topic,
     check,
     either,
@@ -84,28 +85,29 @@ def outbox_incomplete(publish: Publish, analyses: Analyses) -> Iterator[Finding]
         return
     if topic is not None and _delivers_at_most_once(topic, analyses):
         yield _at_most_once_finding(publish, topic)
-        return
     if spec.on_failure == "drop":
-        field, problem = "on_failure", "drops messages the broker doesn't accept"
+        problem = "drops messages the broker doesn't accept"
         remedy = "Retry in the relay until the broker accepts the message (" + quoted_edit("on_failure: buffer") + ")."
-    elif ack_level in ("none", "leader"):
+        yield _lossy_relay_finding(publish, "on_failure", "drop", problem, remedy)
+    if ack_level in ("none", "leader"):
         wait_text = "without a broker acknowledgement" if ack_level == "none" else "once a single replica has it"
-        field, problem = "acks", f"marks a message as sent {wait_text}"
+        problem = f"marks a message as sent {wait_text}"
         remedy = "Wait for all in-sync replicas before marking a message as sent (" + quoted_edit("acks: all") + ")."
-    else:
-        return
-    value = ack_level if field == "acks" else spec.on_failure
-    yield Finding(
+        yield _lossy_relay_finding(publish, "acks", str(ack_level), problem, remedy)
+
+
+def _lossy_relay_finding(publish: Publish, field: str, value: str, problem: str, remedy: Remedy) -> Finding:
+    return Finding(
         at=publish,
         field=field,
-        severity=WARNING if is_disposable(topic) else None,
+        severity=WARNING if is_disposable(publish.topic) else None,
         message=(
             f"The {_relay_name(publish)} for '{publish.publisher.label}' {problem} (`{field}: {value}`). A message "
             f"that '{publish.name}' fails to store is lost, because the relay won't send it again"
         ),
         summary=f"'{publish.publisher.label}' {_relay_name(publish)} can lose messages",
         remedy=remedy,
-        evidence=(Evidence(field, str(value)),),
+        evidence=(Evidence(field, value),),
         related=(Related(publish, "stores the message before publishing", "via"),),
     )
 

@@ -73,34 +73,39 @@ def shadow_with_side_effects(system: System, analyses: Analyses) -> Iterator[Fin
         target = find_component(system, shadow.spec.to)
         if shadow.spec.side_effects not in (None, "real") or not isinstance(target, Caller):
             continue
-        shared_effect = next(_shared_effects(target, find_component(system, shadow.spec.of)), None)
-        if shared_effect is None:
+        effects: dict[Component, Call | Publish] = {}
+        for effect, written in _shared_effects(target, find_component(system, shadow.spec.of)):
+            effects.setdefault(written, effect)
+        if not effects:
             continue
         if shadow.spec.side_effects is None:
             missing.append(f"shadow.{shadow.name}.side_effects")
             continue
-        effect, written = shared_effect[0], shared_effect[1].label
-        share = shadow.spec.share
-        requests_text = f"{show(share, 'fraction')} of requests" if share else "All requests"
-        original = f"'{shadow.spec.of}'" if shadow.spec.of else "the old version"
-        yield Finding(
-            at=shadow,
-            field="side_effects",
-            message=(
-                f"{requests_text} to {original} are mirrored to '{target.label}', which makes real writes to "
-                f"'{written}', so those requests take effect twice"
-            ),
-            summary=f"shadow '{target.label}' duplicates real writes",
-            remedy=(
-                "Suppress side effects ("
-                + quoted_edit("side_effects: suppressed")
-                + "), or point the shadow service at separate datastores."
-            ),
-            evidence=(Evidence("share", share, "fraction"),) if share else (),
-            related=(Related(effect, "makes the real write"),),
-        )
+        yield from (_real_write_finding(shadow, target, effect, written.label) for written, effect in effects.items())
     if missing:
         raise Unknown(*missing)
+
+
+def _real_write_finding(shadow: Shadow, target: Caller, effect: Call | Publish, written: str) -> Finding:
+    share = shadow.spec.share
+    requests_text = f"{show(share, 'fraction')} of requests" if share else "All requests"
+    original = f"'{shadow.spec.of}'" if shadow.spec.of else "the old version"
+    return Finding(
+        at=shadow,
+        field="side_effects",
+        message=(
+            f"{requests_text} to {original} are mirrored to '{target.label}', which makes real writes to "
+            f"'{written}', so those requests take effect twice"
+        ),
+        summary=f"shadow '{target.label}' duplicates real writes",
+        remedy=(
+            "Suppress side effects ("
+            + quoted_edit("side_effects: suppressed")
+            + "), or point the shadow service at separate datastores."
+        ),
+        evidence=(Evidence("share", share, "fraction"),) if share else (),
+        related=(Related(effect, "makes the real write"),),
+    )
 
 
 def _shared_effects(copy: Caller, original: Component | None) -> Iterator[tuple[Call | Publish, Component]]:

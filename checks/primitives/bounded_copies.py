@@ -142,7 +142,8 @@ def stale_without_bound(cache: Cache | Call, analyses: Analyses) -> Iterator[Fin
         caches: {prices: {on_error: serve-stale, max_stale: 10m}}
     """
     if isinstance(cache, Call):
-        yield from _stale_fallback_findings(cache)
+        for read in reads_for(cache):
+            yield from _stale_fallback_findings(read, cache)
         return
     bound = cache.spec.max_stale
     calls = readers_of(cache)
@@ -169,9 +170,9 @@ def stale_without_bound(cache: Cache | Call, analyses: Analyses) -> Iterator[Fin
     )
 
 
-def _stale_fallback_findings(reader: Call) -> Iterator[Finding]:
-    """Yield a finding if a fallback uses cached data that is older than the reader's `max_staleness`."""
-    call, limit = max(reads_for(reader), key=fallback_age), given(reader.spec.max_staleness)
+def _stale_fallback_findings(call: Call, reader: Call) -> Iterator[Finding]:
+    """Yield a finding if the call's fallback uses cached data that is older than the reader's `max_staleness`."""
+    limit = given(reader.spec.max_staleness)
     max_age, field = fallback_age(call)
     if max_age <= limit:
         return

@@ -325,21 +325,26 @@ def order_claimed_not_provided(topic: Topic, analyses: Analyses) -> Iterator[Fin
     ordering, partitions = topic.spec.ordering, sequences_of(topic)
     if ordering not in ("total", "per-key"):
         raise NotApplicable
+    one_consumer = len(topic.consumers) < 2 and has_one_consumer(topic, unstated=True)
+    capability: Capability = "TotalOrder" if ordering == "total" else "PerKeyOrder"
+    first_gap = missing(topic, capability, "messages", analyses, *clients_of(topic), alone=one_consumer)
     if ordering == "total" and partitions is not None and partitions > 1:
         yield _broken_order_finding(
             topic, f"messages are only ordered within each of its {partitions} partitions", "partitions"
         )
     elif ordering == "per-key" and is_spread_at_random(topic):
         yield _broken_order_finding(topic, "messages have no key to order them by (`key: none`)", "key")
-    else:
-        one_consumer = len(topic.consumers) < 2 and has_one_consumer(topic, unstated=True)
-        capability: Capability = "TotalOrder" if ordering == "total" else "PerKeyOrder"
-        gap = missing(topic, capability, "messages", analyses, *clients_of(topic), alone=one_consumer)
-        if gap is not None:
-            cause_text = f" ({gap.cause})" if gap.cause else ""
-            finding = _broken_order_finding(topic, f"in {gap.technology}, {gap.otherwise}{cause_text}", "", gap)
-            assumes = f"the default ordering behaviour of {gap.technology}" if gap.is_default else ""
-            yield replace(finding, assumes=assumes, traits=default_trait_if(gap.is_default))
+    elif first_gap is not None and first_gap.said is None:
+        yield _technology_order_finding(topic, first_gap)
+    if first_gap is not None:
+        yield from (_technology_order_finding(topic, gap) for gap in first_gap.declared)
+
+
+def _technology_order_finding(topic: Topic, gap: Missing) -> Finding:
+    cause_text = f" ({gap.cause})" if gap.cause else ""
+    finding = _broken_order_finding(topic, f"in {gap.technology}, {gap.otherwise}{cause_text}", "", gap)
+    assumes = f"the default ordering behaviour of {gap.technology}" if gap.is_default else ""
+    return replace(finding, assumes=assumes, traits=default_trait_if(gap.is_default))
 
 
 def _advise_order(topic: Topic, field: str) -> Remedy:

@@ -16,6 +16,7 @@ from archlint.analysis.primitives.joint_writes import (
     may_keep_only_keys,
     separate_writes,
     write_of_another,
+    writes_before,
     writes_with,
 )
 from archlint.analysis.primitives.message_loss import is_disposable, is_of_best_effort_flows, must_be_kept
@@ -93,7 +94,7 @@ def dual_write(edge: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
     """A crash can leave a database and its messages out of sync.
 
     What it finds: a dual write. Either a service writes to a datastore and then publishes a message with `via: direct`,
-    or a request writes to two datastores without a shared transaction.
+    or a request writes to two datastores without a shared transaction. Each further datastore adds a finding.
 
     It is an error if both of these are true:
 
@@ -189,7 +190,8 @@ def dual_write(edge: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
 
 def _two_store_findings(call: Call) -> Iterator[Finding]:
     """Yield a finding if one request writes to this store and to others, and nothing joins the writes."""
-    others = separate_writes(call)
+    writes = separate_writes(call)
+    others = writes_before(call, writes)
     if not others:
         return
     service, store = call.caller.label, reached_by(call)[0].label
@@ -202,7 +204,7 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
         if pattern is None
         else f"and nothing shows that its `{pattern}` pattern covers these writes"
     )
-    is_conditional = call.spec.idempotency == "compare-and-set"
+    is_conditional = "compare-and-set" in (call.spec.idempotency, writes[-1].spec.idempotency)
     are_derived = all(behaves(reached_by(write)[0], "holds-derived-data") for write in (call, *others))
     is_mild = is_conditional or (are_derived and not must_be_kept(call.caller))
     # A write with a key of its own needs no record of keys before it.
@@ -227,7 +229,7 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
             + f" on '{store}')",
         ),
         key="store",
-        shares=(f"joint writes to {sorted(reached_by(write)[0].label for write in (call, *others))}",),
+        shares=(f"joint writes to {sorted(reached_by(write)[0].label for write in writes)}",),
     )
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.lost_writes import rpo_of
-from archlint.analysis.capabilities.guaranteed import missing
+from archlint.analysis.capabilities.guaranteed import Missing, missing
 from archlint.analysis.formulas.thresholds import round_down
 from archlint.analysis.primitives.joint_writes import keeps_objects
 from archlint.analysis.replication.writes import (
@@ -112,23 +112,21 @@ def writes_to_replicas(call: Call, analyses: Analyses) -> Iterator[Finding]:
         services: {web: {calls: [{to: orders, access: write}]}}
         datastores: {orders: {}, orders-copy: {replica_of: orders}}
     """
+    for target in dict.fromkeys((*reached_by(call), *map(behind_pooler, call.fallbacks))):
+        if target is None or not refuses_writes(target, call):
+            continue
+        source = primary_of(target)
+        if source is not None and not _application_fills_copy(call, target, source):
+            yield _replica_write_finding(call, target, source.label)
+
+
+def _replica_write_finding(call: Call, target: Component, primary: str) -> Finding:
     direct_targets = reached_by(call)
-    target = next(
-        (
-            candidate
-            for candidate in (*direct_targets, *map(behind_pooler, call.fallbacks))
-            if candidate and refuses_writes(candidate, call)
-        ),
-        None,
-    )
-    if target is None or (source := primary_of(target)) is None or _application_fills_copy(call, target, source):
-        return
-    primary = source.label
     if target in direct_targets:
         remedy = "Send this write to the primary (" + to_primary(call, target) + ")."
     else:
         remedy = "Fail this write instead of falling back to the replica (" + quoted_edit("fallback: none") + ")."
-    yield Finding(
+    return Finding(
         at=call,
         field="to" if direct_targets == [target] else "any_of" if target in direct_targets else "fallback",
         message=(
@@ -511,10 +509,14 @@ def _sync_interval(store: Datastore) -> float:
 
 
 def _early_ack_setting_findings(store: Datastore, allowed: float, analyses: Analyses) -> Iterator[Finding]:
-    """Yield a finding if a stated setting makes the store acknowledge writes early, beyond its RPO `allowed`."""
+    """Yield a finding for each declared setting that acknowledges writes early, beyond the RPO `allowed`."""
     gap = missing(store, "DurableWrite", "writes", analyses)
     if gap is None or gap.said is None or runs(store, "redis", "valkey"):  # of these, LIM131 knows more
         raise NotApplicable
+    yield from (_early_ack_finding(store, setting, allowed) for setting in gap.declared)
+
+
+def _early_ack_finding(store: Datastore, gap: Missing, allowed: float) -> Finding:
     settings = {str(gap.key): gap.fix, **gap.changes}
     message = f"'{store.label}' must not lose any writes (RPO 0), but with {gap.cause}, {gap.otherwise}"
     if allowed:
@@ -522,7 +524,7 @@ def _early_ack_setting_findings(store: Datastore, allowed: float, analyses: Anal
             f"'{store.label}' has an RPO of {show(allowed, 's')} but syncs only {show_every(_sync_interval(store))}. "
             f"With {gap.cause}, {gap.otherwise}"
         )
-    yield Finding(
+    return Finding(
         at=store,
         field=gap.field,
         message=message,

@@ -10,7 +10,7 @@ from archlint.analysis.formulas.thresholds import quotient
 from archlint.analysis.memo import once
 from archlint.analysis.operations.derived_data import has_a_source
 from archlint.fix import manual_step
-from archlint.phrases import listed, upper_first
+from archlint.phrases import upper_first
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -24,7 +24,6 @@ from archlint.plugin import (
     Iterator,
     NotApplicable,
     Options,
-    Related,
     System,
     Trait,
     check,
@@ -33,7 +32,6 @@ from archlint.plugin import (
 from archlint.records import dataclass
 
 Path = tuple[str | int, ...]
-MAX_NAMED = 3
 
 
 @dataclass(frozen=True, slots=True)
@@ -168,8 +166,8 @@ def evidence_stale(system: System, analyses: Analyses, options: Age) -> Iterator
     """Safeguards that flows rely on haven't been tested for six months or more.
 
     What it finds: safeguards that a flow with an SLO depends on, and whose `proven` date is older than 182 days (option
-    `days`). They are grouped into one finding, which is info if no flow has an SLO. PRF031 checks backups, and PRF030
-    checks game days.
+    `days`). Reports group them by team. They are info if no flow has an SLO. PRF031 checks backups, and PRF030 checks
+    game days.
 
     A component's failover is also checked if the flow reaches it asynchronously through a queue, or through a fallback.
 
@@ -206,31 +204,22 @@ def evidence_stale(system: System, analyses: Analyses, options: Age) -> Iterator
     if not dates:
         raise NotApplicable
     stale = {path: day for path, day in dates.items() if _is_stale_proof(system, path, day, analyses, options.days)}
-    if not stale:
-        return
-    oldest = min(stale, key=lambda path: (stale[path], str(path)))
-    names = [_control_name(system, path) for path in sorted(stale, key=lambda path: (stale[path], str(path)))]
-    days = (analyses.today - stale[oldest]).days
-    yield Finding(
-        at=holder_of(system, oldest),
-        field="proven",
-        severity=WARNING if analyses.promises.made_by(system) else INFO,
-        message=(
-            f"{_join_names(names)} {'was' if len(names) == 1 else 'were'} last verified over {options.days} days ago"
-        ),
-        summary=f"{len(names)} test results are over {options.days} days old"
-        if len(names) > 1
-        else f"{names[0]} was last verified {days} days ago",
-        exposure=quotient(days, options.days),
-        evidence=(Evidence("oldest proof", str(stale[oldest])), Evidence("controls", len(names))),
-        remedy=(
-            "Rerun the tests, and update each `proven` date. `archlint obligations --write DIR` generates draft tests."
-        ),
-        related=tuple(
-            Related(holder_of(system, path), "also needs retesting", "proven")
-            for path in list(stale)[1 : MAX_NAMED + 1]
-        ),
-    )
+    for path in sorted(stale, key=lambda path: (stale[path], str(path))):
+        name = _control_name(system, path)
+        days = (analyses.today - stale[path]).days
+        yield Finding(
+            at=holder_of(system, path),
+            field="proven",
+            severity=WARNING if analyses.promises.made_by(system) else INFO,
+            message=f"{upper_first(name)} was last verified over {options.days} days ago",
+            summary=f"{name} was last verified {days} days ago",
+            exposure=quotient(days, options.days),
+            evidence=(Evidence("oldest proof", str(stale[path])), Evidence("controls", 1)),
+            remedy=(
+                "Rerun the tests, and update each `proven` date. "
+                "`archlint obligations --write DIR` generates draft tests."
+            ),
+        )
 
 
 def _is_stale_proof(system: System, path: Path, day: datetime.date, analyses: Analyses, days: int) -> bool:
@@ -293,8 +282,3 @@ def _control_name(system: System, path: Path) -> str:
     kind = {"chaos": "chaos scenario", "restore test": "restore", "dedupe": "deduplication"}.get(kind, kind)
     component = system.components.get(str(path[1])) if len(path) > 1 else None
     return f"the {kind}" if component is None or kind == component.name else f"the '{component.label}' {kind}"
-
-
-def _join_names(names: list[str]) -> str:
-    """Return the names as "A, b and c", or as "A, b and N more" if there are more than three."""
-    return upper_first(listed(names, most=MAX_NAMED))

@@ -92,17 +92,20 @@ def slo_not_monitored(system: System, analyses: Analyses) -> Iterator[Finding]:
     signals = getattr(monitoring, "signals", None)
     if signals is not None:
         burn = ["errors"] if getattr(alerts, "slo_burn", None) else []  # such alerts count failed requests
+        first_flows: dict[str, Flow] = {}
         for flow in flows:
-            missing = _unwatched_signal(analyses.promises.objective(flow), [*signals, *burn])
-            if missing:
-                element = Element(system, "monitoring", ("operations", "monitoring"), monitoring)
-                text = f"monitoring doesn't cover {missing} (current signals: {', '.join(signals) or 'none'})"
-                watched = implied_edit("signals", f"[{', '.join([*signals, missing])}]")
-                remedy = f"Monitor {missing} for '{flow.name}', and add `{missing}` to `signals`." + watched
-                yield _unwatched_objective_finding(
-                    element, "signals", flow, WARNING, text, remedy, of_time=missing != "errors"
-                )
-                return
+            for missing in _unwatched_signals(analyses.promises.objective(flow), [*signals, *burn]):
+                first_flows.setdefault(missing, flow)
+        element = Element(system, "monitoring", ("operations", "monitoring"), monitoring)
+        for missing, flow in first_flows.items():
+            text = f"monitoring doesn't cover {missing} (current signals: {', '.join(signals) or 'none'})"
+            watched = implied_edit("signals", f"[{', '.join([*signals, missing])}]")
+            remedy = f"Monitor {missing} for '{flow.name}', and add `{missing}` to `signals`." + watched
+            yield _unwatched_objective_finding(
+                element, "signals", flow, WARNING, text, remedy, of_time=missing != "errors"
+            )
+        if first_flows:
+            return
     if getattr(alerts, "slo_burn", None) is False:
         element = Element(system, "alerts", ("operations", "alerts"), alerts)
         text = "there is no burn rate alert"
@@ -110,15 +113,16 @@ def slo_not_monitored(system: System, analyses: Analyses) -> Iterator[Finding]:
         yield _unwatched_objective_finding(element, "slo_burn", flows[0], INFO, text, remedy)
 
 
-def _unwatched_signal(objective: Any, signals: list[str]) -> str:
-    """Return "errors", "lag" or "latency" if the objective promises it and no signal shows it, or else ""."""
+def _unwatched_signals(objective: Any, signals: list[str]) -> Iterator[str]:
+    """Yield each of "errors", "lag" and "latency" that the SLO covers and no signal shows."""
     if objective.availability is not None and not shows(signals, "errors"):
-        return "errors"
+        yield "errors"
     if objective.completion is not None and not shows(signals, "lag") and not shows(signals, "latency"):
-        return "lag"
+        yield "lag"
     times = ("latency_p50", "latency_p90", "latency_p95", "latency_p99", "latency_p999")
     promised = any(getattr(objective, name) is not None for name in times)
-    return "latency" if promised and not shows(signals, "latency") else ""
+    if promised and not shows(signals, "latency"):
+        yield "latency"
 
 
 def _unwatched_objective_finding(

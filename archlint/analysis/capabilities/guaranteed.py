@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from types import MappingProxyType
 from typing import TYPE_CHECKING
 
@@ -37,6 +37,8 @@ class Missing(NamedTuple):
     `at` is the element that has the setting `key`. `said` is the stated value, or None if the default `value` holds.
     `fix` is the value that gives the capability, or None if there is none. `remedy` names all changes that are needed,
     and `changes` has the settings that it gives the `component`.
+
+    On the first cause of an answer, `others` has the other declared settings that each break the capability.
     """
 
     at: Element
@@ -50,6 +52,12 @@ class Missing(NamedTuple):
     remedy: Remedy = ""
     component: Component | None = None
     changes: Mapping[str, str] = MappingProxyType({})
+    others: tuple[Missing, ...] = ()
+
+    @property
+    def declared(self) -> tuple[Missing, ...]:
+        """Return all causes that are declared settings."""
+        return self.others if self.said is None else (self, *self.others)
 
     @property
     def is_default(self) -> bool:
@@ -220,9 +228,21 @@ class _Settings:
         lost = sorted(ruling.lost, key=lambda reason: (reason.guarantee.key is not None, reason.value is None))
         changes = {self._name_in_use(key): value for key, value in _needed_values(lost).items()}
         remedy = _remedy(lost, changes, self._technology.name) + _changed_settings(lost, self._component)
-        return Answer(
-            "", tuple(self._describe_loss(reason, remedy, changes) for reason in lost), ruling.undecided, despite
-        )
+        gaps = [self._describe_loss(reason, remedy, changes) for reason in lost]
+        if gaps:
+            gaps[0] = gaps[0]._replace(others=tuple(self._other_declared_causes(lost, gaps)))
+        return Answer("", tuple(gaps), ruling.undecided, despite)
+
+    def _other_declared_causes(self, lost: list[Reason], gaps: list[Missing]) -> Iterator[Missing]:
+        """Yield each client or server setting that breaks a guarantee, except that of the first gap."""
+        seen = {(gaps[0].at, gaps[0].field)}
+        for reason, gap in zip(lost, gaps, strict=True):
+            if gap.key is None or gap.said is None:
+                continue
+            for owner, setting in self._settings_in_force(gap.key):
+                if (owner, setting.field) not in seen and not reason.guarantee.is_kept_by(setting.value):
+                    seen.add((owner, setting.field))
+                    yield gap._replace(at=owner, field=setting.field, said=_as_yaml_text(setting.value))
 
     def _name_in_use(self, key: str) -> str:
         """Return the setting's name as the manifest spells it, because an older server may know no other."""

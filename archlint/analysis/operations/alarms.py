@@ -48,11 +48,12 @@ class _Metric:
 
 @once
 def flawed_alarms(system: System) -> tuple[tuple[AlarmEntry, Flaw], ...]:
-    """Return the system's alarms that do not work, each with its first flaw."""
-    flawed = []
+    """Return each flaw in an alarm's data, threshold or notification, paired with the alarm."""
+    flawed: list[tuple[AlarmEntry, Flaw]] = []
     for name, spec in (stated(system.manifest.operations, "alarms") or {}).items():
-        if flaw := missing_data(spec) or unreachable_threshold(spec) or failed_notification(spec):
-            flawed.append((AlarmEntry(system, name, ("operations", "alarms", name), spec), flaw))
+        alarm = AlarmEntry(system, name, ("operations", "alarms", name), spec)
+        flaws = (missing_data(spec), unreachable_threshold(spec), failed_notification(spec))
+        flawed.extend((alarm, flaw) for flaw in flaws if flaw is not None)
     return tuple(flawed)
 
 

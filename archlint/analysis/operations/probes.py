@@ -147,15 +147,6 @@ def is_as_slow_as_requests(component: Component, probe: Any) -> bool:
     return probe.deep is not False or stated(component.spec, "capacity.concurrency") == 1
 
 
-def slow_answers(component: Component, *, scheduled: bool) -> Known[Slow] | Unknown | None:
-    """Return the liveness probe whose timeout is below a stated latency, or None if there is no such probe."""
-    probe = next(
-        (candidate for candidate in probes_of(component, "liveness") if is_as_slow_as_requests(component, candidate)),
-        None,
-    )
-    return None if probe is None else slow_probe(component, probe, scheduled=scheduled)
-
-
 def slow_probe(component: Component, probe: Any, *, scheduled: bool) -> Known[Slow] | Unknown | None:
     """Return how the probe times out if it takes as long as a request, or None if its timeout is long enough."""
     interval, failures = _interval_and_failures(probe, scheduled=scheduled)
@@ -172,11 +163,10 @@ def slow_probe(component: Component, probe: Any, *, scheduled: bool) -> Known[Sl
     return Known(Slow(probe, float(timeout), slow_quantile, stated_latencies[slow_quantile], interval, failures))
 
 
-def starved_probe(component: Component, *, scheduled: bool) -> Starved | None:
-    """Return the liveness probe that competes with requests for a slot, or None if a figure of it is unknown."""
-    probe = next((candidate for candidate in probes_of(component, "liveness") if candidate.takes_slot), None)
+def starved_probe(component: Component, probe: Any, *, scheduled: bool) -> Starved | None:
+    """Return how the probe competes with requests for a worker, or None if it doesn't or a value is unknown."""
     slots = stated(component.spec, "capacity.concurrency")
-    if probe is None or not slots:
+    if not probe.takes_slot or not slots:
         return None
     interval, failures = _interval_and_failures(probe, scheduled=scheduled)
     timeout = TIMEOUT if probe.timeout is None and scheduled else probe.timeout

@@ -114,19 +114,28 @@ def is_reconciled(*items: Publish | Component) -> bool:
 
 
 def separate_writes(call: Call) -> list[Call]:
-    """Return the same request's earlier writes to other stores of record, if this call is the last write.
+    """Return the last write to each store of record in the call's request. The request's final write comes last.
 
     The result is empty if something completes them: a transaction, a reconciliation, an outbox, a projection that can
     be rebuilt, the next delivery of the message that caused them, or callers that repeat the whole request.
     """
     records = filter(_writes_store_of_record, call.caller.calls)
     writes = [write for write in records if write is call or in_one_request(write, call)]
-    if len(writes) < 2 or writes[-1] is not call or _are_completed_after_failure(writes):
+    if len(writes) < 2 or call not in writes[1:] or _are_completed_after_failure(writes):
         return []
-    write_by_store = {
-        reached_by(write)[0]: write for write in writes if reached_by(write)[0] is not reached_by(call)[0]
-    }
-    return list(write_by_store.values())
+    write_by_store = {reached_by(write)[0]: write for write in writes}
+    return [*(write for write in write_by_store.values() if write is not writes[-1]), writes[-1]]
+
+
+def writes_before(call: Call, writes: list[Call]) -> list[Call]:
+    """Return those of the `separate_writes` to report with the call: all others for the last, else the previous one."""
+    if call not in writes[1:]:
+        return []
+    if call is writes[-1]:
+        return writes[:-1]
+    previous = writes[writes.index(call) - 1]
+    is_joined = _are_completed_after_failure([previous, call]) or _are_completed_after_failure([call, writes[-1]])
+    return [] if is_joined else [previous]
 
 
 def may_keep_only_keys(call: Call) -> bool:

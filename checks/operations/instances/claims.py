@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import greatest, instances_field
 from archlint.analysis.operations.deploys import keeps_all_old, overlaps
@@ -97,9 +99,13 @@ def volume_against_placement(system: System, analyses: Analyses) -> Iterator[Fin
     for group in sorted(claims, key=len, reverse=True):
         volume = f"the volume{'s' if len(claims[group]) > 1 else ''} {listed_names(claims[group])}"
         # One of them may be free: the others follow it.
-        if sum(not _is_pinned_to_same_node(component) for component in group) > 1:
-            if reported.isdisjoint(group):
-                yield _shared_volume_finding(group, volume)
+        unpinned = [component for component in group if not _is_pinned_to_same_node(component)]
+        if len(unpinned) > 1:
+            if not reported.issuperset(unpinned):
+                remedy = _shared_volume_remedy(group)
+                # Each unpinned component beyond the second needs its own edit, so it adds a finding.
+                for sharing in (group, *pairwise(unpinned[1:])):
+                    yield _shared_volume_finding(sharing, volume, remedy)
             reported.update(group)
         for component in (component for component in group if component not in reported):
             if finding := _replicas_volume_finding(component, volume, analyses) or _rolling_volume_finding(
@@ -113,7 +119,7 @@ def _is_pinned_to_same_node(component: Component) -> bool:
     return stated(component.spec, "scheduling.same_node") is True
 
 
-def _shared_volume_finding(group: tuple[Component, ...], volume: str) -> Finding:
+def _shared_volume_finding(group: tuple[Component, ...], volume: str, remedy: Remedy) -> Finding:
     """Return the finding for several components that mount a one-node volume and may run on different nodes."""
     first, second, *rest = group
     names = (
@@ -128,9 +134,10 @@ def _shared_volume_finding(group: tuple[Component, ...], volume: str) -> Finding
         ),
         summary=f"{names} share a ReadWriteOnce volume",
         mistake=True,
-        remedy=_shared_volume_remedy(group),
+        remedy=remedy,
         related=tuple(Related(other, "mounts the same volume", "scheduling.claims") for other in group[1:4]),
         key="shared",
+        shares=(volume,),
     )
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import pairwise
 
 from archlint.phrases import listed_names
 from archlint.plugin import WARNING, NotApplicable, Trait, Unknown, check
@@ -66,9 +67,13 @@ def shared_data_directory(production: Production) -> Iterator[FileFinding]:
     if not users:
         raise NotApplicable
     for first, *others in users.values():
-        if others or (first.servers or 1) > 1:
+        if others:
             yield _several_servers_finding(first, others)
-        elif first.overlapping_deploy is not None:
+        # Each workload beyond the second needs its own edit, so it adds a finding.
+        yield from (_several_servers_finding(user, [next_user]) for user, next_user in pairwise(others))
+        replicated = [user for user in (first, *others) if (user.servers or 1) > 1]
+        yield from (_several_servers_finding(user, []) for user in replicated)
+        if not others and not replicated and first.overlapping_deploy is not None:
             yield _overlapping_deploy_finding(first)
     if any(directory.servers is None for directory in data_directories_of(production)):
         raise Unknown("replicas")

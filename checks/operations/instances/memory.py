@@ -113,7 +113,17 @@ def memory_setting_above_limit(
     if limit is None:
         raise Unknown("memory.limit")
     sizes += [(limit * (bytes_in(candidate) or 0) / 100, candidate) for candidate in shares]
-    per_process, setting = max(sizes, key=lambda pair: pair[0])
+    seen: set[tuple[str, float]] = set()
+    for per_process, setting in sorted(sizes, key=lambda pair: pair[0], reverse=True):
+        if (setting.field, per_process) not in seen:
+            seen.add((setting.field, per_process))
+            yield from _setting_findings(component, setting, per_process, limit_field, limit, is_share=bool(shares))
+
+
+def _setting_findings(
+    component: Component, setting: Setting, per_process: float, limit_field: str, limit: float, *, is_share: bool
+) -> Iterator[Finding]:
+    """Yield a finding if the setting, which allows `per_process` bytes, leaves too little of the memory limit."""
     processes = stated(component.spec, "processes") or 1
     total, name = per_process * processes, component.label
     advice = advice_for(component, setting)
@@ -135,7 +145,7 @@ def memory_setting_above_limit(
         return
     processes_text = f"{processes} processes x " if processes > 1 else ""
     total_text, limit_text = _binary_size_text(total), _binary_size_text(limit)
-    if shares:
+    if is_share:
         remedy = _lower_setting(component, setting, str(math.floor(100 * advice.share / processes))) + "."
     else:
         remedy = _remedy(component, setting, processes, limit_field, limit)
