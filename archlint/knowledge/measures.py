@@ -137,7 +137,7 @@ _ROWS: tuple[tuple[str, Subject, Dimension, str], ...] = (
      "`replication.factor`"),
     ("in_sync_replicas", "topic", "count", "`min_insync_replicas` of the topic"),
     ("topic_name_length", "topic", "count", "the length of the topic name, in characters"),
-    ("message_size", "topic", "bytes", "the largest publish `size` or the topic's `message_size`, before compression"),
+    ("message_size", "topic", "bytes", "each publish `size` and the topic's `message_size`, before compression"),
     ("topic_message_rate", "topic", "per_second", "the topic's total publish rate, or its `load.peak`"),
     ("delivery_rate", "topic", "per_second", "the mean incoming message rate, or the peak rate if the mean is unknown"),
     ("messages_per_day", "topic", "count", "mean message rate x 24 h, using the peak rate if the mean is unknown"),

@@ -12,7 +12,14 @@ from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import first_with_same_causes, in_sequence, may_cause
 from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.analysis.technology import MODEL_TIMEOUT, asks_a_model, may_have_limits
-from archlint.analysis.timing.retry_policy import has_deadline, longest_try, request_limit, total_wait, try_limit
+from archlint.analysis.timing.retry_policy import (
+    has_deadline,
+    longest_try,
+    request_limit,
+    request_limit_on,
+    total_wait,
+    try_limit,
+)
 from archlint.analysis.timing.slow_targets import Work, rounds, tries_of_slow
 from archlint.checks.fixes.alternatives import listed_changes, with_edits_of
 from archlint.fix import joined
@@ -209,7 +216,7 @@ class TimeoutAdvice:
     def _wait_for(self, call: Call, total: float) -> Remedy:
         """Return the changes that let callers wait so long for the call, or "" if they already do."""
         outer_calls = [outer for outer in calls_that_wait_for(call) if exceeds(total, _timeout_of(outer))]
-        if not outer_calls and not exceeds(total, request_limit(call.caller)):
+        if not outer_calls and not exceeds(total, request_limit_on(call)):
             return ""
         needed = max([_with_own_work(total), *map(self.shortest, outer_calls)])
         return _set_sentence(_longer_waits(tuple(outer_calls), call.caller, needed))
@@ -286,7 +293,7 @@ class TimeoutAdvice:
         if kind not in self._times_left:
             outer_calls = [outer for outer in waits_above(call) if outer.is_hard]
             limits = (self.planned(outer, layers - 1) for outer in outer_calls)
-            self._times_left[kind] = min([request_limit(call.caller), *limits])
+            self._times_left[kind] = min([request_limit_on(call), *limits])
         return self._times_left[kind]
 
     def _latency(self, call: Call) -> float:

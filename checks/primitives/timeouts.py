@@ -18,7 +18,7 @@ from archlint.analysis.requests.units import is_always_made
 from archlint.analysis.technology import stays_open, technology_of
 from archlint.analysis.timing.library_defaults import client_retries
 from archlint.analysis.timing.proxies import longest_wait
-from archlint.analysis.timing.retry_policy import request_limit, retries_timeouts
+from archlint.analysis.timing.retry_policy import escapes_request_limit, request_limit, retries_timeouts
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.findings.citations import cite_limit
 from archlint.checks.fixes.bulkhead_sizes import limit_waiting
@@ -92,6 +92,9 @@ def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
     - A datastore's `statement_timeout` doesn't count, because a hung datastore can't enforce it.
     - A function waits until its platform kills it, so its error handling never runs. The finding shows that time limit.
 
+    A service's own `timeout` ends its requests, which LIM180 checks. If it serves requests and also `consumes`, that
+    timeout doesn't end its background jobs.
+
     Nothing is reported if the wait is limited by `retries.per_try_timeout`, a propagated deadline, or the timeout of a
     network on the call's path. The check also skips asynchronous calls, calls that aren't made at run time, and streams
     (`protocol: wss`, `sse`, `grpc-stream`), which stay open as long as both sides are running.
@@ -141,24 +144,29 @@ def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
         return
     if by_client and timeout is None:
         raise NotApplicable
-    if _ends_by_a_network(call, analyses) or need(call, analyses.retries.cap(call)) < math.inf:
+    in_background_job = call.follows_request and escapes_request_limit(call)
+    if _ends_by_a_network(call, analyses):
+        return
+    longest_wait = call.total_timeout if in_background_job else need(call, analyses.retries.cap(call))
+    if longest_wait < math.inf:
         return
     if timeout is None and (client := _client_timeout(call, analyses)) is not None:
         yield _client_timeout_finding(call, client, analyses)
         return
     caller, target = call.caller.label, name_targets(call)
-    wait_text, short_wait_text = _wait_limit_phrases(call.caller, analyses, in_request=call.follows_request)
+    wait_text, short_wait_text = _wait_limit_phrases(call, analyses)
+    work = "a background job" if in_background_job else "each request"
     if timeout is not None:
         if by_client:
             waiting = "the client waits"
         elif by_job:
             waiting = "the job waits"
         else:
-            waiting = "each request waits"
+            waiting = f"{work} waits"
         zero = " (0 disables it)" if timeout == 0 else ""
         message = f"'{caller}' calls {target} with no timeout{zero}. If {target} hangs, {waiting} {wait_text}"
     else:
-        message = f"'{caller}' doesn't set a timeout for {target}. If {target} hangs, each request may wait {wait_text}"
+        message = f"'{caller}' doesn't set a timeout for {target}. If {target} hangs, {work} may wait {wait_text}"
     spreads = timeout is not None and _hang_spreads(call, analyses)
     yield Finding(
         at=call,
@@ -215,13 +223,17 @@ def _client_timeout_finding(call: Call, client: Bound, analyses: Analyses) -> Fi
     )
 
 
-def _wait_limit_phrases(caller: Component, analyses: Analyses, *, in_request: bool) -> tuple[str, str]:
+def _wait_limit_phrases(send: Call | Publish, analyses: Analyses) -> tuple[str, str]:
     """Return how long a call without a timeout can wait, as phrases for the message and for the summary.
 
     A wait ends with the time limit of the function, or of the request that it is part of.
     """
+    caller = send.owner
     limit = run_limit(caller, analyses.measures)
-    seconds = limit.seconds if limit is not None else request_limit(caller) if in_request else math.inf
+    in_request = (isinstance(send, Publish) or send.follows_request) and not escapes_request_limit(send)
+    seconds = request_limit(caller) if in_request else math.inf
+    if limit is not None:
+        seconds = limit.seconds
     if seconds == math.inf:
         return "forever", "forever"
     time, default = show(seconds, "s"), "default " if limit is not None and not limit.is_stated else ""
@@ -275,7 +287,7 @@ def _fallback_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Findi
     if not call.fallbacks or call.spec.deadline == "propagated":
         return
     caller = call.caller.label
-    wait_text, short_wait_text = _wait_limit_phrases(call.caller, analyses, in_request=call.follows_request)
+    wait_text, short_wait_text = _wait_limit_phrases(call, analyses)
     for fallback, target in zip(call.fallback_steps, call.fallbacks, strict=True):
         if target is not None and fallback.timeout in (NONE, 0):
             spreads = _is_retried_while_it_waits(first_with_same_causes(call))
@@ -298,7 +310,7 @@ def _fallback_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Findi
 def _publish_timeout_finding(publish: Publish, analyses: Analyses) -> Finding:
     """Return the finding for a publish without a timeout."""
     name = publish.publisher.label
-    wait_text, short_wait_text = _wait_limit_phrases(publish.publisher, analyses, in_request=True)
+    wait_text, short_wait_text = _wait_limit_phrases(publish, analyses)
     is_retried = _is_retried_while_it_waits(given(to_broker(publish))) if publish.topic else False
     spreads = is_retried or _publish_can_starve_others(publish, analyses)
     return Finding(

@@ -47,6 +47,9 @@ _EASIEST_FIRST: tuple[Kind, ...] = (
     "startup", "scaling", "recovery", "control", "controller", "takeover", "domain", "host", "placed", "request",
 )  # fmt: skip
 """Kinds of need, the ones that are removed most easily first."""
+_MOST_CYCLES_PER_GROUP = 6
+"""Each further cycle costs a search of the whole graph."""
+
 LOOKED_AT = 8
 """Among the components that one component repairs, the number for which the shortest cycle is searched."""
 MOST_TARGETS = 256
@@ -117,25 +120,34 @@ class RecoveryCycles:
 
     @cached_property
     def found(self) -> tuple[RecoveryCycle, ...]:
-        """Return the recovery cycles, sorted by the names of their members. A group of components makes only one."""
-        cycles: list[RecoveryCycle] = []
-        reported_groups: list[frozenset[Component]] = []
-        for cycle in self._candidate_cycles():
+        """Return the recovery cycles, sorted by the names of their members."""
+        full_needs = [need for need in self.needs if not need.why.partly]
+        cycles = list(self._cold_start_cycles(full_needs))
+        reported_groups = [frozenset((*cycle.members, *cycle.others)) for cycle in cycles]
+        for cycle in self._other_cycles(full_needs):
             members = frozenset(cycle.members)
             if not any(members <= group for group in reported_groups):
                 reported_groups.append(frozenset((*cycle.members, *cycle.others)))
                 cycles.append(cycle)
         return tuple(sorted(cycles, key=lambda cycle: [self._rank[member] for member in cycle.members]))
 
-    def _candidate_cycles(self) -> Iterator[RecoveryCycle]:
-        """Yield all recovery cycles, the certain ones first. The same components may be in several."""
-        full_needs = [need for need in self.needs if not need.why.partly]
-        blocking_needs = [
+    def _cold_start_cycles(self, full_needs: Sequence[ComponentNeed]) -> Iterator[RecoveryCycle]:
+        """Yield the cycles that block a restart. No two share a step, so each needs its own fix."""
+        needs = [
             need for need in full_needs if need.why.kind in ("request", "recovery") or need.why.kind in _NEEDED_TO_START
         ]
-        for cycle in unmet_cycles(blocking_needs, lambda why: why.kind != "request", self._rank):
-            mutual = all(need.why.kind == "recovery" for need in cycle.needs) and len(cycle.members) > 1
-            yield _rotate_to_easiest_need(cycle, "together" if mutual else "certain")
+        for _ in range(_MOST_CYCLES_PER_GROUP):
+            cycles = unmet_cycles(needs, lambda why: why.kind != "request", self._rank)
+            if not cycles:
+                return
+            for cycle in cycles:
+                mutual = all(need.why.kind == "recovery" for need in cycle.needs) and len(cycle.members) > 1
+                yield _rotate_to_easiest_need(cycle, "together" if mutual else "certain")
+            steps = {(need.source, need.alternatives) for cycle in cycles for need in cycle.needs}
+            needs = [need for need in needs if (need.source, need.alternatives) not in steps]
+
+    def _other_cycles(self, full_needs: Sequence[ComponentNeed]) -> Iterator[RecoveryCycle]:
+        """Yield the other kinds of cycle, the certain ones first. The same components may be in several."""
         yield from self._cycles_through_repairer(full_needs)
         yield from self._cycles_through_shared_domain(full_needs)
         without_takeover = [need for need in full_needs if need.why.kind != "takeover"]

@@ -33,7 +33,7 @@ from archlint.analysis.load.rates.traffic import beyond_misses
 from archlint.analysis.requests.units import causes_of, restriction_of
 from archlint.analysis.timing.balancers import PATIENCE
 from archlint.analysis.timing.proxies import longest_wait
-from archlint.analysis.timing.retry_policy import request_limit
+from archlint.analysis.timing.retry_policy import request_limit_on
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.analysis.values import Known
 from archlint.records import replace
@@ -143,7 +143,7 @@ class Contention:
         """Return how many requests wait for the call at the same time; 0 if a circuit breaker ends the wait."""
         if not rate or can_trip(call, self._figures.capacity) is not False:
             return 0.0
-        return requests_making(call, rate) * min(mean(delays.of_admitted(call)), request_limit(call.caller))
+        return requests_making(call, rate) * min(mean(delays.of_admitted(call)), request_limit_on(call))
 
     def networks(self, hanging: Hanging, *, limited: bool = True) -> dict[Component, Occupancy]:
         """Return the waiting requests in each network that states how many it can hold.

@@ -21,7 +21,7 @@ from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import in_sequence
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.requests.units import are_apart
-from archlint.analysis.timing.retry_policy import request_limit
+from archlint.analysis.timing.retry_policy import request_limit_on
 from archlint.analysis.timing.usual_times import slot_time_field, time_by_operations, usual_time
 from archlint.analysis.values import Known
 from archlint.records import dataclass, field, replace
@@ -245,9 +245,7 @@ def _tries_in_flight(rates: Mapping[Route, float]) -> dict[Call, float]:
 def _waiting_requests(call: Call, seconds: float, demand: Demand) -> float:
     """Return how many requests wait for the call at the same time, if each waits for `seconds`."""
     rate = requests_making(call, demand.rates.get(call, 0.0))
-    return (
-        min(rate * min(seconds, request_limit(demand.service)), _bulkhead_places([call], demand.count)) if rate else 0.0
-    )
+    return min(rate * min(seconds, request_limit_on(call)), _bulkhead_places([call], demand.count)) if rate else 0.0
 
 
 def _bulkhead_places(calls: Collection[Call], count: int) -> float:
@@ -280,7 +278,7 @@ def _full_pools(
         if exceeds(needed, size):
             busiest, routes = max(calls, key=used.__getitem__), routes | hanging
             limit = stated(busiest.spec, "pool.acquire_timeout")
-            wait = min(limit if isinstance(limit, float | int) else math.inf, request_limit(demand.service))
+            wait = min(limit if isinstance(limit, float | int) else math.inf, request_limit_on(busiest))
             refused = 1.0 if wait == _bulkhead_places(calls, demand.count) == math.inf else 1.0 - size / needed
             yield calls, FullPool(busiest, tuple(routes), math.fsum(routes.values()), needed, size, wait, refused)
 

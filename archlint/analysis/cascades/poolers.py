@@ -20,7 +20,7 @@ from archlint.analysis.load.connections.callers import (
 )
 from archlint.analysis.load.connections.poolers import keeps_sessions, server_pools, wait_for_a_connection
 from archlint.analysis.technology import served_at
-from archlint.analysis.timing.retry_policy import request_limit
+from archlint.analysis.timing.retry_policy import request_limit_on
 from archlint.analysis.usage.connections import connections_held, connects_on_demand
 from archlint.records import dataclass
 from archlint.system.elements import Call, Component, Datastore, present, stated
@@ -118,7 +118,7 @@ def short_of_connections(
         needed, size = connections_held(connections, instances, counts_idle=limit.counts_idle), limit.size * nodes
         for call in connections if exceeds(needed, size) else ():
             if limit.wait or strained or connects_on_demand(call):
-                gives_up = min(call.timeout or math.inf, request_limit(call.caller))
+                gives_up = min(call.timeout or math.inf, request_limit_on(call))
                 # Where the caller gives up first, each call in the queue gets too old.
                 refused = 1.0 - size / needed if limit.wait < gives_up else 1.0
                 routes = tuple((call, target) for target in call.targets)

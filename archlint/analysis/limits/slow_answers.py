@@ -17,7 +17,14 @@ _OTHER_FIELDS = ("latency.p999", "latency.mean", "capacity.service_time")
 
 
 def slowest_answer(component: Component, asked: Container[str | None] = (None,)) -> tuple[float, str] | None:
-    """Return the longest stated latency in seconds and its field, or None.
+    """Return the longest of the `slow_answers`, or None."""
+    return next(iter(slow_answers(component, asked)), None)
+
+
+def slow_answers(component: Component, asked: Container[str | None] = (None,)) -> list[tuple[float, str]]:
+    """Return each operation's latency in seconds with its field, longest first.
+
+    The component's own latency is included unless a slower operation may explain it.
 
     `asked` are the operations that count. If it contains None, all of them do.
     """
@@ -28,7 +35,10 @@ def slowest_answer(component: Component, asked: Container[str | None] = (None,))
         if (None in asked or name in asked) and (latency := _stated_latency(spec))
     ]
     of_component = _stated_latency(component.spec) if None in asked or not of_operations else None
-    return max([*([of_component] if of_component else []), *of_operations], key=lambda pair: pair[0], default=None)
+    of_operations.sort(key=lambda answer: -answer[0])
+    if of_component is None or (of_operations and of_operations[0][0] > of_component[0]):
+        return of_operations
+    return [of_component, *of_operations]
 
 
 def _stated_latency(spec: object) -> tuple[float, str] | None:

@@ -15,9 +15,10 @@ from archlint.analysis.timing.retry_policy import (
     UNLIMITED,
     attempts,
     has_deadline,
-    limit_on_calls,
+    limit_on_call,
     longest_duration,
     request_limit,
+    request_limit_on,
     try_limit,
     waits,
 )
@@ -79,7 +80,7 @@ class Retries:
 
         The limit is infinite if there is none, and unknown if a propagated deadline is unknown.
         """
-        limit = min(call.total_timeout, limit_on_calls(call.caller)) if call.follows_request else call.total_timeout
+        limit = min(call.total_timeout, limit_on_call(call)) if call.follows_request else call.total_timeout
         if not has_deadline(call):
             return Known(limit, "derived")
         return combine(lambda deadline: min(limit, deadline), self.deadline_of(call))
@@ -87,7 +88,9 @@ class Retries:
     def deadline_of(self, call: Call) -> Derived[float]:
         """Return the longest time that callers wait for those requests to the call's caller that can make the call."""
         caller = call.caller
-        incoming = caller.incoming_calls if restriction_of(call) and not caller.consumes else ()
+        if caller.consumes:  # nobody waits for a message
+            return Known(request_limit_on(call), "derived")
+        incoming = caller.incoming_calls if restriction_of(call) else ()
         limits = [self._try_deadline(outer) for outer in incoming if may_cause(outer, call)]
         if len(limits) == len(incoming):
             return self.caller_deadline(caller)

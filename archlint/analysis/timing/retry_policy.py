@@ -8,11 +8,13 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from archlint.analysis.memo import once
-from archlint.analysis.technology import does
+from archlint.analysis.requests.kinds import consumes_causing
+from archlint.analysis.requests.units import may_be_for
+from archlint.analysis.technology import does, limits_in_plan
 from archlint.analysis.timing.balancers import balancer_of, tries_on_the_path
 from archlint.analysis.timing.proxies import default_wait, longest_wait
 from archlint.analysis.values import Derived, Known, Unknown, combine
-from archlint.system.elements import NONE, Call, Component, Service, given, present, stated
+from archlint.system.elements import NONE, Call, Component, Send, Service, given, present, stated
 
 if TYPE_CHECKING:
     from archlint.manifest.models.calls import RetriesSpec, RetryLayerSpec
@@ -213,13 +215,30 @@ def request_limit(component: Component) -> float:
     return limit or math.inf
 
 
-def limit_on_calls(caller: Component) -> float:
-    """Return the seconds after which the caller's own request timeout ends its calls, or infinity.
+def escapes_request_limit(send: Send) -> bool:
+    """Return whether a server also makes the call or publish in a background job, which its `timeout` doesn't end."""
+    owner = send.owner
+    if not isinstance(owner, Service) or not owner.consumes or request_limit(owner) == math.inf:
+        return False
+    # The `timeout` of a worker, a function or a job runner is the time limit of one job.
+    is_server = bool(owner.entered_by or owner.incoming_calls) and not limits_in_plan(owner, "execution_time")
+    return is_server and bool(consumes_causing(send))
+
+
+def request_limit_on(send: Send) -> float:
+    """Return the `request_limit` of the sender, or infinity if only its background jobs make the call or publish."""
+    if send.made_for and escapes_request_limit(send) and not may_be_for(send, None):
+        return math.inf
+    return request_limit(send.owner)
+
+
+def limit_on_call(call: Call) -> float:
+    """Return the seconds after which the caller's own request timeout ends the call, or infinity.
 
     The timeout of a serverless function ends the function, but none of its calls.
     """
-    limit = request_limit(caller)
-    return math.inf if limit < math.inf and does(caller, "cuts-off-runs") else limit
+    limit = request_limit_on(call)
+    return math.inf if limit < math.inf and does(call.caller, "cuts-off-runs") else limit
 
 
 def path_limit(call: Call) -> float:

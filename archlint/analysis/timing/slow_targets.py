@@ -17,7 +17,7 @@ from archlint.analysis.timing.retries import Retries
 from archlint.analysis.timing.retry_policy import (
     attempts,
     has_deadline,
-    limit_on_calls,
+    limit_on_call,
     longest_try,
     retries_timeouts,
     waits,
@@ -98,10 +98,7 @@ def if_slow(waited: Sequence[tuple[Call, float]]) -> Iterator[SlowTargets]:
 
     `waited` has the calls that one request makes, with the seconds that it waits for each.
     """
-    by_target: dict[object, list[tuple[Call, float]]] = {}
-    for call, seconds in waited:
-        by_target.setdefault(call.targets or call.name, []).append((call, seconds))
-    ranked = sorted(by_target.values(), key=_total_wait, reverse=True)
+    ranked = _waits_by_target(waited)
     for count in range(1, min(3, len(ranked) + 1)):
         cases = [
             [pair for target in targets for pair in target] for targets in combinations(ranked[:CANDIDATES], count)
@@ -109,6 +106,14 @@ def if_slow(waited: Sequence[tuple[Call, float]]) -> Iterator[SlowTargets]:
         yield _slow_targets_of(max(cases, key=_total_wait))
     if len(ranked) > 2:
         yield _slow_targets_of([pair for target in ranked for pair in target])
+
+
+def _waits_by_target(waited: Iterable[tuple[Call, float]]) -> list[list[tuple[Call, float]]]:
+    """Return the calls and waits of each target, the longest total first."""
+    by_target: dict[object, list[tuple[Call, float]]] = {}
+    for call, seconds in waited:
+        by_target.setdefault(call.targets or call.name, []).append((call, seconds))
+    return sorted(by_target.values(), key=_total_wait, reverse=True)
 
 
 def _total_wait(waited: Iterable[tuple[Call, float]]) -> float:
@@ -156,17 +161,32 @@ class TooLong:
 class Work:
     """How long one kind of request keeps a service at work.
 
-    `steps` are for one, two and all targets slow. `calls` are all that the request waits for.
+    `steps` are for one, two and all targets slow. `calls` are all that the request waits for, and `waits` has the
+    longest wait for each.
     """
 
     steps: tuple[SlowTargets, ...]
     missing: tuple[str, ...]
     calls: tuple[Call, ...] = ()
+    waits: tuple[float, ...] = ()
 
     def over(self, limit: float) -> TooLong | None:
         """Return the fewest slow targets that take longer than the limit, or None if even all of them do not."""
         too_long = (step for step in self.steps if exceeds(step.seconds, limit))
         return next((TooLong(step, self.steps, self.calls) for step in too_long), None)
+
+    def each_over(self, limit: float) -> Iterator[TooLong]:
+        """Yield the result of `over`, and then each other target that takes longer than the limit by itself."""
+        worst = self.over(limit)
+        if worst is None:
+            return
+        yield worst
+        for waited in _waits_by_target(zip(self.calls, self.waits, strict=True))[1:]:
+            slow = _slow_targets_of(waited)
+            if not exceeds(slow.seconds, limit):
+                return
+            # The caller's own timeout has already capped the worst case.
+            yield TooLong(SlowTargets(min(slow.seconds, worst.seconds), slow.calls), self.steps, self.calls)
 
 
 class SlowWork:
@@ -190,7 +210,7 @@ class SlowWork:
             possible_calls = tuple(call for call in possible_calls if may_cause(outer, call))
         if possible_calls not in self._known:
             self._known[possible_calls] = tuple(
-                self.with_calls(calls, limit_on_calls(caller)) for calls in made_together(possible_calls)
+                self.with_calls(calls, _limit_on_work(calls)) for calls in made_together(possible_calls)
             )
         return self._known[possible_calls]
 
@@ -200,7 +220,12 @@ class SlowWork:
         finite = [pair for pair in timed_calls if pair[1] < math.inf]
         waited = [*finite, *_fallback_waits(finite, self._retries)]
         steps = tuple(SlowTargets(min(step.seconds, limit), step.calls) for step in if_slow(waited))
-        return Work(steps, tuple(missing), tuple(call for call, _ in waited))
+        return Work(steps, tuple(missing), tuple(call for call, _ in waited), tuple(wait for _, wait in waited))
+
+
+def _limit_on_work(calls: Iterable[Call]) -> float:
+    """Return the time limit of the request or job that makes all of these calls."""
+    return max(map(limit_on_call, calls), default=math.inf)
 
 
 def _fallback_waits(waited: list[tuple[Call, float]], retries: Retries) -> Iterator[tuple[Call, float]]:

@@ -23,6 +23,7 @@ from archlint.plugin import (
     either,
     show,
 )
+from archlint.records import replace
 from archlint.system.elements import Dependency
 from archlint.system.naming import name_element, name_targets
 
@@ -34,8 +35,8 @@ NAMED = 5
 def dependency_cycle(system: System, analyses: Analyses) -> Iterator[Finding]:
     """Components have a circular dependency, so a failure in one spreads to all.
 
-    What it finds: cycles of synchronous calls. Each group of mutually dependent components gets one finding, which
-    shows its shortest cycle.
+    What it finds: cycles of synchronous calls. Each group of mutually dependent components gets a finding for
+    its shortest cycle. Up to five more of its cycles are checked, and reported if they are errors.
 
     It is an error if the cycle is in a flow with an SLO and every request waits for every call in it, because as
     declared, no request would ever finish. It is reported as info in any of these cases:
@@ -82,7 +83,16 @@ def dependency_cycle(system: System, analyses: Analyses) -> Iterator[Finding]:
         # Files of other tools do not say whether a dependency is needed for requests.
         is_guessed = any(edge.kind == "depends_on" and _is_drafted(edge) for edge in cycle.edges)
         if cycle.synchronous and cycle.closing.system is system and not is_guessed:
-            yield _cycle_finding(cycle, analyses)
+            group = (f"cycles of {cycle.members[0].label}",)
+            yield replace(_cycle_finding(cycle, analyses), shares=group, covers=True)
+            for other in islice(further_cycles(cycle), NAMED):
+                if other.closing.system is system and _is_error(other, analyses):
+                    yield replace(_cycle_finding(other, analyses), shares=group)
+
+
+def _is_error(cycle: Cycle, analyses: Analyses) -> bool:
+    is_promised = any(analyses.promises.concern(member) for member in cycle.members)
+    return cycle.endless and is_promised and not any(map(_is_drafted, cycle.edges))
 
 
 def _advise_break(cycle: Cycle) -> Remedy:
@@ -114,8 +124,7 @@ def _without_waiting(calls: list[Call]) -> Remedy:
 
 
 def _cycle_finding(cycle: Cycle, analyses: Analyses) -> Finding:
-    is_promised = any(analyses.promises.concern(member) for member in cycle.members)
-    is_endless = cycle.endless and is_promised and not any(map(_is_drafted, cycle.edges))
+    is_endless = _is_error(cycle, analyses)
     names = [member.label for member in cycle.members]
     path = " -> ".join([*names, names[0]])
     more_members = f". Connected cycles involve {show(len(cycle.others), 'more components')}" if cycle.others else ""

@@ -6,8 +6,6 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.planes import Crossing, is_control, recovery_of
 from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.replication.failover import coordinates
-from archlint.checks.fixes.alternatives import quoted_on_each
-from archlint.phrases import listed, listed_names
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -26,13 +24,11 @@ from archlint.plugin import (
     check,
     edit,
     either,
+    quoted_edit,
     show,
 )
 from archlint.records import replace
 from archlint.system.naming import name_flows
-
-NAMED = 3
-"""How many components a message names. The rest are counted."""
 
 
 def _is_used_for_control(component: Component) -> bool:
@@ -57,8 +53,8 @@ def control_plane_on_the_data_path(component: Component, analyses: Analyses) -> 
     critical component. It counts if it is required, synchronous and has no fallback. Calls in the `control` phase count
     if requests make them (`in`, `share`, `per_request`).
 
-    - Each control plane gets one finding. It is info if no flow has an SLO, or if the affected operation makes no other
-      calls.
+    - Each dependency gets a finding, and reports merge those of one control plane. It is info if no flow has an SLO, or
+      if the affected operation makes no other calls.
     - If a call to a coordination service sets neither `access` nor `timeout`, archlint asks whether the caller keeps a
       local copy.
     - A cluster's API server needs `plane: control`. Its technology alone isn't enough.
@@ -117,17 +113,13 @@ def control_plane_on_the_data_path(component: Component, analyses: Analyses) -> 
     crossings = analyses.data_path.into(component)
     if not crossings:
         raise NotApplicable
-    without_fallback = [crossing for crossing in crossings if crossing.bridge == "nothing"]
     recovery = recovery_of(component)
-    expiring_too_soon = (
-        []
-        if recovery is None
-        else [crossing for crossing in crossings if crossing.max_age is not None and crossing.max_age < recovery[0]]
-    )
-    if without_fallback:
-        yield _hard_dependency_finding(component, without_fallback)
-    elif recovery is not None and expiring_too_soon:
-        yield _expiring_answer_finding(component, expiring_too_soon, *recovery)
+    dependants = {crossing.edge.source for crossing in crossings if crossing.bridge == "nothing"}
+    for crossing in crossings:
+        if crossing.bridge == "nothing":
+            yield _hard_dependency_finding(component, crossing, len(dependants))
+        elif recovery is not None and crossing.max_age is not None and crossing.max_age < recovery[0]:
+            yield _expiring_answer_finding(component, crossing, *recovery)
     unknown_fields = [_full_field_path(crossing) for crossing in crossings if crossing.bridge == "unknown"]
     if unknown_fields:
         raise Unknown(*dict.fromkeys(unknown_fields))
@@ -140,59 +132,50 @@ def _flow_label(flow: Flow) -> str:
     return entry.label if entry is not None and flow.name == f"use-{entry.name}" else flow.name
 
 
-def _hard_dependency_finding(component: Component, crossings: list[Crossing]) -> Finding:
+def _hard_dependency_finding(component: Component, crossing: Crossing, dependants: int) -> Finding:
     """Return the finding that requests need a component of the control plane, and have no fallback."""
-    crossings = sorted(
-        crossings,
-        key=lambda crossing: (_uses_cluster_coordinator(crossing), not crossing.promised, crossing.restricted),
-    )
-    first, *others = crossings
-    sources = list(dict.fromkeys(crossing.edge.source.label for crossing in crossings))
-    flows = list(dict.fromkeys(_flow_label(crossing.flow) for crossing in crossings if crossing.flow is not None))
-    stopped_flows_note = f", so an outage there takes down {name_flows(flows, NAMED)}" if flows else ""
-    restriction_note = ". This affects only operations that make no other calls" if first.restricted else ""
+    source = crossing.edge.source.label
+    flows = [] if crossing.flow is None else [_flow_label(crossing.flow)]
+    stopped_flows_note = f", so an outage there takes down {name_flows(flows)}" if flows else ""
+    restriction_note = ". This affects only operations that make no other calls" if crossing.restricted else ""
     finding = Finding(
-        at=first.edge.item,
-        field=first.field,
+        at=crossing.edge.item,
+        field=crossing.field,
         key=component.name,
-        severity=WARNING if first.promised and not first.restricted else INFO,
-        message=f"{listed_names(sources, most=NAMED)} can't serve requests without "
+        severity=WARNING if crossing.promised and not crossing.restricted else INFO,
+        message=f"'{source}' can't serve requests without "
         f"{_label_with_role(component)}{stopped_flows_note}{restriction_note}",
-        summary=_summary_of(sources[0], component),
+        summary=_summary_of(source, component),
         # Clients of a coordination store usually keep a copy, which an order of starts cannot show.
-        unstated=first.field if first.edge.kind == "depends_on" and _is_coordination_store(component) else "",
-        evidence=(Evidence("components that need it", len(sources)), *_flow_evidence(flows)),
-        remedy=_dependency_remedy(component, crossings),
-        related=(
-            _related_control_plane(component),
-            *(Related(crossing.edge.item, "also depends on it", crossing.field) for crossing in others),
-        ),
+        unstated=crossing.field if crossing.edge.kind == "depends_on" and _is_coordination_store(component) else "",
+        evidence=(Evidence("components that need it", dependants), *(Evidence("flows", flow) for flow in flows)),
+        remedy=_dependency_remedy(component, crossing),
+        related=(_related_control_plane(component),),
+        shares=(f"control plane {component.label}",),
     )
-    if not _uses_cluster_coordinator(first):
+    if not _uses_cluster_coordinator(crossing):
         return finding
     return replace(
         finding,
         severity=INFO,
-        message=f"Without {_label_with_role(component)}, {listed_names(sources, most=NAMED)} can't elect a leader "
-        "and may reject writes",
-        remedy=f"Run '{component.label}' in three zones (`zones`), and test how '{sources[0]}' behaves without it.",
+        message=f"Without {_label_with_role(component)}, '{source}' can't elect a leader and may reject writes",
+        remedy=f"Run '{component.label}' in three zones (`zones`), and test how '{source}' behaves without it.",
     )
 
 
-def _dependency_remedy(component: Component, crossings: list[Crossing]) -> Remedy:
+def _dependency_remedy(component: Component, crossing: Crossing) -> Remedy:
     """Return how to stop needing the component for each request, by kind of use: lock, write or read."""
     # A cached answer replaces only a read: two callers with a cached lock both hold it.
-    if any(crossing.edge.kind == "lock" for crossing in crossings):
+    if crossing.edge.kind == "lock":
         return "Take the lock in the datastore that holds the data."
-    first_edge = crossings[0].edge
-    if first_edge.kind == "publish" or (first_edge.call is not None and first_edge.call.writes):
+    edge = crossing.edge
+    if edge.kind == "publish" or (edge.call is not None and edge.call.writes):
         return either(
             "Write to the datastore that holds the data (`to`)",
             f"Write to '{component.short_label}' asynchronously through a queue",
         )
-    setting = "on_error: serve-stale" if crossings[0].field == "on_error" else "fallback: {use: cached}"
-    users = [crossing.edge.item for crossing in crossings if crossing.field == crossings[0].field]
-    return f"Serve cached responses while '{component.label}' is down (" + quoted_on_each(setting, users) + ")."
+    setting = "on_error: serve-stale" if crossing.field == "on_error" else "fallback: {use: cached}"
+    return f"Serve cached responses while '{component.label}' is down (" + quoted_edit(setting) + ")."
 
 
 def _uses_cluster_coordinator(crossing: Crossing) -> bool:
@@ -200,16 +183,15 @@ def _uses_cluster_coordinator(crossing: Crossing) -> bool:
     return isinstance(crossing.edge.source, Datastore | Broker) and coordinates(crossing.target)
 
 
-def _expiring_answer_finding(component: Component, crossings: list[Crossing], recovery: float, basis: str) -> Finding:
+def _expiring_answer_finding(component: Component, crossing: Crossing, recovery: float, basis: str) -> Finding:
     """Return the finding that a cached answer expires before the control plane recovers. `recovery` is in seconds."""
-    first, *others = sorted(crossings, key=lambda crossing: (not crossing.promised, crossing.max_age))
-    age = float(first.max_age or 0.0)
-    source = first.edge.source.label
+    age = float(crossing.max_age or 0.0)
+    source = crossing.edge.source.label
     return Finding(
-        at=first.edge.item,
-        field=first.field,
+        at=crossing.edge.item,
+        field=crossing.field,
         key=component.name,
-        severity=WARNING if first.promised else INFO,
+        severity=WARNING if crossing.promised else INFO,
         message=(
             f"'{source}' can run on cached data for only {show(age, 's')} without {_label_with_role(component)}, "
             f"which takes {show(recovery, 's')} to recover"
@@ -222,19 +204,14 @@ def _expiring_answer_finding(component: Component, crossings: list[Crossing], re
             Evidence("basis", basis),
         ),
         formula="exposure = recovery time / cache lifetime",
-        clears=(Clear(first.field, recovery, show(recovery, "s"), WARNING),) if first.promised and not others else (),
+        clears=(Clear(crossing.field, recovery, show(recovery, "s"), WARNING),) if crossing.promised else (),
         remedy=(
             f"Keep cached responses from '{component.label}' valid for "
-            + edit(first.field, round_up(2 * recovery, "s").text)
+            + edit(crossing.field, round_up(2 * recovery, "s").text)
             + " or longer."
         ),
-        related=(
-            _related_control_plane(component),
-            *(
-                Related(crossing.edge.item, "its cached response also expires too soon", crossing.field)
-                for crossing in others
-            ),
-        ),
+        related=(_related_control_plane(component),),
+        shares=(f"cached responses of {component.label}",),
     )
 
 
@@ -263,10 +240,6 @@ def _related_control_plane(component: Component) -> Related:
     return Related(
         component, "manages the system and shouldn't be on the request path", "plane" if is_control(component) else ""
     )
-
-
-def _flow_evidence(names: list[str]) -> tuple[Evidence, ...]:
-    return (Evidence("flows", listed(names, most=NAMED)),) if names else ()
 
 
 def _full_field_path(crossing: Crossing) -> str:

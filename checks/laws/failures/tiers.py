@@ -8,8 +8,6 @@ from archlint.analysis.requests.links import caches_in_front_of
 from archlint.analysis.requests.paths import only_provider
 from archlint.analysis.requests.tiers import blocks_start
 from archlint.analysis.requests.units import restriction_of
-from archlint.checks.fixes.alternatives import quoted_on_each
-from archlint.phrases import listed_names
 from archlint.plugin import (
     WARNING,
     Broker,
@@ -25,11 +23,9 @@ from archlint.plugin import (
     Unknown,
     check,
     either,
+    quoted_edit,
     stated,
 )
-
-NAMED = 3
-"""How many callers a message names. The rest are counted."""
 
 _FIELD_THAT_MAKES_OPTIONAL = {
     "call": "required",
@@ -55,7 +51,7 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
     - A call made by only some operations counts if a critical flow or a flow with an SLO uses them, unless that flow
       also sets the lower tier.
 
-    Each lower-tier component gets one finding, on the first call (by name) that needs it. Findings for the `important`
+    Each dependency gets a finding, and reports merge those of one lower-tier component. Findings for the `important`
     tier are grouped into one row, because they reflect how a team assigns tiers. Proxy routes (calls whose `share`
     values add up to 100%) aren't reported, because each request needs only its own target.
 
@@ -92,49 +88,46 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
         raise NotApplicable  # judged with its broker
     tier = stated(component.spec, "tier")
     critical_edges = (edge for edge in _edges_that_need(component) if _is_needed_by_critical(edge, analyses))
-    required_edges = [edge for edge in critical_edges if _serves_promised_requests(edge, tier, analyses)]
-    verb = "serve requests" if required_edges else "start"
-    if not required_edges and tier == "best-effort":
-        required_edges = [
-            edge for edge in component.incoming if blocks_start(edge) and analyses.tiers.critical(edge.source)
-        ]
-    required_edges.sort(key=lambda edge: edge.source.label)  # whatever the order of the manifest, the same place
-    if not required_edges:
+    needs = {edge: "serve requests" for edge in critical_edges if _serves_promised_requests(edge, tier, analyses)}
+    for edge in component.incoming if tier == "best-effort" else ():
+        if blocks_start(edge) and analyses.tiers.critical(edge.source):
+            needs.setdefault(edge, "start")
+    if not needs:
         raise NotApplicable
     if tier is None:
         raise Unknown("tier")
     if tier == "critical":
         return
-    sources = list(dict.fromkeys(analyses.tiers.critical(edge.source) or edge.source for edge in required_edges))
-    names = listed_names([source.label for source in sources], most=NAMED + 1)
-    first, *others = required_edges
-    through_note = (
-        f". The dependency is indirect, through '{first.source.label}'" if first.source not in sources else ""
-    )
-    optional = _edit_that_makes_optional(first)
-    same_kind = [edge for edge in required_edges if _edit_that_makes_optional(edge) == optional]
-    users = listed_names(list(dict.fromkeys(edge.source.label for edge in same_kind)), most=NAMED)
-    advice: Remedy = f"Change {users} to {verb} without '{component.label}'"
-    if optional is not None:
-        advice += " (" + quoted_on_each(optional, [edge.item for edge in same_kind]) + ")"
-    yield Finding(
-        at=first.item,
-        field=_FIELD_THAT_MAKES_OPTIONAL.get(first.kind, ""),
+    dependants = {analyses.tiers.critical(edge.source) for edge in needs}
+    for edge, verb in needs.items():
+        yield _lower_tier_finding(component, edge, verb, len(dependants), analyses)
+
+
+def _lower_tier_finding(
+    component: Component, edge: Dependency, verb: str, dependants: int, analyses: Analyses
+) -> Finding:
+    tier = stated(component.spec, "tier")
+    critical = analyses.tiers.critical(edge.source) or edge.source
+    through_note = "" if critical is edge.source else f". The dependency is indirect, through '{edge.source.label}'"
+    advice: Remedy = f"Change '{edge.source.label}' to {verb} without '{component.label}'"
+    if (optional := _edit_that_makes_optional(edge)) is not None:
+        advice += " (" + quoted_edit(optional) + ")"
+    return Finding(
+        at=edge.item,
+        field=_FIELD_THAT_MAKES_OPTIONAL.get(edge.kind, ""),
         key=component.name,
-        message=f"{names} (critical) can't {verb} without the lower-tier '{component.label}' ({tier}){through_note}",
-        summary=f"critical '{sources[0].label}' needs lower-tier '{component.label}'",
-        evidence=(Evidence("tier", tier), Evidence("critical components that need it", len(sources))),
+        message=(
+            f"'{critical.label}' (critical) can't {verb} without the lower-tier '{component.label}' ({tier})"
+            f"{through_note}"
+        ),
+        summary=f"critical '{critical.label}' needs lower-tier '{component.label}'",
+        evidence=(Evidence("tier", tier), Evidence("critical components that need it", dependants)),
         remedy=either(
             "" if looks_like_dns(component) else advice,
             f"Add critical-tier redundancy and on-call coverage to '{component.label}', then raise its `tier`",
         ),
-        related=(
-            Related(component, f"its tier is {tier}", "tier"),
-            *(
-                Related(edge.item, "also depends on it", _FIELD_THAT_MAKES_OPTIONAL.get(edge.kind, ""))
-                for edge in others
-            ),
-        ),
+        related=(Related(component, f"its tier is {tier}", "tier"),),
+        shares=(f"tier of {component.label}",),
         caused_by=Related(component.system, "assigns tiers to its components", "tier") if tier == "important" else None,
     )
 

@@ -42,7 +42,7 @@ def states_capacity(broker: Broker | Network) -> bool:
 
 
 def busy_broker(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
-    """Yield a finding if the broker is too busy at peak, in messages or bytes, whichever is closer to its limit."""
+    """Yield a finding for each of the broker's capacities, in messages or bytes, that its peak makes too busy."""
     utilisation = {usage.field: usage.used for usage in peak_usages(broker, analyses.load) if usage.field in _UNITS}
     missing: list[str] = []
     inflows = [Inflow(analyses, topic) for topic in broker.topics.values()]
@@ -56,12 +56,11 @@ def busy_broker(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
             missing += [
                 name for inflow in inflows for name in (inflow.lacks_messages if unit == "/s" else inflow.lacks_bytes)
             ]
-    field = max(utilisation, key=lambda name: utilisation[name], default="")
-    if not exceeds(utilisation.get(field, 0.0), BUSY):
-        if missing:
-            raise Unknown(*dict.fromkeys(missing))
-        return
-    yield _busy_finding(broker, field, utilisation[field], missing, analyses)
+    busy = {field: used for field, used in utilisation.items() if exceeds(used, BUSY)}
+    if missing and not busy:
+        raise Unknown(*dict.fromkeys(missing))
+    for field, used in busy.items():
+        yield _busy_finding(broker, field, used, missing, analyses)
 
 
 def busy_link(network: Network, analyses: Analyses) -> Iterator[Finding]:

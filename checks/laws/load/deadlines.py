@@ -16,7 +16,7 @@ from archlint.analysis.timing.retry_policy import (
     first_to_give_up,
     given_up_after,
     is_retried,
-    limit_on_calls,
+    limit_on_call,
     path_limit,
     request_limit,
     retries_timeouts,
@@ -232,7 +232,7 @@ def timeout_inversion(waiter: Call | Flow, analyses: Analyses) -> Iterator[Findi
     """A service keeps working after its caller has timed out.
 
     What it finds: A service whose downstream calls (the inner timeouts) can take longer than its caller waits (the
-    outer timeout).
+    outer timeout). Each dependency that is enough for a warning by itself gets its own finding.
 
     - One call can take attempts x timeout, plus the backoff between attempts.
     - Calls are sequential unless they share a `stage`, and `per_request` repeats them. Their times are added up, along
@@ -305,33 +305,63 @@ def timeout_inversion(waiter: Call | Flow, analyses: Analyses) -> Iterator[Findi
     outer_timeout, missing = try_limit(call), list[str]()
     for callee in callees:
         works = analyses.slow_work.of(callee, call)
-        overrun = None if isinstance(outer_timeout, Unknown) else _worst_overrun(works, outer_timeout.value)
-        if overrun is None or isinstance(outer_timeout, Unknown):
+        overruns = [] if isinstance(outer_timeout, Unknown) else _overruns_of(works, outer_timeout.value)
+        if not overruns or isinstance(outer_timeout, Unknown):
             missing += [f"services.*.calls.*.{field}" for work in works for field in work.missing]
         else:
-            overrun = _without_long_retries(call, outer_timeout.value, overrun, analyses)
-            yield from _inversion_findings(call, outer_timeout.value, overrun, analyses)
+            yield from _callee_findings(call, outer_timeout.value, overruns, analyses)
     need(call, outer_timeout, *([Unknown(*missing)] if missing else []))
 
 
-def _worst_overrun(works: Iterable[Work], outer_timeout: float) -> TooLong | None:
-    """Return the overrun that needs the fewest slow targets, the longest of these; None if all work ends in time."""
-    overruns = filter(None, (work.over(outer_timeout) for work in works))
-    return min(overruns, key=lambda overrun: (len(overrun.slow.calls), -overrun.seconds), default=None)
+def _overruns_of(works: Iterable[Work], outer_timeout: float) -> list[TooLong]:
+    """Return all overruns, starting with those that need the fewest slow targets, and among them the longest."""
+    overruns = (overrun for work in works for overrun in work.each_over(outer_timeout))
+    return sorted(overruns, key=lambda overrun: (len(overrun.slow.calls), -overrun.seconds))
 
 
-def _without_long_retries(call: Call, outer_timeout: float, overrun: TooLong, analyses: Analyses) -> TooLong:
-    """Return the overrun of the calls that PRM082 does not report. Raises NotApplicable if these end in time."""
+def _callee_findings(
+    call: Call, outer_timeout: float, overruns: list[TooLong], analyses: Analyses
+) -> Iterator[Finding]:
+    """Yield a finding for the worst overrun, and for each other inner call that deserves a warning or an error."""
+    reported: set[Call] = set()
+    for candidate in overruns:
+        overrun = _without_long_retries(call, outer_timeout, candidate, analyses)
+        if overrun is None or overrun.slow.calls[0] in reported:
+            continue
+        if not reported or _severity_of_inversion(call, outer_timeout, overrun, analyses) >= WARNING:
+            reported.add(overrun.slow.calls[0])
+            yield from _inversion_findings(call, outer_timeout, overrun, analyses)
+
+
+def _without_long_retries(call: Call, outer_timeout: float, overrun: TooLong, analyses: Analyses) -> TooLong | None:
+    """Return the overrun of the calls that PRM082 does not report, or None if these end in time."""
     while len(overrun.slow.calls) == 1 and not retries_timeouts(call):
         slowest = overrun.slow.calls[0]
         if not _retries_outlast_deadline(slowest, overrun.seconds, analyses):
             break
         others = [other for other in overrun.calls if other is not slowest and other in slowest.caller.calls]
-        remaining = analyses.slow_work.with_calls(others, limit_on_calls(slowest.caller)).over(outer_timeout)
+        remaining = analyses.slow_work.with_calls(others, limit_on_call(slowest)).over(outer_timeout)
         if remaining is None:
-            raise NotApplicable
+            return None
         overrun = replace(remaining, steps=overrun.steps)  # the retries still add to the time
     return overrun
+
+
+def _severity_of_inversion(call: Call, outer_timeout: float, overrun: TooLong, analyses: Analyses) -> Severity:
+    slowest = overrun.slow.calls[0]
+    count = len(overrun.slow.calls)
+    retries = retries_timeouts(call)
+    # At most two attempts of such an optional read overlap.
+    is_bridged = not call.is_hard and not call.may_write and overrun.seconds <= 2 * outer_timeout
+    is_rare = not retries and slowest.share() <= RARE_SHARE
+    if is_bridged or is_rare or (count == 1 and _is_ended_by_target(slowest, outer_timeout)):
+        return INFO
+    is_long = exceeds(overrun.seconds, NARROW * outer_timeout)
+    if count > 1 or _overruns_only_with_late_answers(slowest, outer_timeout, analyses):
+        return WARNING if count <= 2 and retries and is_long else INFO
+    if retries and is_long:
+        return ERROR
+    return WARNING if retries or is_long else INFO
 
 
 def _inversion_findings(call: Call, outer_timeout: float, overrun: TooLong, analyses: Analyses) -> Iterator[Finding]:
@@ -347,18 +377,7 @@ def _inversion_findings(call: Call, outer_timeout: float, overrun: TooLong, anal
         targets = " and ".join(map(name_targets, overrun.slow.calls)) if count < 3 else f"all {count} dependencies"
         wait = f"If {targets} are slow, '{worker}' can take up to {show(longest, 's')}"
     effect = " and retries while the first attempt is still running" if retries else ". Any work after that is wasted"
-    is_long = exceeds(longest, NARROW * outer_timeout)
-    if count == 1 and not _overruns_only_with_late_answers(slowest, outer_timeout, analyses):
-        severity = ERROR if retries and is_long else WARNING if retries or is_long else INFO
-    else:
-        severity = WARNING if count <= 2 and retries and is_long else INFO
-    is_bridged = not call.is_hard and not call.may_write and longest <= 2 * outer_timeout  # at most two tries overlap
-    if (
-        is_bridged
-        or (count == 1 and _is_ended_by_target(slowest, outer_timeout))
-        or (not retries and slowest.share() <= RARE_SHARE)
-    ):
-        severity = INFO
+    severity = _severity_of_inversion(call, outer_timeout, overrun, analyses)
     yield Finding(
         at=slowest,
         field=slowest.timeout_field,

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
-from archlint.analysis.geography.round_trips import Request, promises_a_latency, requests_of, trips_of
+from archlint.analysis.geography.round_trips import Request, Trip, promises_a_latency, requests_of, trips_of
 from archlint.analysis.geography.transfer import Moved, Transfer, replicated_by
 from archlint.analysis.requests.objectives import LATENCY_GOALS
 from archlint.checks.findings.default_round_trips import with_default_round_trips
@@ -14,6 +14,7 @@ from archlint.plugin import (
     ERROR,
     INFO,
     WARNING,
+    Call,
     Clear,
     Evidence,
     Finding,
@@ -282,12 +283,25 @@ def chatty_across_regions(service: Service, analyses: Analyses) -> Iterator[Find
         raise NotApplicable
     trips, missing = trips_of(service, geography)
     requests = list(requests_of(service, trips, geography)) if trips or missing else []
-    if (worst := _worst_late_request(requests)) is not None:
-        yield _chatty_finding(service, worst)
+    if late_requests := _late_requests_by_call(requests):
+        yield from (_chatty_finding(service, request) for request in late_requests.values())
     elif promises_a_latency(service) and (finding := _slow_chain_finding(service, analyses)) is not None:
         yield finding
     elif missing or (trips and not requests):
         raise Unknown(*missing, *(() if requests else ("slo.latency_p99",)))
+
+
+def _longest_trip(request: Request) -> Trip:
+    return min(request.trips, key=lambda trip: (-trip.time, trip.call.name))
+
+
+def _late_requests_by_call(requests: Iterable[Request]) -> dict[Call, Request]:
+    """Return the worst late request for each call that is the longest of one."""
+    late_requests = (request for request in requests if exceeds(request.seconds, request.limit))
+    by_call: dict[Call, Request] = {}
+    for request in sorted(late_requests, key=lambda request: -request.exposure):
+        by_call.setdefault(_longest_trip(request).call, request)
+    return by_call
 
 
 def _worst_late_request(requests: Iterable[Request]) -> Request | None:
@@ -346,7 +360,7 @@ def _describe_network_time(service: Service, request: Request) -> str:
 
 def _chatty_finding(service: Service, request: Request) -> Finding:
     """Return the finding that the service's own round trips between regions take longer than its objective."""
-    worst = min(request.trips, key=lambda trip: (-trip.time, trip.call.name))
+    worst = _longest_trip(request)
     count, spec = round(worst.time / worst.rtt), worst.call.spec
     time_left = request.limit - (request.seconds - worst.time)
     clears: tuple[Clear, ...] = ()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds, round_up
@@ -118,15 +118,13 @@ def recovery_herd(caller: Component, analyses: Analyses) -> Iterator[Finding]:
     estimates = list(herds_of(caller))
     herds = {estimate.value.call: estimate.value for estimate in estimates if isinstance(estimate, Known)}
     reached = list(reached_by(herds, analyses.load))
-    exposed = [target for target in reached if not _is_held_back(target, herds) and not _is_shielded(target, herds)]
-    overloaded = [
-        target for target in exposed if target.now and exceeds(_longest_wait(target, herds), _shortest_timeout(herds))
-    ]
-    if overloaded:
-        needed_components = needed_by(herds)
-        worst = max(overloaded, key=lambda target: (target.component in needed_components, target.rate / target.now))
-        finding = _herd_finding(caller, herds, worst)
-        yield finding if worst.component in needed_components else replace(finding, severity=WARNING, harm=2)
+    if worst := _worst_overload(caller, herds, reached):
+        yield worst
+        # A client has one `reconnect.jitter`, but each startup call of a service needs its own `jitter`.
+        other_calls = [] if isinstance(caller, Client) else [call for call in herds if call is not worst.at]
+        for alone in ({call: herds[call]} for call in other_calls):
+            if finding := _worst_overload(caller, alone, reached_by(alone, analyses.load)):
+                yield finding
         return
     if isinstance(caller, Service) and not reached and all(call.spec.phase not in STARTING for call in caller.calls):
         raise NotApplicable  # only an order of starts is stated
@@ -171,6 +169,20 @@ def _spreads_retries(herd: Herd) -> bool:
     """Return whether the herd retries with a growing backoff and with jitter."""
     policy = herd.call.spec.retries
     return is_stated(policy) and policy.backoff not in (None, "none", "fixed") and policy.jitter not in (None, "none")
+
+
+def _worst_overload(caller: Component, herds: dict[Call, Herd], reached: Iterable[Reached]) -> Finding | None:
+    """Return the finding for the target that these herds overload most, or None."""
+    exposed = [target for target in reached if not _is_held_back(target, herds) and not _is_shielded(target, herds)]
+    overloaded = [
+        target for target in exposed if target.now and exceeds(_longest_wait(target, herds), _shortest_timeout(herds))
+    ]
+    if not overloaded:
+        return None
+    needed_components = needed_by(herds)
+    worst = max(overloaded, key=lambda target: (target.component in needed_components, target.rate / target.now))
+    finding = _herd_finding(caller, herds, worst)
+    return finding if worst.component in needed_components else replace(finding, severity=WARNING, harm=2)
 
 
 def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) -> Finding:

@@ -177,10 +177,9 @@ def balancer_repeats_writes(network: Component, analyses: Analyses) -> Iterator[
         writes = [write for route in routes for write in _unsafe_writes(service, route, repeats_all)]
         max_instances = greatest(service)
         tries = balancer.tries(max_instances.value if isinstance(max_instances, Known) else 2)
-        if failures and writes and tries > 1:
-            yield _repeated_write_finding(
-                balancer, service, max(writes, key=lambda call: bool(call.spec.idempotency)), tries, failures
-            )
+        if failures and tries > 1:
+            for write in sorted(dict.fromkeys(writes), key=lambda call: not call.spec.idempotency):
+                yield _repeated_write_finding(balancer, service, write, tries, failures)
 
 
 def _repeats_writes_after_any_error(balancer: Balancer) -> bool:
@@ -328,7 +327,6 @@ def balancer_ejects_all_instances(network: Component, analyses: Analyses) -> Ite
         raise NotApplicable
     missing: list[str] = []
     for balancer, service, routes in ejecting:
-        ejections: list[tuple[float, Call, float]] = []
         for call in _calls_of_some_requests(service, routes):
             wait, rate = time_waited(call, analyses.retries), analyses.load.of_call_at_least(call)
             if isinstance(wait, Known) and not exceeds(wait.value, balancer.timeout):
@@ -338,9 +336,8 @@ def balancer_ejects_all_instances(network: Component, analyses: Analyses) -> Ite
                 continue
             count, requests = need(service, fewest(service)), rate.value / max(1.0, call.spec.per_request)
             ejected_share = balancer.ejected_share(count, requests, total_rate=analyses.load.at_least(service))
-            ejections += [(ejected_share, call, wait.value)] if ejected_share >= NOTICEABLE else []
-        if ejections:
-            yield _ejection_finding(balancer, service, analyses, *max(ejections, key=lambda ejection: ejection[0]))
+            if ejected_share >= NOTICEABLE:
+                yield _ejection_finding(balancer, service, analyses, ejected_share, call, wait.value)
     if missing:
         raise Unknown(*missing)
 
@@ -403,4 +400,5 @@ def _ejection_finding(
         assumes=assumed or ("" if is_stated else f"the default timeout for '{network.label}'"),
         traits=default_trait_if(bool(assumed) or not is_stated),
         key=network.name,
+        shares=(f"ejection of {service.name} by {network.name}",),
     )

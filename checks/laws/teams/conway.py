@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from itertools import groupby, islice
+
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.availability.cycles import cycle_through
+from archlint.analysis.availability.cycles import Cycle, cycle_through, further_cycles
 from archlint.analysis.ownership import acts_for_a_team, calls_of_teams, is_for_all_teams
 from archlint.phrases import listed_names
 from archlint.plugin import (
@@ -32,7 +34,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
 
 NAMED = 5
 """How many places a finding names as related. The rest are counted."""
@@ -122,7 +124,7 @@ def store_written_by_several_teams(store: Datastore, analyses: Analyses) -> Iter
     """Several teams write to one datastore, so no team can change it alone.
 
     What it finds: a shared datastore that services or jobs from two or more teams call with `access: write`. Each
-    datastore gets one finding, on the first call from a team that doesn't own it. Not reported:
+    writer from a team that doesn't own the datastore gets a finding, and reports merge them. Not reported:
 
     - coordination services such as etcd or Consul
     - datastores for secrets, logs and metrics (Vault, Loki, Prometheus, `model: time-series`)
@@ -176,11 +178,12 @@ def store_written_by_several_teams(store: Datastore, analyses: Analyses) -> Iter
             raise Unknown(*missing)
         return
     owning_team = owner or teams[0]
+    ownership = Related(store, f"is owned by '{owning_team}'", "owner")
     foreign_writes = sorted(
         (call for call, team in team_by_write.items() if team not in (None, owning_team)), key=_name_order_key
     )
-    yield Finding(
-        at=foreign_writes[0],
+    finding = Finding(
+        at=store,
         field="to",
         key=store.name,
         message=f"'{store.label}' receives writes from {show(len(teams), 'teams')}: {listed_names(teams)}",
@@ -191,11 +194,11 @@ def store_written_by_several_teams(store: Datastore, analyses: Analyses) -> Iter
             Evidence("calls that write", len(team_by_write)),
         ),
         remedy=f"Make '{owning_team}' the only team that writes to '{store.label}'. Offer the others an API or topic.",
-        related=(
-            Related(store, f"is owned by '{owning_team}'", "owner"),
-            *(Related(call, f"team '{team_by_write[call]}' also writes", "to") for call in foreign_writes[1:NAMED]),
-        ),
+        related=(ownership,),
+        caused_by=ownership,
     )
+    for _, writes in groupby(foreign_writes, key=lambda call: call.caller):
+        yield replace(finding, at=next(writes))
 
 
 @check("LAW052", "synchronous-cycle-across-teams", severity=WARNING, harm=1, when=1)
@@ -236,10 +239,7 @@ def synchronous_cycle_across_teams(system: System, analyses: Analyses) -> Iterat
     if not analyses.ownership.names_teams(system):
         raise NotApplicable
     has_unknown_owner = False
-    for shortest in analyses.single_failures.cycles:
-        if not shortest.synchronous or shortest.closing.system is not system:
-            continue
-        cycle = cycle_through(shortest, lambda call: analyses.ownership.crosses(call) is True)
+    for cycle in _independent_cycles(system, analyses):
         owners = [analyses.ownership.team(member) for member in cycle.members]
         teams = sorted({owner for owner in owners if owner is not None})
         has_unknown_owner = has_unknown_owner or (None in owners and len(teams) < 2)
@@ -263,6 +263,19 @@ def synchronous_cycle_across_teams(system: System, analyses: Analyses) -> Iterat
         )
     if has_unknown_owner:
         raise Unknown("owner")
+
+
+def _independent_cycles(system: System, analyses: Analyses) -> Iterator[Cycle]:
+    """Yield synchronous cycles that share no call. The first of each group crosses teams if any cycle there does."""
+    for shortest in analyses.single_failures.cycles:
+        if not shortest.synchronous or shortest.closing.system is not system:
+            continue
+        first = cycle_through(shortest, lambda call: analyses.ownership.crosses(call) is True)
+        used: set[Dependency] = set()
+        for cycle in (first, *islice(further_cycles(first), NAMED)):
+            if used.isdisjoint(cycle.edges):
+                used.update(cycle.edges)
+                yield cycle
 
 
 def _call_between_teams(edges: tuple[Dependency, ...], analyses: Analyses) -> Call | None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Literal
 
 from archlint.analysis.analyses import Analyses
@@ -14,6 +14,7 @@ from archlint.analysis.load.overload.surges import Rise
 from archlint.analysis.load.partition_keys import HotKey, key_of
 from archlint.analysis.load.partitions.hot_keys import (
     can_have_hot_key,
+    cooler_write_keys,
     hot_key,
     is_partitioned,
     is_split_somehow,
@@ -30,6 +31,7 @@ from archlint.analysis.usage.consumers import (
     share_of_other_keys,
     usage_with_even_keys,
 )
+from archlint.analysis.values import unless_undecided
 from archlint.checks.limits.partitions.overloads import (
     NEAR,
     HotPartition,
@@ -39,7 +41,7 @@ from archlint.checks.limits.partitions.overloads import (
     TooFewValues,
 )
 from archlint.checks.limits.partitions.serial_keys import hot_row, sticky_partition
-from archlint.plugin import Component, Topic, Unknown, need
+from archlint.plugin import Component, Consume, Topic, Unknown, need
 from archlint.records import replace
 
 FAIR = 2.0
@@ -84,7 +86,7 @@ def overloads_by_hot_keys(component: Component, analyses: Analyses) -> Iterator[
 
 
 def _overloads_of_partitions(component: Component, analyses: Analyses) -> Iterator[Overload]:
-    """Yield the overloads that the hottest key of writes causes, and the hottest key of reads if it differs."""
+    """Yield the overloads that hot keys cause: in the table, in each index, and for each consumer."""
     write_key = hot_key(component)
     read_key = hot_key(component, of_writes=False)
     keys = dict.fromkeys((write_key, read_key or write_key))
@@ -95,12 +97,43 @@ def _overloads_of_partitions(component: Component, analyses: Analyses) -> Iterat
         is_replaced = key != write_key and write_key is not None and bool(write_key.assumes)
         if overload and (not is_replaced or _is_of_reads(overload)):
             yield overload
+            yield from _overloads_of_other_consumers(overload, analyses)
+    for key in cooler_write_keys(component):
+        if key in keys or key.is_least:
+            continue
+        with unless_undecided():  # the hottest key has already asked for the same limits
+            if overload := overload_by_key(key, component, analyses, has_reads=False):
+                yield overload
     if len(known_keys) < len(keys):
         if (overload := _flooded_shards(component, analyses) or _overload_by_few_keys(component, analyses)) is None:
             raise Unknown("partition_key.hottest")
         yield overload
     if lacks_name_of_key(component):
         raise Unknown("partition_key.name")
+
+
+def _overloads_of_other_consumers(worst: Overload, analyses: Analyses) -> Iterator[HotPartition]:
+    """Yield an overload for each other consumer that is too slow for the same key."""
+    if not isinstance(worst, HotPartition):
+        return
+    topic = worst.component
+    lanes_by_consume: dict[Consume, list[Lane]] = {}
+    for lane in _stated_lanes(topic, analyses)[0]:
+        if lane.consume is not None and lane.consume is not worst.lane.consume:
+            lanes_by_consume.setdefault(lane.consume, []).append(lane)
+    rise = analyses.surges.highest(topic)
+    for lanes in lanes_by_consume.values():
+        overload = _full_partition(worst.key, topic, lanes, rise, analyses.load)
+        if overload and not overload.fits:
+            yield replace(overload, fullest=_fullest_unit(overload, lanes, rise))
+
+
+def _stated_lanes(component: Component, analyses: Analyses) -> tuple[Sequence[Lane], Sequence[str]]:
+    """Return the declared limits that a hot key can exceed, and the missing fields."""
+    lanes, missing = lanes_of(component, analyses.load)
+    if partitions_of(component) == 1:  # LAW133 reports all that its keys share
+        return [lane for lane in lanes if lane.is_of_key], missing
+    return lanes, missing
 
 
 def _is_of_reads(overload: Overload) -> bool:
@@ -128,9 +161,7 @@ def _with_full_lanes(worst: HotPartition, lanes: list[Lane]) -> HotPartition:
 
 def overload_by_key(key: HotKey, component: Component, analyses: Analyses, *, has_reads: bool) -> Overload | None:
     """Return the overload that the hot key causes, or None. Raise `Unknown` if missing fields would decide."""
-    stated_lanes, missing = lanes_of(component, analyses.load)
-    if partitions_of(component) == 1:  # LAW133 reports all that its keys share
-        stated_lanes = [lane for lane in stated_lanes if lane.is_of_key]
+    stated_lanes, missing = _stated_lanes(component, analyses)
     lanes = [*stated_lanes, *_lanes_left_to_this_check(key, component, analyses)]
     lanes = [lane for lane in lanes if has_reads or lane.access != "reads"]
     rise = analyses.surges.highest(component)

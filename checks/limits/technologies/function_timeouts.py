@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
-from archlint.analysis.limits.slow_answers import asked_through, flows_through, routes_of, slowest_answer
+from archlint.analysis.limits.slow_answers import asked_through, flows_through, routes_of, slow_answers, slowest_answer
 from archlint.analysis.load.connections.callers import calls_at
 from archlint.analysis.requests.kinds import may_cause
 from archlint.analysis.requests.units import is_always_made
@@ -20,6 +20,7 @@ from archlint.analysis.timing.retry_policy import (
     is_retried,
     longest_try,
     own_limit,
+    request_limit_on,
     retries_timeouts,
 )
 from archlint.analysis.timing.slow_targets import SlowTargets, time_held
@@ -53,7 +54,6 @@ from archlint.plugin import (
     check,
     edit,
     either,
-    given,
     quoted_edit,
     show,
     stated,
@@ -63,6 +63,8 @@ from archlint.system.naming import name_element, name_targets
 
 if TYPE_CHECKING:  # what computes is imported where a manifest names a technology
     from archlint.analysis.limits.stated_limits import Bound
+
+_WaitTimes = list[tuple[Known[float] | Unknown, Call]]
 
 
 def may_end_requests(component: Component) -> bool:
@@ -115,6 +117,9 @@ def function_timeout_below_its_work(component: Component, analyses: Analyses) ->
       every request needs the call and it isn't retried, because the request fails either way.
     - Info: a function's timeout is longer than its gateway's. This becomes a warning if the latency is above half the
       gateway's timeout.
+
+    Each slow call and operation gets its own finding. A server's request timeout doesn't apply to the calls that only
+    its background jobs make (`in`), which PRM092 checks.
 
     `async` calls and calls with a propagated deadline are not reported. An ingress annotation in a service's `settings`
     sets the gateway timeout for that service. If every caller times out earlier, LAW064 reports it.
@@ -239,43 +244,53 @@ def _timeout_summary(name: str, time: str, limit: str) -> str:
 def _cutoff_findings(
     component: Component, cutoff: _Cutoff, reported: set[Element], analyses: Analyses
 ) -> Iterator[Finding | Unknown]:
-    """Yield findings, or `Unknown`, for work that can take longer than the cutoff and is not yet `reported`."""
+    """Yield findings, or `Unknown`, for work that can outlast the cutoff. The latency of `reported` has a finding."""
     if _is_gateway(component):
         yield from _gateway_findings(component, cutoff, reported, analyses)
     if not isinstance(component, Caller):
         return
     is_own = cutoff.said == "timeout" and not does(component, "cuts-off-runs")
-    slowest = slowest_answer(component) if is_own else None
-    if slowest is not None and exceeds(slowest[0], cutoff.after):
-        yield _slow_answer_finding(component, component, *slowest, cutoff)
-    elif is_own:
+    if is_own:
+        yield from _slow_answer_findings(component, component, slow_answers(component), cutoff)
         yield from _late_timeout_findings(component, cutoff, analyses)
-    elif not reported and not _is_gateway(component):
-        yield from _killed_function_findings(component, cutoff, analyses)
+    elif not _is_gateway(component):
+        yield from _killed_function_findings(component, cutoff, analyses, is_reported=bool(reported))
 
 
 def _gateway_findings(
     gateway: Component, cutoff: _Cutoff, reported: set[Element], analyses: Analyses
 ) -> Iterator[Finding | Unknown]:
     """Yield findings, or `Unknown`, for the work behind a gateway that can take longer than the gateway waits."""
-    call_by_target = _targets_with_longer_wait(gateway, cutoff)
+    calls_by_target = _targets_with_longer_wait(gateway, cutoff)
     entries = {flow.entry for flow in flows_through(gateway)} - _async_only_targets(gateway)
     entries.update(target for route in routes_of(gateway) for target in route.targets)
     for target, operations in asked_through(gateway).items():
-        if target in reported or (target not in call_by_target and target not in entries):
+        if target not in calls_by_target and target not in entries:
             continue
-        slowest = slowest_answer(target, operations)
         annotated = annotated_wait(gateway, (target,))
         target_cutoff = _Cutoff(annotated, "settings") if annotated else cutoff
-        if slowest is not None and exceeds(slowest[0], target_cutoff.after):
-            yield _slow_answer_finding(gateway, target, *slowest, target_cutoff)
-        else:
-            yield from _abandoned_work_findings(gateway, target, call_by_target.get(target), target_cutoff, analyses)
+        answers = [] if target in reported else slow_answers(target, operations)
+        outer_calls = calls_by_target.get(target, [])
+        wait_times = _waits_behind_gateway(target, outer_calls, analyses)
+        findings = _slow_answer_findings(gateway, target, answers, target_cutoff)
+        for wait, call in _waits_over(wait_times, target_cutoff):
+            outer_call = next(outer for outer in outer_calls if may_cause(outer, call))
+            findings.append(_abandoned_call_finding(gateway, outer_call, call, wait, target_cutoff, analyses))
+        yield from findings
+        if not findings and target not in reported:
+            yield from _abandoned_function_findings(gateway, target, wait_times, target_cutoff, analyses)
     # Drafts give a private gateway no callers, only the functions that it needs.
     needed = {edge.targets[0]: None for edge in gateway.outgoing if edge.kind == "depends_on" and edge.targets}
     for target in needed:
-        if target not in (*reported, *call_by_target, *entries) and may_end_requests(target):
-            yield from _abandoned_work_findings(gateway, target, None, cutoff, analyses)
+        if target not in (*reported, *calls_by_target, *entries) and may_end_requests(target):
+            yield from _abandoned_function_findings(gateway, target, [], cutoff, analyses)
+
+
+def _slow_answer_findings(
+    network: Component, target: Component, answers: list[tuple[float, str]], cutoff: _Cutoff
+) -> list[Finding]:
+    late = ((time, field) for time, field in answers if exceeds(time, cutoff.after))
+    return [_slow_answer_finding(network, target, time, field, cutoff) for time, field in late]
 
 
 def _slow_answer_finding(network: Component, target: Component, time: float, field: str, cutoff: _Cutoff) -> Finding:
@@ -294,20 +309,20 @@ def _slow_answer_finding(network: Component, target: Component, time: float, fie
 
 
 def _late_timeout_findings(service: Caller, cutoff: _Cutoff, analyses: Analyses) -> Iterator[Finding]:
-    """Yield a finding if a call's timeout can never fire, because the service ends the whole request first."""
-    limits = [(longest_try(call), call) for call in service.calls if call.follows_request and not has_deadline(call)]
-    late_calls = [
-        (min(limit.value, call.total_timeout), call)
-        for limit, call in limits
-        if isinstance(limit, Known) and exceeds(min(limit.value, call.total_timeout), cutoff.after)
-    ]
-    if not late_calls:
-        return
-    longest, call = max(late_calls, key=lambda pair: (not _fails_either_way(pair[1]), pair[0]))
-    limit, wait_text = (
-        show(cutoff.after, "s"),
-        f"up to {show(longest, 's')}" if longest < math.inf else "with no timeout",
-    )
+    """Yield a finding for each call whose timeout can never fire, because the service ends the request first."""
+    for call in service.calls:
+        limit = longest_try(call)
+        if not call.follows_request or has_deadline(call) or isinstance(limit, Unknown):
+            continue
+        longest = min(limit.value, call.total_timeout)
+        if exceeds(longest, request_limit_on(call)):
+            yield _late_timeout_finding(call, longest, cutoff, analyses)
+
+
+def _late_timeout_finding(call: Call, longest: float, cutoff: _Cutoff, analyses: Analyses) -> Finding:
+    service = call.caller
+    limit = show(cutoff.after, "s")
+    wait_text = f"up to {show(longest, 's')}" if longest < math.inf else "with no timeout"
     optional_note = "" if call.is_hard else ", even though the call is optional"
     finding = _cutoff_finding(
         call, longest, cutoff, service,
@@ -316,7 +331,7 @@ def _late_timeout_findings(service: Caller, cutoff: _Cutoff, analyses: Analyses)
         f"is slow, each request occupies a worker for {limit} and then fails{optional_note}",
         _advise_either_timeout(call, longest, cutoff, analyses),
     )  # fmt: skip
-    yield replace(
+    return replace(
         finding,
         severity=INFO if _fails_either_way(call) else WARNING,
         summary=f"'{service.label}' times out before its call to {name_targets(call)} does",
@@ -396,65 +411,72 @@ def _fails_either_way(call: Call) -> bool:
     return call.is_hard and is_always_made(call) and not retries_timeouts(call)
 
 
-def _killed_function_findings(function: Caller, cutoff: _Cutoff, analyses: Analyses) -> Iterator[Finding | Unknown]:
-    """Yield a finding if the function can wait for slow calls until it is killed, or `Unknown` for missing times."""
+def _killed_function_findings(
+    function: Caller, cutoff: _Cutoff, analyses: Analyses, *, is_reported: bool
+) -> Iterator[Finding | Unknown]:
+    """Yield a finding for each call that the function can wait for until it is killed, or else the missing times."""
     wait_times = [(time_held(call, analyses.retries), call) for call in function.calls if call.follows_request]
-    longest, slowest = max(_finite_waits(wait_times), key=lambda pair: pair[0], default=(0.0, None))
-    if slowest is not None and exceeds(longest, cutoff.after):
-        yield _cutoff_finding(
-            slowest, longest, cutoff, function,
-            f"'{function.label}' waits up to {show(longest, 's')} for {name_targets(slowest)}, but is killed after "
-            f"{show(cutoff.after, 's')}{' by default' if cutoff.basis == 'default' else ''}",
-            _advise_shorter_wait(slowest, cutoff, _advise_later_cutoff(function, longest, analyses), analyses),
-        )  # fmt: skip
-    elif (slow := _slow_targets_past_cutoff(function, cutoff, analyses)) is not None:
-        names = " and ".join(name_targets(call) for call in slow.calls)
-        longer = _advise_later_cutoff(function, slow.seconds, analyses)
-        finding = _cutoff_finding(
-            slow.calls[0], slow.seconds, cutoff, function,
-            f"'{function.label}' waits up to {show(slow.seconds, 's')} for sequential calls to {names}, but is "
-            f"killed after {show(cutoff.after, 's')}{' by default' if cutoff.basis == 'default' else ''}",
-            _advise_shorter_wait(slow.calls[0], cutoff, longer, analyses),
-        )  # fmt: skip
-        yield replace(finding, clears=())
-    else:
+    findings = {
+        call: _killed_function_finding(call, wait, name_targets(call), cutoff, analyses)
+        for wait, call in _waits_over(wait_times, cutoff)
+    }
+    for slow in _slow_targets_past_cutoff(function, cutoff, analyses):
+        if findings.keys().isdisjoint(slow.calls):
+            targets = "sequential calls to " + " and ".join(map(name_targets, slow.calls))
+            finding = _killed_function_finding(slow.calls[0], slow.seconds, targets, cutoff, analyses)
+            findings[slow.calls[0]] = replace(finding, clears=())
+    yield from findings.values()
+    if not findings and not is_reported:
         yield from _unknown_waits(wait_times)
 
 
-def _slow_targets_past_cutoff(function: Caller, cutoff: _Cutoff, analyses: Analyses) -> SlowTargets | None:
-    """Return one or two slow targets whose calls together take longer than the function may run, or None."""
-    overruns = (work.over(cutoff.after) for work in analyses.slow_work.of(function))
-    return next((overrun.slow for overrun in overruns if overrun is not None and len(overrun.slow.calls) <= 2), None)
+def _killed_function_finding(call: Call, wait: float, targets: str, cutoff: _Cutoff, analyses: Analyses) -> Finding:
+    function = call.caller
+    return _cutoff_finding(
+        call, wait, cutoff, function,
+        f"'{function.label}' waits up to {show(wait, 's')} for {targets}, but is killed after "
+        f"{show(cutoff.after, 's')}{' by default' if cutoff.basis == 'default' else ''}",
+        _advise_shorter_wait(call, cutoff, _advise_later_cutoff(function, wait, analyses), analyses),
+    )  # fmt: skip
 
 
-def _abandoned_work_findings(
-    network: Component, target: Component, outer_call: Call | None, cutoff: _Cutoff, analyses: Analyses
+def _slow_targets_past_cutoff(function: Caller, cutoff: _Cutoff, analyses: Analyses) -> Iterator[SlowTargets]:
+    """Yield each case of one or two slow targets whose calls together take longer than the function may run."""
+    for work in analyses.slow_work.of(function):
+        yield from (overrun.slow for overrun in work.each_over(cutoff.after) if len(overrun.slow.calls) <= 2)
+
+
+def _waits_behind_gateway(target: Component, outer_calls: list[Call], analyses: Analyses) -> _WaitTimes:
+    """Return how long the target can wait for each call that the outer calls cause. LAW064 checks those of flows."""
+    calls = target.calls if isinstance(target, Caller) else ()
+    lasting = (call for call in calls if call.follows_request and call.spec.deadline != "propagated")
+    caused = (call for call in lasting if any(may_cause(outer, call) for outer in outer_calls))
+    return [(time_held(call, analyses.retries), call) for call in caused]
+
+
+def _abandoned_call_finding(
+    network: Component, outer_call: Call, call: Call, wait: float, cutoff: _Cutoff, analyses: Analyses
+) -> Finding:
+    """Return the finding that a service still waits for the call after its gateway has timed out."""
+    propagate = "Propagate the deadline (" + quoted_edit("deadline: propagated") + ")"
+    longer = _advise_later_cutoff(network, wait, analyses)
+    finding = _cutoff_finding(
+        call, wait, cutoff, call.caller,
+        f"'{call.caller.label}' waits up to {show(wait, 's')} for {name_targets(call)}, but '{network.label}' times "
+        f"out after {show(cutoff.after, 's')}. Any processing after that is wasted, and clients retry",
+        with_alternative(_advise_shorter_wait(call, cutoff, longer, analyses), propagate),
+    )  # fmt: skip
+    return replace(finding, related=(Related(outer_call, f"goes through '{network.label}'"),), key=network.name)
+
+
+def _abandoned_function_findings(
+    network: Component, target: Component, wait_times: _WaitTimes, cutoff: _Cutoff, analyses: Analyses
 ) -> Iterator[Finding | Unknown]:
-    """Yield a finding if the target continues to work after the gateway has given up, or `Unknown`.
-
-    LAW064 judges the target's calls if only flows pass the gateway.
-    """
-    wait_times = [
-        (time_held(call, analyses.retries), call)
-        for call in (target.calls if outer_call is not None and isinstance(target, Caller) else ())
-        if call.follows_request and call.spec.deadline != "propagated" and may_cause(given(outer_call), call)
-    ]
-    longest, slowest = max(_finite_waits(wait_times), key=lambda pair: pair[0], default=(0.0, None))
+    """Yield a finding if the target may run for longer than its gateway waits, or else its missing wait times."""
     limit = show(cutoff.after, "s")
     gives_up = f"but '{network.label}' times out after {limit}"
-    if outer_call is not None and slowest is not None and exceeds(longest, cutoff.after):
-        propagate = "Propagate the deadline (" + quoted_edit("deadline: propagated") + ")"
-        longer = _advise_later_cutoff(network, longest, analyses)
-        finding = _cutoff_finding(
-            slowest, longest, cutoff, target,
-            f"'{target.label}' waits up to {show(longest, 's')} for {name_targets(slowest)}, {gives_up}. "
-            "Any processing after that is wasted, and clients retry",
-            with_alternative(_advise_shorter_wait(slowest, cutoff, longer, analyses), propagate),
-        )  # fmt: skip
-        yield replace(finding, related=(Related(outer_call, f"goes through '{network.label}'"),), key=network.name)
-    elif (function_cutoff := _earliest_cutoff(target, EXECUTION, analyses)) is not None and exceeds(
-        function_cutoff.after, cutoff.after
-    ):
+    function_cutoff = _earliest_cutoff(target, EXECUTION, analyses)
+    if function_cutoff is not None and exceeds(function_cutoff.after, cutoff.after):
         if function_cutoff.said or stated(target.spec, "timeout") == NONE:
             answer = slowest_answer(target)
             is_near = answer is not None and exceeds(answer[0], NEAR * cutoff.after)
@@ -487,9 +509,9 @@ def _async_only_targets(network: Component) -> set[Component]:
     return {target for target, _ in uses if (target, False) not in uses}
 
 
-def _targets_with_longer_wait(network: Component, cutoff: _Cutoff) -> dict[Component, Call]:
-    """Return each target behind the gateway, with the first call to it that waits longer than the gateway."""
-    call_by_target: dict[Component, Call] = {}
+def _targets_with_longer_wait(network: Component, cutoff: _Cutoff) -> dict[Component, list[Call]]:
+    """Return each target behind the gateway, with the calls to it that wait longer than the gateway."""
+    calls_by_target: dict[Component, list[Call]] = {}
     for edge in network.incoming:
         call = edge.item
         if not isinstance(call, Call) or call.spec.asynchronous or call.spec.cancellation is True:
@@ -501,17 +523,18 @@ def _targets_with_longer_wait(network: Component, cutoff: _Cutoff) -> dict[Compo
             continue
         for target in call.targets:
             if target is not network:
-                call_by_target.setdefault(target, call)
-    return call_by_target
+                calls_by_target.setdefault(target, []).append(call)
+    return calls_by_target
 
 
-def _finite_waits(wait_times: list[tuple[Known[float] | Unknown, Call]]) -> list[tuple[float, Call]]:
-    """Return the wait times that are known and finite, each with its call."""
+def _waits_over(wait_times: _WaitTimes, cutoff: _Cutoff) -> list[tuple[float, Call]]:
+    """Return the finite wait times that exceed the cutoff, each with its call."""
     # PRM092 reports the calls that can wait forever.
-    return [(wait.value, call) for wait, call in wait_times if isinstance(wait, Known) and wait.value < math.inf]
+    finite = ((wait.value, call) for wait, call in wait_times if isinstance(wait, Known) and wait.value < math.inf)
+    return [(wait, call) for wait, call in finite if exceeds(wait, cutoff.after)]
 
 
-def _unknown_waits(wait_times: list[tuple[Known[float] | Unknown, Call]]) -> Iterator[Unknown]:
+def _unknown_waits(wait_times: _WaitTimes) -> Iterator[Unknown]:
     """Yield an `Unknown` with the missing fields for each call whose wait time is not known."""
     for wait, _ in wait_times:
         if isinstance(wait, Unknown):

@@ -46,7 +46,7 @@ def _may_limit_message_size(component: Component) -> bool:
 def message_over_transport_limit(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A message exceeds the size limit of a broker, protocol or gateway.
 
-    What it finds: a topic's largest message, or a call's `payload` or `response`, that exceeds any known size limit
+    What it finds: each publisher's message, or a call's `payload` or `response`, that exceeds any known size limit
     along its path:
 
     - producer and broker limits (Kafka, Pulsar, NATS, RabbitMQ, SQS, SNS, Kinesis, Event Hubs, Service Bus, Pub/Sub,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.limits.figures import Figure, Found, MeasureTable, Relation, Subject, Term, of_field
 from archlint.analysis.limits.measures.services import batch_time, instance_memory, longest_wait, used_memory
-from archlint.analysis.limits.slow_answers import asked_through, slowest_answer
+from archlint.analysis.limits.slow_answers import asked_through, slow_answers
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.technology import platforms_of
@@ -22,8 +22,9 @@ def request_time(subject: Subject) -> Found:
             continue
         if not isinstance(service, Service | External):
             continue
-        if slowest := slowest_answer(service):
-            yield Figure(slowest[0], service, slowest[1], "request_time", relation=Relation(unit="s"))
+        if answers := slow_answers(service):
+            for time, field in answers:
+                yield Figure(time, service, field, "request_time", relation=Relation(unit="s"))
         elif not isinstance(service, Service):
             continue
         elif wait := longest_wait(service.calls):

@@ -17,26 +17,25 @@ from archlint.analysis.limits.figures import (
     ratio,
 )
 from archlint.analysis.limits.measures.members import connections
-from archlint.analysis.limits.slow_answers import asked_through, routes_of, slowest_answer
+from archlint.analysis.limits.slow_answers import asked_through, routes_of, slow_answers
 from archlint.analysis.load.connections.callers import calls_at, mean_time, most_instances
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Cache, Client, Component, External, Network, Service, stated
 
 
 def upstream_wait(subject: Subject) -> Found:
-    """Yield, for each target behind the network, the seconds that the network must wait for its slowest answer."""
+    """Yield, for each target and operation behind the network, the seconds that the network must wait."""
     network = subject.component
     for target, requests in asked_through(network).items():
-        slowest = slowest_answer(target, requests)
-        if slowest is None:
+        answers = slow_answers(target, requests)
+        if not answers:
             yield Unknown("services.*.latency.p99")
-            continue
-        time, field = slowest
-        yield Figure(
-            time, target, field, "upstream_wait", of=(network,),
-            missing=missing_if(not covers_p99(field), "services.*.latency.p99"),
-            relation=Relation(unit="s"), owners=(network,),
-        )  # fmt: skip
+        for time, field in answers:
+            yield Figure(
+                time, target, field, "upstream_wait", of=(network,),
+                missing=missing_if(not covers_p99(answers[0][1]), "services.*.latency.p99"),
+                relation=Relation(unit="s"), owners=(network,),
+            )  # fmt: skip
 
 
 def route_request_rate(subject: Subject) -> Found:

@@ -18,7 +18,7 @@ from archlint.analysis.limits.figures import (
 )
 from archlint.analysis.limits.measures.providers import provider_request_rate
 from archlint.analysis.limits.measures.stores import store_request_rate
-from archlint.analysis.limits.slow_answers import slowest_answer
+from archlint.analysis.limits.slow_answers import slow_answers, slowest_answer
 from archlint.analysis.load.connections.callers import most_instances, of_processes
 from archlint.analysis.load.consumers import stated_batch
 from archlint.analysis.timing.usual_times import slot_time_field
@@ -123,7 +123,7 @@ def _concurrent_message_executions(subject: Subject, service: Service) -> Found:
 
 
 def execution_time(subject: Subject) -> Found:
-    """Yield the seconds of one run: of a job, of each consumer's batch, and of the slowest request."""
+    """Yield the seconds of one run: of a job, of each consumer's batch, and of each kind of request."""
     component = subject.component
     if isinstance(component, Job):
         yield from of_field("duration_max", "duration", "s", needed=True)(subject)
@@ -131,11 +131,10 @@ def execution_time(subject: Subject) -> Found:
     consumes = component.consumes if isinstance(component, Caller) else []
     for consume in consumes:
         yield batch_time(consume)
-    slowest = slowest_answer(component)
-    if slowest is not None:
-        time, field = slowest
-        yield Figure(time, component, field, "latency", missing=missing_if(not covers_p99(field), "latency.p99"),
-                     relation=Relation(unit="s"))  # fmt: skip
+    if answers := slow_answers(component):
+        missing = missing_if(not covers_p99(answers[0][1]), "latency.p99")
+        for time, field in answers:
+            yield Figure(time, component, field, "latency", missing=missing, relation=Relation(unit="s"))
     elif not consumes:
         # LIM180 compares the calls that have a timeout.
         calls = component.calls if isinstance(component, Caller) else []
@@ -143,12 +142,10 @@ def execution_time(subject: Subject) -> Found:
 
 
 def response_time(subject: Subject) -> Found:
-    """Yield the seconds of the slowest answer that a flow or a caller waits for."""
+    """Yield the seconds of each kind of response that a flow or a caller waits for."""
     component = subject.component
     is_awaited = component.entered_by or any(not call.spec.asynchronous for call in component.incoming_calls)
-    slowest = slowest_answer(component) if is_awaited else None
-    if slowest is not None:
-        time, field = slowest
+    for time, field in slow_answers(component) if is_awaited else ():
         yield Figure(time, component, field, "latency", relation=Relation(unit="s"))
 
 

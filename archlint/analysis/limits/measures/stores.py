@@ -27,6 +27,7 @@ from archlint.analysis.load.partitions.busiest_units import Busiest, Unit, busie
 from archlint.analysis.load.partitions.hot_keys import (
     NEAR_CACHE,
     SPLIT,
+    cooler_write_keys,
     follows,
     hottest_entry_reads,
     hottest_rising_key,
@@ -217,7 +218,9 @@ def hottest_key_read_rate(subject: Subject) -> Found:
 
 
 def key_write_rate(subject: Subject) -> Found:
-    return _rates_of_unit(subject, "key", "writes")
+    yield from _rates_of_unit(subject, "key", "writes")
+    for key in cooler_write_keys(subject.component):
+        yield from _rates_of_key(_rate_per_shard(subject, "writes", 1), Busiest("key", key), "writes")
 
 
 def key_read_rate(subject: Subject) -> Found:

@@ -34,7 +34,7 @@ def topic_name_length(subject: Subject) -> Found:
 
 
 def message_size(subject: Subject) -> Found:
-    """Yield the bytes of the largest message that the topic or one of its publishers states."""
+    """Yield the bytes of the topic's largest message, and then those of each other publisher's messages."""
     topic = as_topic(subject)
     sizes = [
         (float(publish.spec.size), publish, publish.size_field)
@@ -51,12 +51,13 @@ def message_size(subject: Subject) -> Found:
         if not is_dead_letter(topic):
             yield Unknown("services.*.publishes.size" if topic.publishers else "message_size")
         return
-    size, element, field = max(candidates, key=lambda candidate: candidate[0])
-    yield Figure(
-        size, element, field, "message_size", of=(topic,),
-        missing=missing_if(incomplete, "services.*.publishes.size"),
-        relation=Relation(unit="B"), owners=tuple(publish.owner for publish in topic.publishers),
-    )  # fmt: skip
+    largest = max(candidates, key=lambda candidate: candidate[0])
+    owners = tuple(publish.owner for publish in topic.publishers)
+    for size, element, field in dict.fromkeys((largest, *sizes)):
+        yield Figure(
+            size, element, field, "message_size", of=(topic,),
+            missing=missing_if(incomplete, "services.*.publishes.size"), relation=Relation(unit="B"), owners=owners,
+        )  # fmt: skip
 
 
 def publish_batch_size(subject: Subject) -> Found:

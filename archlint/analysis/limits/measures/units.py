@@ -18,7 +18,7 @@ from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.instances import replication_factor, zones
 from archlint.analysis.load.partition_keys import HotKey, keys_of
 from archlint.analysis.load.partitions.busiest_units import Busiest, busiest_unit
-from archlint.analysis.load.partitions.hot_keys import keys_of_unknown_spread
+from archlint.analysis.load.partitions.hot_keys import cooler_write_keys, keys_of_unknown_spread
 from archlint.analysis.load.partitions.key_data import record_size
 from archlint.analysis.requests.links import is_dead_letter
 from archlint.analysis.values import Known, Unknown
@@ -265,7 +265,7 @@ def _has_strong_consistency(store: Component) -> bool:
 
 
 def _hottest_key_units(subject: Subject, loads: list[_AccessLoad], means: str) -> Found:
-    """Yield the units a second of the hottest key. If its share is not stated: at least an even share, at most all."""
+    """Yield the units a second of each key's hottest value. An unknown share is between an even one and all."""
     store, missing = subject.component, {name for load in loads for name in load.missing}
     total = sum(load.rate * load.units for load in loads)
     if not total:
@@ -278,6 +278,12 @@ def _hottest_key_units(subject: Subject, loads: list[_AccessLoad], means: str) -
     if unknown_keys := keys_of_unknown_spread(store, of_writes=of_writes):
         most = None if missing else total
         missing.update(f"{field}.hottest" for field in unknown_keys)
+    for hot in (key, *(cooler_write_keys(store) if of_writes else ())):
+        yield _units_of_key(store, hot, loads, means)._replace(missing=tuple(sorted(missing)), most=most)
+
+
+def _units_of_key(store: Component, key: HotKey, loads: list[_AccessLoad], means: str) -> Figure:
+    total = sum(load.rate * load.units for load in loads)
     share = key.share
     if key.stated_by == "name":  # the skew of a topic is that of the writes alone
         written = sum(load.rate * load.units for load in loads if load.what == "writes")
@@ -288,9 +294,8 @@ def _hottest_key_units(subject: Subject, loads: list[_AccessLoad], means: str) -
         terms=(*terms, Term("share of the hottest key", share, "fraction")),
         formula=" + ".join(f"{load.what} x units per request" for load in loads).join(("(", ")"))
         + " x hottest key share",
-        missing=tuple(sorted(missing)), most=most,
     )  # fmt: skip
-    yield _with_whole_items(figure, loads).of_unit(Busiest("key", key._replace(share=share)))
+    return _with_whole_items(figure, loads).of_unit(Busiest("key", key._replace(share=share)))
 
 
 def topic_call_rate(subject: Subject) -> Found:

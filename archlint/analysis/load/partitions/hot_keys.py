@@ -58,6 +58,14 @@ def hot_key(component: Component, *, of_writes: bool = True) -> HotKey | None:
     return hottest._replace(stated_share=max(hot.stated_share for hot in keys))
 
 
+def cooler_write_keys(component: Component) -> list[HotKey]:
+    """Return the known hot values of the table and its indexes, except the `hot_key`. Each has its own partition."""
+    if len(keys_of(component)) == 1:
+        return []
+    keys = sorted(filter(None, _hot_keys(component, of_writes=True).values()), key=lambda hot: -hot.share)
+    return keys[1:]
+
+
 def with_hottest_share(component: Component, share: float, *, of_writes: bool) -> HotKey:
     """Return the hottest value of the component's own key if `hottest` were this share."""
     key = key_of(component)

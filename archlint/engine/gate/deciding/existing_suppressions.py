@@ -53,13 +53,16 @@ def _without_older_ignore(finding: ReportedFinding, change: Comparison) -> Repor
 
 
 def _joins_a_line(finding: ReportedFinding, change: Comparison) -> bool:
-    """Return whether the finding's line in a manifest had this risk for another item, as in a list in brackets."""
+    """Return whether the finding's line in a manifest already had another finding of this check.
+
+    That may be for another item of a list in brackets, or for another fault that is reported at the same field.
+    """
     if finding.excerpt is not None:
         return False
-    risk = finding.selector, finding.key, finding.file, finding.place.line
+    risk = finding.selector, finding.file, finding.place.line
     return any(
-        (other.selector, other.key, other.file, other.place.line) == risk
-        and other.path != finding.path
+        (other.selector, other.file, other.place.line) == risk
+        and other.fingerprint != finding.fingerprint
         and other.fingerprint in change.matching_as_written.old
         for other in change.after.report.findings
     )

@@ -40,11 +40,12 @@ _IDENTITIES: tuple[Callable[[Risk], Hashable], ...] = (
     without_name_of_domain,
 )
 _PREFERENCES: tuple[Callable[[ReportedFinding, ReportedFinding], bool], ...] = (
+    lambda finding, before: finding.message == before.message and not is_worse_for_gate(finding, before),
     lambda finding, before: finding.evidence == before.evidence and not is_worse_for_gate(finding, before),
     lambda finding, before: not is_worse_for_gate(finding, before),
     lambda finding, before: True,
 )
-"""Among several findings of one risk, match first those with the same figures, and last those that got worse."""
+"""Among several findings of one risk, match first those that are unchanged, and last those that got worse."""
 
 
 class Matching:

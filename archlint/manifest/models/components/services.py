@@ -277,7 +277,9 @@ class ServiceSpec(ComponentSpec):
     staff_only: Flag | None = stated(
         "Whether only staff use it, such as an operations tool or one behind the gateway's login."
     )
-    timeout: OrNone[Duration] | None = stated("Server-side timeout that aborts a request and frees its worker.")
+    timeout: OrNone[Duration] | None = stated(
+        "Server-side timeout that aborts a request and frees its worker. It doesn't end a server's background jobs."
+    )
     idle_timeout: OrNone[Duration] | None = stated("How long the service keeps an idle connection open.")
     stateful: Flag | None = stated("Whether an instance keeps state that is lost with it.")
     singleton: Flag | None = stated("Whether a second instance would duplicate work, like a scheduler without a lock.")

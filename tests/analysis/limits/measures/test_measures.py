@@ -180,7 +180,7 @@ FIGURES: dict[tuple[str, str], float | list[float]] = {
     ("bus/a", "replication_factor"): 3,
     ("bus/a", "in_sync_replicas"): 2,
     ("bus/a", "topic_name_length"): 1,
-    ("bus/a", "message_size"): 8e3,
+    ("bus/a", "message_size"): [8e3, 2e3, 5e3],  # of the topic, and of each publisher
     ("bus/a", "delivery_rate"): 1000,
     ("bus/a", "messages_per_day"): 86_400_000,
     ("bus/a", "topic_call_rate"): 1000,
@@ -255,10 +255,10 @@ FIGURES: dict[tuple[str, str], float | list[float]] = {
     ("db", "hottest_key_write_rate"): 200,
     ("db", "hottest_key_read_rate"): 100,
     ("db", "key_read_rate"): 100,
-    ("db", "key_write_rate"): 200,
-    ("db", "hottest_key_write_units"): 1000 * 20e3 / KIB * 0.2,
+    ("db", "key_write_rate"): [200, 10],  # of the table, and of its index
+    ("db", "hottest_key_write_units"): [1000 * 20e3 / KIB * share for share in (0.2, 0.01)],
     ("db", "hottest_key_read_units"): 500 * 16 / 2 * 0.2,  # 64 KiB are sixteen units, half of that by default
-    ("db", "hottest_key_request_units"): (500 * 4.76 + 1000 * WRITE_OF_20KB) * 0.2,
+    ("db", "hottest_key_request_units"): [(500 * 4.76 + 1000 * WRITE_OF_20KB) * share for share in (0.2, 0.01)],
     ("db", "write_throughput"): 1000 * 8 * KIB,
     ("db", "write_throughput_per_shard"): 1000 * 8 * KIB / 3,
     ("db", "replication_clients"): 2,

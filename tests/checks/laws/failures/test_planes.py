@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from archlint.engine.findings.results import Report
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.testing import lint
 
 OPERATIONS = {"monitoring": {"detection": "5m"}, "response": {"acknowledge": "5m", "mitigate": "20m"}}
@@ -89,8 +90,5 @@ def test_a_hundred_that_wait_for_one_control_plane_make_one_finding() -> None:
     names = [f"s{number:03}" for number in range(100)]
     services: dict[str, Any] = {name: {"calls": [{"to": "settings"}]} for name in names}
     services["web"] = {"calls": [{"to": name} for name in names]}
-    (finding,) = report_of({}, services=services).findings
-    assert finding.message.startswith(
-        "'s000', 's001' and 98 more can't serve requests without 'settings' (control plane), "
-        "so an outage there takes down the 'buy' flow"
-    )
+    (finding,) = distinct_findings(report_of({}, services=services).findings)
+    assert sorted(merged.component for merged in (finding, *finding.repeats)) == names
