@@ -97,7 +97,7 @@ def _real_write_finding(shadow: Shadow, target: Caller, effect: Call | Publish, 
             f"{requests_text} to {original} are mirrored to '{target.label}', which makes real writes to "
             f"'{written}', so those requests take effect twice"
         ),
-        summary=f"shadow '{target.label}' duplicates real writes",
+        summary=f"shadow '{target.label}' duplicates writes to '{written}'",
         remedy=(
             "Suppress side effects ("
             + quoted_edit("side_effects: suppressed")

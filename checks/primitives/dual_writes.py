@@ -229,6 +229,7 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
             + f" on '{store}')",
         ),
         key="store",
+        covers=len(others) > 1,
         shares=(f"joint writes to {sorted(reached_by(write)[0].label for write in writes)}",),
     )
 

@@ -29,8 +29,12 @@ def lower_findings_from_guesses(
     if second_run is None:
         return outcomes
     first_identities = set(map(_identity, outcomes.raised))
+    first_messages = set(map(_identity_with_message, outcomes.raised))
     certain: dict[tuple[str, ...], Raised] = {}
     for raised in sorted(second_run.raised, key=attrgetter("severity")):
+        if _identity_with_message(raised) in first_messages:
+            certain[_identity_with_message(raised)] = raised
+            continue
         has_moved = raised.finding.key and _identity(raised) not in first_identities
         certain[_identity_without_place(raised) if has_moved else _identity(raised)] = raised
 
@@ -38,7 +42,11 @@ def lower_findings_from_guesses(
         """Return the finding with at most its severity in the second run. If it is lowered, name the guess."""
         if raised.check.code not in codes or raised.severity == INFO:
             return raised
-        without_guesses = certain.get(_identity(raised)) or certain.get(_identity_without_place(raised))
+        without_guesses = (
+            certain.get(_identity_with_message(raised))
+            or certain.get(_identity(raised))
+            or certain.get(_identity_without_place(raised))
+        )
         if without_guesses is not None and without_guesses.severity >= raised.severity:
             return replace(raised, finding=_with_certain_wording(raised.finding, without_guesses.finding))
         edge = _nearest_guess(raised, guessed)
@@ -72,6 +80,11 @@ def _with_certain_wording(finding: Finding, certain: Finding) -> Finding:
 def _identity(raised: Raised) -> tuple[str, ...]:
     """Return the key that finds the same finding in the second run: code, system, key, subject and place."""
     return *_identity_without_place(raised), route_of(raised.subject), route_of(raised.finding.at)
+
+
+def _identity_with_message(raised: Raised) -> tuple[str, ...]:
+    """Return a key that tells apart several findings of one check on the same element."""
+    return *_identity(raised), raised.finding.message
 
 
 def _identity_without_place(raised: Raised) -> tuple[str, ...]:

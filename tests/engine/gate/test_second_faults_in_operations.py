@@ -278,3 +278,12 @@ def test_an_existing_ignore_does_not_accept_a_merged_second_fault(gate, monkeypa
     (finding,) = blocking(gate, case)
     assert CASES[case][0] in finding
     assert "inline" in [other["suppressed"]["by"] for other in gate.report["findings"] if other["suppressed"]]
+
+
+def test_each_fault_keeps_its_message_in_a_system_with_an_inferred_call(gate):
+    manifest = files("OPS120 flaw", 1, 2)["archlint.yaml"]
+    commit(files("OPS120 flaw"))
+    services = "services: {db: {}, web: {calls: [{to: db}], origins: {'calls[db].to': estimated}}}"
+    write({"archlint.yaml": manifest + services})
+    findings = blocking(gate, "OPS120")
+    assert sorted("too late" in finding for finding in findings) == [False, True]
