@@ -121,7 +121,7 @@ def separate_writes(call: Call) -> list[Call]:
     """
     records = filter(_writes_store_of_record, call.caller.calls)
     writes = [write for write in records if write is call or in_one_request(write, call)]
-    if len(writes) < 2 or call not in writes[1:] or _are_completed_after_failure(writes):
+    if len(writes) < 2 or call not in writes or _are_completed_after_failure(writes):
         return []
     write_by_store = {reached_by(write)[0]: write for write in writes}
     return [*(write for write in write_by_store.values() if write is not writes[-1]), writes[-1]]
