@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
+
+_CLOSING_PUNCTUATION = r"""[.,;:?)'"`]+(?:\s|$)"""
 
 
 def listed(words: Sequence[str], conjunction: str = "and", most: int | None = None) -> str:
@@ -46,7 +49,25 @@ def counted(count: int, noun: str, plural: str | None = None) -> str:
     return f"{count:,} {noun}"
 
 
+def on_one_line(text: str) -> str:
+    """Join the lines of a text with spaces.
+
+    A YAML text block ends in a line break, so the punctuation that a sentence puts after it gets no space.
+    """
+    first, *others = text.split("\n")
+    pieces = [first.rstrip()]
+    for line in filter(None, map(str.strip, others)):
+        if not re.match(_CLOSING_PUNCTUATION, line):
+            pieces.append(f" {line}" if pieces[-1] else line)
+        elif pieces[-1].endswith((".", "?", "!")):
+            pieces.append(line.removeprefix("."))
+        else:
+            pieces.append(line)
+    return "".join(pieces)
+
+
 def with_full_stop(text: str) -> str:
+    text = text.rstrip("\n")
     return text if text.endswith((".", "?", "!")) else f"{text}."
 
 

@@ -9,7 +9,7 @@ and its docstring is its documentation:
         if "runbook" not in service.spec.tags:
             yield Finding(at=service, field="tags", message=f"'{service.name}' has no runbook")
 
-The decorator only attaches a frozen `Check` to the function. The engine collects checks from the modules listed in the
+The decorator attaches a frozen `Check` to the function. The engine collects checks from the modules listed in the
 `archlint.checks` entry point group.
 """
 
@@ -18,6 +18,7 @@ from __future__ import annotations
 import enum
 import math
 import re
+import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, TypeVar, get_args
@@ -490,6 +491,9 @@ class Check:
         return self.documentation.strip().split("\n\n", 1)[0].replace("\n    ", " ")
 
 
+DECLARED_CHECKS = "__archlint_checks__"
+"""The module attribute that has each declared check by code, so that a run can name those it didn't register."""
+
 _CODE = re.compile(r"[A-Z]{3}[0-9]{3}\Z")
 _CAUSE = re.compile(r"(component|call|target|publisher|broker|system)\.[a-z-]+\Z")
 _NAME = re.compile(r"[a-z][a-z0-9]*(-[a-z0-9]+)*\Z")
@@ -525,10 +529,11 @@ def check(
     When the check runs:
 
     - `needs` lists the subject's fields that the check can't work without. The runner tests them before calling it.
-    - `states` lists top-level fields of the subject (no dots), at least one of which must be set. `applies` is a cheap
-      test of whether the subject is relevant. If either fails, the outcome is "not applicable".
+    - `states` lists fields of the subject, at least one of which must be set. `applies` is a cheap test of whether the
+      subject is relevant. If either fails, the outcome is "not applicable".
+    - `needs` and `states` take dotted paths (`backup.retention`). If no manifest can satisfy them, the run fails.
     - `mentions` lists manifest keys (`usl`, `capacity.measured`), technology slugs and behaviour names. If a run has
-      none of them, the check has nothing to report, and a built-in check isn't even imported.
+      none of them, a built-in check isn't even imported. A plugin's check runs regardless.
     - With a `purpose`, the check also runs when archlint tests a fix. If it finds a new risk, the fix gains a sentence
       that starts with the purpose, such as "To stay within the budget". `{summary}` expands to the new finding's
       summary.
@@ -581,14 +586,14 @@ def check(
         subject = _subject_of(function)
         if not (function.__doc__ or "").strip():
             raise ValueError(f"{code} needs a docstring, which becomes its documentation page")
-        function.check = Check(  # type: ignore[attr-defined]
+        declared = Check(
             code=code,
             name=name,
             severity=severity,
             subject=subject,
             function=function,
-            needs=needs,
-            states=states,
+            needs=_as_tuple(needs),
+            states=_as_tuple(states),
             applies=applies,
             subsumes=(*subsumes, *hides),
             hides=hides,
@@ -608,9 +613,19 @@ def check(
             purpose=purpose,
             rises=rises,
         )
+        function.check = declared  # type: ignore[attr-defined]
+        if module := sys.modules.get(function.__module__):
+            vars(module).setdefault(DECLARED_CHECKS, {})[code] = declared
         return function
 
     return attach
+
+
+def _as_tuple(fields: Iterable[str] | None) -> tuple[str, ...]:
+    """Return the fields as a tuple. A string is one field, because `("backup")` is a common typo for `("backup",)`."""
+    if not fields:
+        return ()
+    return (fields,) if isinstance(fields, str) else tuple(fields)
 
 
 def _refuse_unknown_traits(code: str, traits: object, limit_kind: object, asks: object) -> None:

@@ -276,6 +276,8 @@ def passes(code: str, text: str, registry: Registry | None = None) -> None:
     """Raise Mismatch unless check `code` can evaluate the manifest and reports nothing."""
     report = lint(whole(text), registry=registry)
     _require_valid_manifest(code, report)
+    if all(rule.definition.code != code for rule in report.rules):
+        raise Mismatch(f"unknown check {code}")
     messages = [f"{finding.path}: {finding.message}" for finding in report.findings if finding.code == code]
     if messages or (unevaluated := _not_evaluated_note(code, report)):
         raise Mismatch(f"{code} reports {'; '.join(messages)}" if messages else f"{code} is {unevaluated}")

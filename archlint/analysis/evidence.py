@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from archlint.analysis.memo import once
+from archlint.manifest.field_paths import key_route
 from archlint.records import dataclass
 from archlint.system.elements import NONE, Component, Element, Item, Path, System, stated
 
@@ -149,7 +150,7 @@ def experiment_name(scenario: str, target: str) -> str:
 def of_experiment(system: System, name: str) -> Evidence:
     """Return the evidence that `verification.experiments` records under this name."""
     results = stated(system.manifest.verification, "experiments") or {}
-    return of_control(results.get(name), f"verification.experiments.{name}")
+    return of_control(results.get(name), key_route("verification", "experiments", name))
 
 
 def of_protection(holder: Element, field: str) -> Evidence:

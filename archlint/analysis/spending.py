@@ -19,6 +19,7 @@ from archlint.analysis.cascades.cached_answers import AfterExpiry
 from archlint.analysis.cascades.stopping import Element, SharedFate
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.formulas.windows import Failing, chance_kept
+from archlint.manifest.field_paths import key_route
 from archlint.records import NamedTuple, dataclass, replace
 from archlint.system.elements import Component
 from archlint.time_units import YEAR
@@ -82,7 +83,7 @@ class Payer:
         self.repair = _repair_seconds(analyses, part)
         self.repair_field = ""
         if isinstance(part, Own) and parts.repair(part) is None:
-            self.repair_field = ".".join(map(str, (*part.of.path, "own.repair")))
+            self.repair_field = key_route(*part.of.path, "own", "repair")
         model = parts.of(part) if isinstance(part, Own) else None
         self.works = None if model is None else model.works("usual", frozenset())
         domains = parts.whole_domains(part.of) if isinstance(part, Own) else ()

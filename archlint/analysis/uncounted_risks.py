@@ -28,6 +28,7 @@ from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.analysis.usage.model import Usage
 from archlint.analysis.usage.resources import held_by_requests, may_lack_spare_instance
 from archlint.analysis.values import Known
+from archlint.manifest.field_paths import key_route
 from archlint.records import dataclass, replace
 from archlint.system.elements import Cache, Call, Component, Flow, Network, Service, Topic, given
 from archlint.system.implied_calls import ways_in
@@ -137,7 +138,7 @@ class UncountedRisks:
                 down = self._times.together((component,))
                 hits = reached[cache].share - needed.get(component, 0.0)
                 cost += 0.0 if down is None else down.low * max(0.0, hits)
-            costs[f"caches.{cache.name}.{expiry_field(cache)}"] = cost
+            costs[f"{key_route(*cache.path)}.{expiry_field(cache)}"] = cost
         return costs
 
     def overloading(self, flow: Flow, needed: Needs) -> tuple[Overloading, ...]:

@@ -41,6 +41,8 @@ from archlint.engine import exit_codes
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.hook import is_hook, is_push
 from archlint.files.tree import DISK
+from archlint.knowledge.dates import OLD_DATA
+from archlint.manifest.field_paths import route_below
 from archlint.notes import Note
 from archlint.phrases import counted
 from archlint.records import replace
@@ -369,7 +371,7 @@ def _run_checks(request: Request) -> Report:
 
 def _suggest_from_option(report: Report, request: Request) -> None:
     """Print how to read a path with `--from`, if it is another tool's file and was read as a manifest."""
-    if any(finding.code == "MAN002" and not finding.path.partition(".")[2] for finding in report.findings):
+    if any(finding.code == "MAN002" and not route_below(finding.path, 1) for finding in report.findings):
         from archlint.cli.hints import source_of
         from archlint.files.shell import shell_words
 
@@ -447,6 +449,8 @@ def _write_reports(
     report: Report, format: str, outputs: tuple[Output, ...], file_options: RenderOptions, color: str
 ) -> None:
     """Write the report to each output file and to standard output, and its notes and faults to standard error."""
+    if file_options.quiet:
+        report = replace(report, note_records=tuple(note for note in report.note_records if note.kind != OLD_DATA))
     show_notes(_notes_to_show(report, format))
     for output in outputs:
         if output.file != STANDARD_OUTPUT:

@@ -370,6 +370,7 @@ MOVED_PACKAGES: dict[str, str] = {
     "archlint.engine.comparing.accepting": "archlint.engine.gate.suppression",
     "archlint.engine.comparing.accounting": "archlint.engine.gate.file_coverage",
     "archlint.engine.known_checks": "archlint.engine.registry",
+    "archlint.engine.rule_files.fields": "archlint.engine.registry.field_types",
     "archlint.measuring": "archlint.prometheus",
     "archlint.queries.walls": "archlint.queries.bottlenecks",
     "archlint.report.answers": "archlint.report.analysis",

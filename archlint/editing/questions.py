@@ -14,7 +14,7 @@ from archlint.engine.running.profiles import is_beyond_sources
 from archlint.engine.session import Request, run
 from archlint.engine.suppression.admission import admit_all
 from archlint.engine.trials import link_files
-from archlint.manifest.field_paths import FieldPathError, parse_route
+from archlint.manifest.field_paths import FieldPathError, parse_route, split_route
 from archlint.manifest.layers import Layers
 from archlint.manifest.loading import load_document
 from archlint.manifest.matching import Node
@@ -86,7 +86,7 @@ def questions_of(report: Report) -> tuple[Question, ...]:
 def _route(component: str, field: str) -> str:
     """Return the route at which to state a field that a check needs for a component."""
     # Some checks name the field from the top level.
-    route = field if field.partition(".")[0] in SECTIONS else f"{component}.{field}"
+    route = field if split_route(field)[0] in SECTIONS else f"{component}.{field}"
     return _ITEMS.sub(r"\1[*].", route)
 
 

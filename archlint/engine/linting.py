@@ -111,6 +111,7 @@ def check_linked(
             ceilings = [ceiling for system in own for ceiling in uncompared_ceilings(system, analyses)]
             unknown = [name for system in own for name in without_limits(system, analyses)]
             report = replace(report, uncompared_ceilings=tuple(ceilings), without_limits=tuple(unknown))
+            report = replace(report, dated_facts=linked.dated_facts(own, settings_of))
         file_outcomes = {system: Outcomes() if trial else system.check_files() for system in live_systems}
     with stage("identify"):  # before they move: twins are numbered in the order of the draft
         report = linked.drafts.add_sites(report)

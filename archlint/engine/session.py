@@ -23,7 +23,7 @@ from archlint.files.discovery import NoteCallback, ignore_note, is_manifest, may
 from archlint.files.files import Files
 from archlint.files.live_manifests import is_live
 from archlint.files.starter import is_starter
-from archlint.knowledge.dates import note_on_age
+from archlint.knowledge.dates import OLD_DATA, note_on_age
 from archlint.manifest.text.decoding import decode
 from archlint.notes import Note
 from archlint.records import replace
@@ -67,7 +67,12 @@ def run(request: Request, registry: Registry | None = None) -> Report:
 
         report = with_steps(report, request)
     notes += request.configurations.left_out if request.configurations else []
-    notes += filter(None, [note_on_age(request.today)]) if report.since is None else ()
+    if registry.has_plugins:
+        from archlint.engine.plugin_notes import plugin_notes
+
+        notes += plugin_notes(registry)
+    if report.since is None and (age := note_on_age(request.today, report.dated_facts)):
+        report = report.with_first_notes([Note(age, kind=OLD_DATA)])
     starters = [name for name, text in report.sources.items() if is_starter(text)]
     notes += [f"{name} is still the `archlint init` template; edit it to describe your system" for name in starters]
     if starters and len(starters) == sum(not source.is_other for source in sources):

@@ -19,6 +19,7 @@ from archlint.engine.live.drafts import Drafts
 from archlint.engine.reporting.building import Checked
 from archlint.engine.running.worse import Effect
 from archlint.engine.system_checks import SystemChecker, all_checks
+from archlint.knowledge.dates import tables_outdated_on
 from archlint.manifest.loading import Loaded, load_document
 from archlint.records import dataclass, field, replace
 from archlint.system.workspace import Workspace, link
@@ -72,6 +73,19 @@ class Linked:
     def size(self) -> int:
         """Return the number of components, which is what a trial costs."""
         return sum(len(system.components) for system in self.workspace.systems.values())
+
+    def dated_facts(self, systems: Iterable[System], settings_of: SettingsOf) -> tuple[str, ...]:
+        """Return the dated facts that the systems' results depend on, or nothing while all tables are recent."""
+        if not tables_outdated_on(self.analyses.today):
+            return ()
+        from archlint.engine.reporting.dated_facts import dated_facts_used
+
+        facts: set[str] = set()
+        for system in systems:
+            file = system.document.name
+            draft = self.drafts.of.get(file)
+            facts |= dated_facts_used(system, draft.production if draft else None, settings_of(file).checks)
+        return tuple(sorted(facts))
 
     def judged(self, settings_of: SettingsOf, registry: Registry) -> Checked:
         """Return the record of what this run checks: its files, systems, selected checks and assumptions."""

@@ -25,6 +25,8 @@ _NAME = re.compile(r"[A-Za-z0-9_./-]+")
 _DIGITS = re.compile(r"[0-9]+")
 _QUOTED = re.compile(r'"(?:[^"\\]|\\.)*"', re.DOTALL)
 _TWIN = re.compile(r"#([1-9][0-9]*)")
+_TOKEN = rf"\[(?:{_QUOTED.pattern})?[^\]]*\]?|\.?[^.\[]+"
+"""A key with its leading dot, or anything in brackets."""
 
 TOP_LEVEL = "the top level"
 
@@ -102,6 +104,62 @@ def parse_route(text: str) -> tuple[FieldPathStep, ...]:
             part, position = _parse_key(text, position)
         parts.append(part)
     return tuple(parts)
+
+
+def key_route(*keys: str | int) -> str:
+    """Return the route of these keys and indexes. A name with a dot gets quotes: `services["kiosk.eu"].replicas`."""
+    return format_route(keys, None)
+
+
+def field_keys(field: str) -> list[str]:
+    """Return the keys of a field below an element, such as `backup.retention` or `operations["pay.eu"].latency`.
+
+    A setting's key may contain dots without quotes.
+    """
+    if field.startswith("settings."):
+        return field.split(".", 1)
+    return split_route(field) if '["' in field else field.split(".")
+
+
+def split_route(route: str) -> list[str]:
+    """Split a route at its keys, and unquote them. A list item stays with its list: `calls[db.eu]`.
+
+    Unlike `parse_route`, this accepts any text.
+    """
+    return [_unquoted(step) for step in _steps_as_written(route)]
+
+
+def route_below(route: str, depth: int) -> str:
+    """Return a route without the first `depth` steps of `split_route`."""
+    return "".join(_steps_as_written(route)[depth:]).removeprefix(".")
+
+
+def item_route(route: str) -> str:
+    """Return a route up to its last list item, or "" if it leads through no list."""
+    steps = _steps_as_written(route)
+    while steps and (steps[-1].startswith("[") or not steps[-1].endswith("]")):
+        steps.pop()
+    return "".join(steps)
+
+
+def _steps_as_written(route: str) -> list[str]:
+    steps: list[str] = []
+    for token in re.findall(_TOKEN, route):
+        if steps and token.startswith("[") and not _is_quoted_key(token, steps[-1]):
+            steps[-1] += token
+        else:
+            steps.append(token)
+    return steps
+
+
+def _is_quoted_key(token: str, parent: str) -> bool:
+    """Return whether a token in brackets is a key. An item only gets quotes if its name needs them."""
+    name = token[2:-2]
+    return token.startswith('["') and (_bracket_name(name) == name or parent.removeprefix(".") == "settings")
+
+
+def _unquoted(step: str) -> str:
+    return step[2:-2] if step.startswith('["') else step.removeprefix(".")
 
 
 def resolve(parts: Sequence[FieldPathStep], data: Any, *, absent: bool = False, top: str = TOP_LEVEL) -> Path:

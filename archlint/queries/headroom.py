@@ -18,6 +18,7 @@ from archlint.analysis.values import Known
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import Fault
 from archlint.engine.request import Request
+from archlint.manifest.field_paths import key_route, split_route
 from archlint.plugin import ERROR
 from archlint.queries.bottlenecks import RESOURCES, CapacityLimit
 from archlint.queries.bottlenecks.all_limits import all_limits
@@ -295,7 +296,7 @@ def _try_advice(wall: CapacityLimit, trials: OverrideTrials) -> CapacityLimit:
     if harms is None:
         return replace(wall, enough="")
     # Where something was raised, a finding of the same component is its next shortage, and no harm.
-    own_paths = () if wall.by_replicas else (".".join(wall.field.split(".")[:2]) + ".",)
+    own_paths = () if wall.by_replicas else (key_route(*split_route(wall.field)[:2]) + ".",)
     harm = next(
         (finding for finding in harms if finding.severity == ERROR and not finding.path.startswith(own_paths)), None
     )

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from archlint.phrases import on_one_line
+
 _CODES = {
     "error": "1;31",
     "warning": "1;33",
@@ -73,6 +75,8 @@ def display_width(text: str) -> int:
 
 def visible(text: str) -> str:
     """Return the text on one line, with control characters and CI commands escaped."""
+    if "\n" in text:
+        text = on_one_line(text)
     return UNSAFE.sub(_escape_sequence, text)
 
 

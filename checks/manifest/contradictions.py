@@ -15,7 +15,9 @@ from archlint.analysis.primitives.message_loss import is_disposable
 from archlint.analysis.requests.kinds import in_sequence
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import does, is_home_made
+from archlint.checks.manifest.zero_values import impossible_zeros
 from archlint.fix import named_edit
+from archlint.manifest.field_paths import key_route
 from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
@@ -90,6 +92,7 @@ def figures_contradict(system: System, analyses: Analyses) -> Iterator[Finding]:
     - more topic replicas than nodes, or a publisher's `size` above the topic's `message_size` (warnings)
     - `operations` whose shares add up to more than 100% (a warning)
     - an asynchronous call that must outlive the request but inherits its deadline
+    - a 0 that nothing can work with, such as `partitions: 0`, or `replicas: 0` on a service with load (a warning)
 
     Why it matters: other checks rely on these fields. At least one of the two values is wrong, and so is every result
     based on it.
@@ -136,6 +139,10 @@ def figures_contradict(system: System, analyses: Analyses) -> Iterator[Finding]:
             *_size_contradictions(publish),
         ):
             yield _contradiction_finding(publish, contradiction)
+    for element, field in impossible_zeros(system, analyses):
+        problem = f"`{field}` is 0, but must be above 0 to handle any work, so checks that use it may miss risks"
+        remedy = f"Set `{field}` to its real value. If 0 means unlimited or unknown, remove the field."
+        yield _contradiction_finding(element, Contradiction(field, problem, remedy=remedy, severity=WARNING))
 
 
 def _contradiction_finding(element: Any, contradiction: Contradiction) -> Finding:
@@ -167,7 +174,9 @@ def _component_contradictions(component: Component) -> Iterator[Contradiction]:
         yield from _inverted_bounds(spec, "scheduling.requests.cpu", "scheduling.limits.cpu", "")
         yield from _inverted_bounds(spec, "scheduling.requests.memory", "scheduling.limits.memory", "B")
     for name, operation in (getattr(spec, "operations", None) or {}).items():
-        yield from _percentile_contradictions(operation.latency, f"operations.{name}.latency.", _PERCENTILES)
+        yield from _percentile_contradictions(
+            operation.latency, key_route("operations", name, "latency") + ".", _PERCENTILES
+        )
     if isinstance(component, Service):
         yield from _replica_contradictions(component)
         yield from _throughput_contradictions(component)

@@ -10,7 +10,7 @@ import json
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import holder_of, unused_origins
 from archlint.analysis.no_effect.model import NoEffect
-from archlint.analysis.settings.configuration import route_of_key
+from archlint.manifest.field_paths import key_route
 from archlint.plugin import INFO, WARNING, Component, Finding, Iterator, NotApplicable, System, Trait, check, need
 from archlint.system.workspace import unknown_technology_words
 
@@ -163,7 +163,7 @@ def misspelt_setting(component: Component, analyses: Analyses) -> Iterator[Findi
 
     for written, known_key in misspelt_keys(component):
         because = f"no check reads a setting with that name. Did you mean `{known_key}`?"
-        field = route_of_key("settings", written)
+        field = key_route("settings", written)
         fact = NoEffect(component, field, because, f"Rename it to `{known_key}`.", shown=written, key=written)
         yield no_effect_finding(fact, f"a setting on '{component.label}' looks misspelt")
 

@@ -23,6 +23,7 @@ from archlint.analysis.operations.rollout_targets import around_entry, behind_en
 from archlint.analysis.orchestration import is_scheduled
 from archlint.checks.fixes.alternatives import quoted_on_each
 from archlint.checks.operations.rollout_advice import release_in_steps
+from archlint.manifest.field_paths import key_route
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -166,7 +167,7 @@ def _fast_deploy_findings(system: System, name: str, strictest: Allowance, analy
     if restore is None:
         restore = _recovery_time_over_budget(system, strictest.allowed)
     if restore is None or detection is None:
-        raise Unknown(f"changes.{name}.restore" if restore is None else "operations.monitoring.detection")
+        raise Unknown(key_route("changes", name, "restore") if restore is None else "operations.monitoring.detection")
     if not exceeds(restore, strictest.allowed):
         return
     replaced = [
@@ -479,7 +480,7 @@ def first_step_too_large(system: System, analyses: Analyses) -> Iterator[Finding
         if restore is None and spec.rollback != "automatic":
             restore = _recovery_time_over_budget(system, strictest.allowed / share) if share else None
         if restore is None:
-            missing.append(f"changes.{name}.restore")
+            missing.append(key_route("changes", name, "restore"))
         elif share < 1 and exceeds(share * restore, strictest.allowed):
             yield _large_first_step_finding(system, name, share, restore, strictest)
     if missing:

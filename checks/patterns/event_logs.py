@@ -12,6 +12,7 @@ from archlint.checks.findings.assumed_harm import assume_data_matters
 from archlint.checks.findings.counts import edit_count
 from archlint.checks.patterns.parts import find_component
 from archlint.fix import manual_step
+from archlint.manifest.field_paths import key_route
 from archlint.plugin import (
     WARNING,
     Cache,
@@ -169,7 +170,7 @@ def no_snapshots(system: System, analyses: Analyses) -> Iterator[Finding]:
             continue
         events = spec.events or _least_event_count(component, analyses)
         if not events and spec.events is None:
-            missing.append(f"snapshots.{snapshot.name}.events")
+            missing.append(key_route("snapshots", snapshot.name, "events"))
         time = events / spec.replay_rate
         if time > rto:
             yield Finding(

@@ -7,6 +7,7 @@ import math
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import round_down
 from archlint.analysis.primitives.steps import can_be_undone, changed_by, ends_in_time, lifetime_of
+from archlint.manifest.field_paths import key_route
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -154,7 +155,7 @@ def reservation_without_ttl(system: System, analyses: Analyses) -> Iterator[Find
     for reservation in Reservation.all_in(system):
         ttl = lifetime_of(system, reservation.spec)
         if ttl is None:
-            missing.append(f"reservations.{reservation.name}.ttl")
+            missing.append(key_route("reservations", reservation.name, "ttl"))
         elif ttl == "none" and not _is_released_by_compensation(system, reservation.spec.store):
             rate = reservation.spec.rate
             rate_text = f" ({show(rate, '/s')} at peak)" if rate else ""

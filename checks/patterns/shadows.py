@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.primitives.steps import effects_of
 from archlint.checks.patterns.parts import find_component
+from archlint.manifest.field_paths import key_route
 from archlint.plugin import (
     ERROR,
     Cache,
@@ -77,7 +78,7 @@ def shadow_with_side_effects(system: System, analyses: Analyses) -> Iterator[Fin
         if shared_effect is None:
             continue
         if shadow.spec.side_effects is None:
-            missing.append(f"shadow.{shadow.name}.side_effects")
+            missing.append(key_route("shadow", shadow.name, "side_effects"))
             continue
         effect, written = shared_effect[0], shared_effect[1].label
         share = shadow.spec.share

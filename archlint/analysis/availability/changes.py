@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from archlint.analysis.load.instances import fewest, zones
 from archlint.analysis.values import Known, Unknown
+from archlint.manifest.field_paths import key_route
 from archlint.records import dataclass
 from archlint.system.elements import NONE, Component, System, stated
 from archlint.time_units import YEAR
@@ -58,7 +59,9 @@ def change(system: System, name: str, entry: Component) -> Known[Change] | Unkno
     spec = system.manifest.changes[name]
     time = time_to_restore(system, spec) if spec.rollback in ("manual", NONE) else spec.restore
     values = (spec.per, spec.failure_rate, time)
-    missing = [f"changes.{name}.{field}" for field, value in zip(QUANTITIES, values, strict=True) if value is None]
+    missing = [
+        key_route("changes", name, field) for field, value in zip(QUANTITIES, values, strict=True) if value is None
+    ]
     if missing:
         return Unknown(*missing)
     per_year, rate, restore = float(spec.per or 0) * YEAR, float(spec.failure_rate or 0), float(time or 0)
@@ -97,7 +100,7 @@ def reaches_all_at_once(system: System, name: str, taker: Component) -> Known[bo
     if spec.same_window_everywhere and not goes_in_turn(spec):
         return Known(True)
     if spec.scope is None and spec.steps is None:
-        return Unknown(f"changes.{name}.steps")
+        return Unknown(key_route("changes", name, "steps"))
     if spec.scope == "cell" and stated(taker.spec, "cells.count") is None:
         return Unknown("services.*.cells.count")
     if spec.scope == "region" and len(stated(system.manifest.topology, "regions") or ()) == 1:

@@ -33,6 +33,7 @@ from archlint.analysis.requests.paths import Entry, Reliance, alternatives, entr
 from archlint.analysis.requests.slo_scope import SloScope, fronts_of, is_best_effort
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known, Unknown
+from archlint.manifest.field_paths import key_route
 from archlint.phrases import listed_names
 from archlint.records import dataclass, field, replace
 from archlint.system.elements import Cache, Component, Datastore, Dependency, External, Flow, System, given, stated
@@ -613,7 +614,7 @@ class SingleFailures:
             return True
         if domain.kind == "zone" or self.losses.failover_targets(component, domain):
             return False
-        if not is_wide(domain) and stated(component.spec, f"domains.{domain.kind}") is not None:
+        if not is_wide(domain) and stated(component.spec, key_route("domains", domain.kind)) is not None:
             return False  # a host or a rack is a risk of its own, also for a team that accepts its single zone
         zones = (node for node in self.losses.own[component] if isinstance(node, Domain) and node.kind == "zone")
         return any((zone, component.system) in self._solution.domains for zone in zones)

@@ -31,6 +31,7 @@ from archlint.analysis.requests.covers import cache_missed_before, miss_share
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.timing.proxies import has_standby
 from archlint.analysis.values import Known
+from archlint.manifest.field_paths import key_route
 from archlint.records import dataclass, replace
 from archlint.system.elements import (
     Broker,
@@ -552,4 +553,4 @@ def _is_topic_on_single_node(component: Component) -> bool:
 
 def _field_route(component: Component, field: str) -> str:
     """Return the dotted path of a field of the component in the manifest."""
-    return ".".join((*(str(step) for step in component.path), field))
+    return f"{key_route(*component.path)}.{field}"

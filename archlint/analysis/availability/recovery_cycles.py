@@ -20,6 +20,7 @@ from archlint.analysis.formulas.requirements import Group, Requirements
 from archlint.analysis.requests.paths import alternatives
 from archlint.analysis.requests.units import restriction_of
 from archlint.manifest.absent import present
+from archlint.manifest.field_paths import key_route
 from archlint.records import dataclass, replace
 from archlint.system.build import listed
 from archlint.system.elements import (
@@ -251,11 +252,11 @@ class RecoveryCycles:
                 and share.whole
                 and domain.kind not in ("zone", "region")
             ):
-                is_stated_here = stated(component.spec, f"domains.{domain.kind}") is not None
+                is_stated_here = stated(component.spec, key_route("domains", domain.kind)) is not None
                 yield Need(
                     component,
                     (namesake,),
-                    Why("domain", component, f"domains.{domain.kind}" if is_stated_here else "zones"),
+                    Why("domain", component, key_route("domains", domain.kind) if is_stated_here else "zones"),
                 )
 
 

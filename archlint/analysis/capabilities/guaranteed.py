@@ -7,7 +7,7 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING
 
 from archlint.analysis.load.consumers import consumers
-from archlint.analysis.settings.configuration import Setting, flag, route_of_key
+from archlint.analysis.settings.configuration import Setting, flag
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import running, tier_of
 from archlint.analysis.values import Known
@@ -15,6 +15,7 @@ from archlint.fix import Remedy, joined, manual_step, quoted_edit
 from archlint.knowledge.blocks.names import Capability as Capability
 from archlint.knowledge.guarantees import ANY, Reason, Ruling, rule_on
 from archlint.knowledge.guarantees import Use as Use
+from archlint.manifest.field_paths import key_route
 from archlint.records import NamedTuple
 from archlint.system.elements import Component, Element, Topic
 
@@ -294,7 +295,7 @@ def _changed_settings(lost: list[Reason], component: Component) -> Remedy:
     for reason in lost:
         key, values = reason.guarantee.key, reason.guarantee.kept_by
         if key is not None and values:
-            field = route_of_key("settings", key)
+            field = key_route("settings", key)
             steps.append(manual_step("", changes=field if values[0] == ANY else f"{field}: {values[0]}", at=component))
     return joined("", steps)
 

@@ -18,6 +18,7 @@ from archlint.analysis.load.rates.known_load import AssumedLoad, with_defaults
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.values import Known
 from archlint.knowledge.planning.regions import regions
+from archlint.manifest.field_paths import key_route
 from archlint.phrases import listed_names
 from archlint.records import dataclass
 from archlint.system.elements import Component, Flow, System
@@ -88,7 +89,7 @@ class SystemCost:
         """Return the paths of the fields that are not stated and could only add to the cost."""
         missing_fields = {}
         for cost in self.components:
-            route = ".".join(map(str, cost.component.path))
+            route = key_route(*cost.component.path)
             fields = [
                 *(field for part in cost.dependent for field in part.fields),
                 *(part.field for part in cost.unpriced),

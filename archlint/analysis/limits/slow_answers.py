@@ -7,6 +7,7 @@ from collections.abc import Container
 from archlint.analysis.load.connections.callers import calls_at
 from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.timing.proxies import passes_on
+from archlint.manifest.field_paths import key_route
 from archlint.system.elements import Call, Component, Flow, Service, stated
 
 _QUANTILE_FIELDS = ("latency.p99", "measured.latency_p99", "latency.p95", "latency.p90", "latency.p50")
@@ -23,7 +24,7 @@ def slowest_answer(component: Component, asked: Container[str | None] = (None,))
     """
     operations = getattr(component.spec, "operations", None) or {}
     of_operations = [
-        (latency[0], f"operations.{name}.{latency[1]}")
+        (latency[0], f"{key_route('operations', name)}.{latency[1]}")
         for name, spec in operations.items()
         if (None in asked or name in asked) and (latency := _stated_latency(spec))
     ]

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.no_effect.model import KEEP_ONE, NoEffect
 from archlint.analysis.no_effect.written import is_handwritten
-from archlint.analysis.settings.configuration import route_of_key
 from archlint.analysis.settings.stated_settings import StatedSettings
 from archlint.analysis.technology import (
     catalogue_of,
@@ -18,6 +17,7 @@ from archlint.analysis.technology import (
     served_at,
     technology_of,
 )
+from archlint.manifest.field_paths import key_route
 from archlint.system.elements import Component, stated
 
 if TYPE_CHECKING:
@@ -41,7 +41,7 @@ def unused_limits(component: Component) -> Iterator[NoEffect]:
             continue  # it confirms the figure of the catalogue
         if not settable:
             because, write = _why_not_settable(limits[0]) if limits else _why_unknown(component, own, figure)
-            yield NoEffect(component, route_of_key("limits", key), because, write, shown=f"limits.{key}")
+            yield NoEffect(component, key_route("limits", key), because, write, shown=f"limits.{key}")
         # With `per_key`, the setting counts things that each add to the limit, and is no second value of it.
         elif own is not None and settable[0] in own.limits and settable[0].per_key is None:
             yield from _overridden_by(component, own, key, settable[0], float(figure))

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.no_effect.model import NoEffect
 from archlint.analysis.no_effect.written import is_handwritten
-from archlint.analysis.settings.configuration import route_of_key
 from archlint.analysis.settings.misspellings import unknown_keys, words_of
 from archlint.analysis.technology import is_home_made, known_technology
 from archlint.knowledge.keys import plain
+from archlint.manifest.field_paths import key_route
 from archlint.system.elements import Broker, Cache, Component, Datastore, External, Network, stated
 
 if TYPE_CHECKING:
@@ -48,7 +48,7 @@ def misplaced_settings(component: Component) -> Iterator[NoEffect]:
             write = "Use `rate_limit` or `capacity` for a rate. Put any other limit under `ceilings`, and set `use`."
         else:
             continue
-        yield NoEffect(component, route_of_key("settings", key), _BECAUSE, write, shown=f"{key}: {value}")
+        yield NoEffect(component, key_route("settings", key), _BECAUSE, write, shown=f"{key}: {value}")
 
 
 def _limit_named(component: Component, key: str) -> Limit | None:

@@ -12,6 +12,7 @@ from archlint.analysis.no_effect.fact import Fact
 from archlint.analysis.no_effect.model import NoEffect
 from archlint.analysis.no_effect.written import is_handwritten, values_at
 from archlint.knowledge.parsing import rows_of
+from archlint.manifest.field_paths import key_route
 from archlint.manifest.text.tree import value_at
 from archlint.records import NamedTuple
 from archlint.system.elements import NONE, Element, Path, System
@@ -125,7 +126,7 @@ def _no_effect(fact: Fact, row: Row) -> NoEffect:
     words = {"value": fact.value, "kind": ""}
     if named:
         words = {"value": named.name, "kind": named.kind}
-    route = "".join(f"[{step}]" if isinstance(step, int) else f".{step}" for step in fact.path).removeprefix(".")
+    route = key_route(*fact.path)
     shown = row.field if isinstance(fact.value, dict) else f"{row.field}: {_as_yaml(fact.value)}"
     return NoEffect(fact.element, route, row.because.format(**words), row.write.format(**words), row.matters, shown)
 

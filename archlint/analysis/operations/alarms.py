@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.memo import once
 from archlint.fix import Remedy, manual_step
 from archlint.knowledge.parsing import rows_of
+from archlint.manifest.field_paths import key_route
 from archlint.records import dataclass
 from archlint.system.elements import Component, Element, System, stated
 from archlint.system.sections import AlarmEntry
@@ -107,7 +108,7 @@ def _wrong_dimension(dimensions: Mapping[str, str], metric: _Metric) -> Flaw | N
             right_form = "ARN suffix (`arn_suffix`, or the full name)" if name in _ARN_SUFFIX_DIMENSIONS else "name"
             right_form = "`identifier`" if form == "id" else right_form
             reason = f"its `{name}` dimension is set to {_FORMS[form]}, so CloudWatch finds no matching data"
-            return Flaw(f"dimensions.{name}", reason, f"Set `{name}` to the resource's {right_form}.")
+            return Flaw(key_route("dimensions", name), reason, f"Set `{name}` to the resource's {right_form}.")
     return None
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
+from archlint.manifest.field_paths import key_route
 from archlint.records import NamedTuple
 from archlint.system.elements import Element
 
@@ -17,7 +18,6 @@ _TRUE = frozenset({"yes", "on", "true", "1", "enable", "enabled"})
 _FALSE = frozenset({"no", "off", "false", "0", "disable", "disabled"})
 
 _SEPARATORS = re.compile(r"[^A-Za-z0-9]")
-_BARE_KEY = re.compile(r"[A-Za-z0-9_-]+")
 _AMOUNT = r"(-?\d+(?:\.\d+)?)\s*([A-Za-z]*)"
 
 _SIZES: Mapping[str, float] = {
@@ -44,12 +44,7 @@ class Setting(NamedTuple):
     @property
     def field(self) -> str:
         """Return the path of the setting in its component, such as `settings.key` or `settings["a.b"]`."""
-        return route_of_key("settings", self.key)
-
-
-def route_of_key(mapping: str, key: str) -> str:
-    """Return the route of a free key in a mapping, with quotes if the key needs them."""
-    return f"{mapping}.{key}" if _BARE_KEY.fullmatch(key) else f'{mapping}["{key}"]'
+        return key_route("settings", self.key)
 
 
 def setting(component: Element, *keys: str) -> Setting | None:

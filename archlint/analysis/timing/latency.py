@@ -16,6 +16,7 @@ from archlint.analysis.timing.slow_targets import rounds, time_held, tries_of_sl
 from archlint.analysis.timing.steps import DIRECT, Transit
 from archlint.analysis.values import Known
 from archlint.manifest.absent import present
+from archlint.manifest.field_paths import key_route
 from archlint.system.elements import Call, Component, Flow, System, given, is_stated, stated, works
 
 
@@ -48,7 +49,7 @@ class Latencies:
         if flow.entry is None:
             return Quantiles()
         if flow.spec.operation is not None:
-            operation_latency = quantiles_of(flow.entry, f"operations.{flow.spec.operation}.latency")
+            operation_latency = quantiles_of(flow.entry, key_route("operations", flow.spec.operation, "latency"))
             if operation_latency.points:
                 return operation_latency
         return self.quantiles(flow.entry)

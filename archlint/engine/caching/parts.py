@@ -56,6 +56,7 @@ class SystemResult:
     without_limits: tuple[str, ...]
     missing_fields: tuple[MissingFields, ...]
     has_workload: bool
+    dated_facts: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,7 +77,7 @@ class ReportPart:
 
 
 def parts_of(
-    report: Report, linked: Linked, checker: SystemChecker, admitted: Admitted, files: set[str]
+    report: Report, linked: Linked, checker: SystemChecker, settings_of: SettingsOf, admitted: Admitted, files: set[str]
 ) -> Iterator[ReportPart]:
     """Yield one part of the report for each of the checked `files`."""
     findings, subsumed = _group_by_file(report.findings), _group_by_file(report.subsumed)
@@ -101,6 +102,7 @@ def parts_of(
                 without_limits=tuple(without_limits(system, linked.analyses)) if is_own else (),
                 missing_fields=tuple(missing_fields(unevaluated.get(system, {}))),
                 has_workload=is_own and system.has_workload,
+                dated_facts=linked.dated_facts([system], settings_of) if is_own else (),
             )
         ties = tuple(sorted(other.document.name for source, other in checker.ties if source is system))
         file, name = document.name, system_name_in(document.data)
@@ -154,6 +156,7 @@ def join_parts(
         uncompared_ceilings=tuple(ceiling for verdict in verdicts for ceiling in verdict.uncompared_ceilings),
         without_limits=tuple(name for verdict in verdicts for name in verdict.without_limits),
         missing_fields=tuple(missing for verdict in verdicts for missing in verdict.missing_fields),
+        dated_facts=tuple(sorted({fact for verdict in verdicts for fact in verdict.dated_facts})),
     )
 
 

@@ -81,6 +81,7 @@ class _CachedReport:
     admitted: tuple[tuple[str, ...], ...]
     """The identities of the ignores and waivers."""
     day: str
+    dated_facts: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -232,6 +233,7 @@ class ReportCache:
             tuple(scope.undecided(scope.codes)), tuple(scope.sites.items()),
             tuple(path for draft in side.drafts.values() for path in draft.drawn_from),
             self._settings_keys(sorted(checked.settings)), tuple(checked.standings), report.today.isoformat(),
+            report.dated_facts,
         )  # fmt: skip
 
     def _load_entry(self, key: str, reads: Recording, changed: Collection[str] = ()) -> _CachedReport | None:
@@ -307,6 +309,7 @@ class ReportCache:
             drafted=cached.drafted, inventory=cached.inventory, subsumed=cached.subsumed,
             note_records=cached.notes, source_error_records=cached.source_errors, without_limits=cached.without_limits,
             uncompared_ceilings=cached.uncompared_ceilings, missing_fields=cached.missing_fields,
+            dated_facts=cached.dated_facts,
         )  # fmt: skip
 
 

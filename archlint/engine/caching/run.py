@@ -178,7 +178,8 @@ class _Run:
             return standings.setdefault(identity, self._admits(identity))
 
         report, checker = check_linked(linked, self._request, self._settings_of, self._registry, admits, names)
-        return [to_json_data(part) for part in parts_of(report, linked, checker, tuple(standings.items()), names)]
+        parts = parts_of(report, linked, checker, self._settings_of, tuple(standings.items()), names)
+        return [to_json_data(part) for part in parts]
 
     def _files_for(self, files: Iterable[int]) -> list[Loaded]:
         """Return the loaded manifests that must be linked to check these files."""

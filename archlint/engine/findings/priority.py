@@ -109,7 +109,7 @@ def _kind_of_harm(finding: ReportedFinding) -> _Harm:
     if finding.loses_store:
         return _Harm.LOST_STORE
     # No call may show that a flow needs the store. It still has the only copy.
-    is_single_store = Trait.SINGLE_INSTANCE in finding.traits and finding.path.startswith("datastores.")
+    is_single_store = Trait.SINGLE_INSTANCE in finding.traits and finding.path.startswith("datastores")
     if (
         (is_single_store and not finding.is_secondary)
         or Trait.LOSES_DATA in finding.traits

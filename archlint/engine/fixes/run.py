@@ -130,7 +130,7 @@ def _adds_shards_or_proxies(alternative: ReportedAlternative) -> bool:
     Each shard or proxy accepts more connections, so in a joint trial this Fix would hide what the others take.
     """
     paths = [value.path for value in alternative.values]
-    return any(path.endswith(".shards") or (path.startswith("networks.") and path.endswith(".nodes")) for path in paths)
+    return any(path.endswith(".shards") or (path.startswith("networks") and path.endswith(".nodes")) for path in paths)
 
 
 def _ascending_values(alternatives: Sequence[ReportedAlternative]) -> list[AdvisedValue]:

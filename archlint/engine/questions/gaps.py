@@ -605,7 +605,7 @@ def _path_of_field(element: Element, name: str) -> Path:
     if first in _LIST_FIELDS and rest.isidentifier():
         items = enumerate(getattr(element.spec, first, None) or ())
         return (*element.path, first, next((index for index, item in items if stated(item, rest) is None), 0), rest)
-    if first not in SECTIONS:
+    if first.partition("[")[0] not in SECTIONS:
         return concrete_path(element, name)
     try:
         return resolve(parse_route(name), element.system.document.data, absent=True)

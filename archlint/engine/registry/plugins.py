@@ -40,6 +40,12 @@ class EntryPoint:
         """Return the name and the version of the distribution, for messages."""
         return f"{self.distribution} {self.version}".strip()
 
+    @property
+    def package(self) -> str:
+        """Return the top-level package that `value` refers to, or "" if `value` is invalid."""
+        reference = re.fullmatch(_REFERENCE, self.value)
+        return reference["module"].partition(".")[0] if reference else ""
+
 
 class PluginError(Exception):
     """A plug-in that does not load. The message is for the user, and `entry` is the plug-in."""
@@ -114,9 +120,7 @@ def configuration_of(entry: EntryPoint) -> str | None:
     """Return the path of the configuration in the plug-in's package, or None. This runs none of its code."""
     from importlib.util import find_spec
 
-    reference = re.fullmatch(_REFERENCE, entry.value)
-    package = reference["module"].partition(".")[0] if reference else ""
-    spec = find_spec(package) if package else None
+    spec = find_spec(entry.package) if entry.package else None
     folders = spec.submodule_search_locations if spec else None
     paths = (os.path.abspath(os.path.join(folder, CONFIGURATION)) for folder in folders or ())
     return next(filter(os.path.isfile, paths), None)

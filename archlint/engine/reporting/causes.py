@@ -15,6 +15,7 @@ from archlint.engine.findings.places import Located, concrete_path, route_of
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding, Summary
 from archlint.engine.running.visiting import is_built_in
+from archlint.manifest.field_paths import item_route, route_below
 from archlint.phrases import abridged
 from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Severity, Topic
 from archlint.production.identity import KUBERNETES
@@ -262,10 +263,10 @@ def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> 
         return "" if repeat.address == finding.address else name_address(repeat.address)
     if repeat.component != finding.component:
         return f"'{repeat.component}'" if repeat.component else ""
-    item = repeat.path[: repeat.path.rfind("]") + 1]
+    item = item_route(repeat.path)
     if finding.path.startswith(item):
         return ""
-    route = item.partition(f"{repeat.component}.")[2]
+    route = route_below(item, 2)
     field, _, name = route.removesuffix("]").partition("[")
     if field not in _ITEM_LABELS or "[" in name:
         return route

@@ -11,9 +11,9 @@ from math import isclose
 from archlint.analysis.limits.configured_fields import figures_of_settings
 from archlint.analysis.no_effect.overridden_settings import ROUNDING
 from archlint.analysis.no_effect.written import is_handwritten
-from archlint.analysis.settings.configuration import route_of_key
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding
+from archlint.manifest.field_paths import key_route
 from archlint.plugin import Component, quantity, stated
 from archlint.records import replace
 
@@ -31,7 +31,7 @@ def _with_removals(alternative: ReportedAlternative, component: Component) -> Re
     keys = list(dict.fromkeys(_replaced_keys(component, values)))
     if not keys:
         return alternative
-    fields = [route_of_key("settings", key) for key in keys]
+    fields = [key_route("settings", key) for key in keys]
     has_new_setting = any(path.startswith(route_of(component, "settings")) for path in values)
     if len(keys) == len(stated(component.spec, "settings")) and not has_new_setting:
         fields = ["settings"]

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from archlint.engine.rule_files.fields import ITEM
+from archlint.engine.registry.field_types import ITEM
 from archlint.records import NamedTuple
 
 _TOKEN = re.compile(

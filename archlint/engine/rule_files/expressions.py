@@ -10,8 +10,8 @@ from contextlib import suppress
 from types import ModuleType
 from typing import Any
 
+from archlint.engine.registry.field_types import ITEM, Plans, unknown_field
 from archlint.engine.rule_files.chains import Chain, Token, chains_of, tokenize, with_pulse
-from archlint.engine.rule_files.fields import ITEM, Plans, unknown_field
 from archlint.engine.rule_files.values import Environment
 from archlint.engine.running.time_limit import TimedOut, has_timed_out
 from archlint.files.errors import UsageError

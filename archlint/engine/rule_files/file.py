@@ -6,12 +6,12 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
+from archlint.engine.registry.field_types import ITEM, Plans, names, step, variables
 from archlint.engine.registry.plugins import EntryPoint
 from archlint.engine.registry.registry import Registry
 from archlint.engine.registry.schema_problems import JsonSchemaValidator
 from archlint.engine.rule_files.check import Template, check_of
 from archlint.engine.rule_files.expressions import Expression, ExpressionError, compile_expression
-from archlint.engine.rule_files.fields import ITEM, Plans, names, step, variables
 from archlint.engine.rule_files.schema import rules_schema
 from archlint.files.boundary import refuse_link_out
 from archlint.files.discovery import READ_AT_MOST, shown_path

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 from archlint.engine.registry.documentation import EXAMPLES, SECTIONS
-from archlint.engine.rule_files.fields import SELECTABLE
+from archlint.engine.registry.field_types import SELECTABLE
 from archlint.manifest.schema import METASCHEMA, Draft
 
 SECTION_KEYS = {heading.lower().replace(" ", "_"): heading for heading in (*SECTIONS, *EXAMPLES)}

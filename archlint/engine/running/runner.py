@@ -176,6 +176,12 @@ class _CheckRunner:
 
     def _run_plugin_check(self, check: Check) -> None:
         """Run one check of a plug-in. If it changes the model, roll the change back and record a fault."""
+        if check.needs or check.states:
+            from archlint.engine.running.declared_fields import reason_never_run
+
+            if reason := reason_never_run(check):
+                self._record_fault(check, f"can never run: {reason}")
+                return
         if self._snapshot is None:
             from archlint.engine.running.snapshot import Snapshot
 

@@ -11,6 +11,7 @@ from archlint.engine.findings.results import EvidenceRow, Report, ReportedFindin
 from archlint.engine.suppression.baseline import Baseline, Entry, Identity
 from archlint.engine.suppression.projects import Projects
 from archlint.files.tree import DISK, Tree
+from archlint.manifest.field_paths import key_route, split_route
 from archlint.manifest.text.credentials import without_credentials
 from archlint.records import replace
 
@@ -178,8 +179,12 @@ def _fingerprints_under_former_names(finding: ReportedFinding, systems: Sequence
 
     Several components may have become this one.
     """
-    section, _, rest = without_indexes(finding.path).partition(f".{finding.component}")
+    if not finding.former_names:
+        return
+    route = without_indexes(finding.path)
+    section = split_route(route)[0]
+    rest = route.removeprefix(key_route(section, finding.component))
     for name in dict.fromkeys(finding.former_names):
         key = replace_names(finding.key, {finding.component: name})
         for system in systems or [finding.system]:
-            yield fingerprint(finding.code, system, f"{section}.{name}{rest}", key)
+            yield fingerprint(finding.code, system, key_route(section, name) + rest, key)

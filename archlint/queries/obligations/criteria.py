@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.replication.recovery import promised_time
 from archlint.analysis.requests.objectives import flows_making
+from archlint.manifest.field_paths import key_route
 from archlint.plugin import show
 from archlint.queries.obligations.limits import Limits, latency_text
 from archlint.system.elements import Call, Component, DependsOn, Flow
@@ -18,7 +19,7 @@ def user_condition(component: Component, analyses: Analyses, requests: str = "re
     promise = analyses.objectives.availability(component)
     if promise is None:
         entered = next(iter(component.system.flows.values()), None)
-        field = "flows" if entered is None else f"flows.{entered.name}.slo"
+        field = "flows" if entered is None else key_route("flows", entered.name, "slo")
         return f"no user {requests} fail", (field,)
     return flow_condition(promise.flow, requests=requests), ()
 

@@ -8,6 +8,7 @@ from enum import Enum
 
 from archlint.analysis.evidence import Evidence, experiment_name, latest, of_experiment
 from archlint.engine.findings.priority import priority
+from archlint.manifest.field_paths import key_route
 from archlint.queries.obligations.limits import Limits
 from archlint.records import dataclass, replace
 from archlint.system.elements import Element
@@ -122,5 +123,5 @@ class Obligation:
 def with_experiment_dates(claim: Obligation) -> Obligation:
     """Return the obligation with its test dates under `verification.experiments`, as it has no control field."""
     recorded = of_experiment(claim.at.system, claim.experiment)
-    key = f'["{claim.experiment}"]' if "." in claim.experiment else f".{claim.experiment}"
-    return replace(claim, evidence=latest(recorded, claim.evidence), dated=f"verification.experiments{key}.proven")
+    dated = key_route("verification", "experiments", claim.experiment, "proven")
+    return replace(claim, evidence=latest(recorded, claim.evidence), dated=dated)

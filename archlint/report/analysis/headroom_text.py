@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from archlint.analysis.formulas.utilisation import BUSY
 from archlint.analysis.limits.forecasts import Forecast
+from archlint.manifest.field_paths import item_route, route_below, split_route
 from archlint.phrases import listed, listed_fields, listed_names, upper_first
 from archlint.plugin import show
 from archlint.queries.bottlenecks import CapacityLimit
@@ -305,11 +306,15 @@ def how_to_raise(wall: CapacityLimit) -> str:
 
     The field's component is named if it is not the component of the limit.
     """
-    component, _, field = (wall.quota or wall.field).partition(".")[2].partition(".")
+    route = wall.quota or wall.field
+    field = route_below(route, 2)
     if not field:
         return wall.field
-    field = field if field.startswith("ceilings") else field.rpartition("].")[2]
-    field = field.removeprefix(f"topics.{wall.component.rpartition('/')[2]}.")
+    _, component, *keys = split_route(route)
+    if keys[:2] == ["topics", wall.component.rpartition("/")[2]]:
+        field = route_below(field, 2) or field
+    if not keys[0].startswith("ceilings"):
+        field = field.removeprefix(f"{item_route(field)}.")
     if component not in wall.component.split("/"):
         field = f"{component} {field}"
     return f"{field}: {wall.enough}" if wall.enough and not wall.quota else field

@@ -9,6 +9,7 @@ from itertools import accumulate
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.manifest.field_paths import split_route
 from archlint.manifest.text.problems import Path, Place
 from archlint.report.style import COMMAND, UNSAFE, display_width
 
@@ -79,7 +80,7 @@ class Sources:
                 self._declarations[finding.file] = _declarations_in(self._texts[finding.file])
             return (number, first + name.start() + 1) in self._declarations[finding.file]
 
-        components = frozenset(finding.path.split(".")[1:2])
+        components = frozenset(split_route(finding.path)[1:2])
         return line[:first] + blank_credentials(line[first:last], components, is_declaration) + line[last:]
 
 

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.questions.ranking import rounds_of
 from archlint.knowledge.questions import shared_questions
+from archlint.manifest.field_paths import split_route
 from archlint.plugin import WARNING
 from archlint.records import dataclass
 
@@ -134,4 +135,4 @@ def _is_answered_by(finding: ReportedFinding, question: Question) -> bool:
 
 
 def _component_of(route: str) -> tuple[str, ...]:
-    return tuple(route.split(".")[:2])
+    return tuple(split_route(route)[:2])

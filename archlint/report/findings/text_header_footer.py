@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
+from archlint.manifest.field_paths import split_route
 from archlint.phrases import as_sentence, counted
 from archlint.plugin import INFO
 from archlint.report.findings.changed_files import not_judged_lines, short_exclude_step, unused_lines
@@ -176,5 +177,5 @@ def _without_objective(report: Report) -> str:
         return ""
     from archlint.engine.questions.ranking import rounds_of
 
-    is_asked = any("slo" in question.path.split(".") for question in next(rounds_of(report.questions), ()))
+    is_asked = any("slo" in split_route(question.path) for question in next(rounds_of(report.questions), ()))
     return "; no SLO is set (`slo`)" if is_asked else ""

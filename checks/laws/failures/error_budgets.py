@@ -16,6 +16,7 @@ from archlint.checks.fixes.alternatives import with_alternative
 from archlint.checks.fixes.redundancy import advise_redundancy, needs_another_mode
 from archlint.checks.laws.failures.end_to_end import promises_something, safe_release
 from archlint.fix import joined
+from archlint.manifest.field_paths import key_route
 from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
@@ -135,13 +136,15 @@ def _missing_change_fields(system: System, changes: tuple[Change, ...], flow: Fl
     assert flow.budget is not None
     # If some changes have a known cost, ask only for the classes that state a part of their figures.
     fields = [
-        f"changes.{name}.{field}"
+        key_route("changes", name, field)
         for name, spec in classes_of(system).items()
         for field in QUANTITIES
         if getattr(spec, field) is None and (not changes or _states_any_quantity(spec))
     ]
     if exceeds(spent(sum(change.worst_downtime for change in changes) / YEAR, flow.budget), NEAR):
-        fields.extend(f"changes.{change.name}.bake" for change in changes if change.worst_downtime > change.downtime)
+        fields.extend(
+            key_route("changes", change.name, "bake") for change in changes if change.worst_downtime > change.downtime
+        )
     return fields
 
 
@@ -487,7 +490,8 @@ def _automation_remedy(element: Element, field: str, flow: FlowAvailability) -> 
         failover = quoted_edit("failover: {automatic: true}")
         advice = f"Enable automatic failover for '{element.name}' (" + failover + ")"
         if changes := _changes_without_fast_rollback(flow):  # else a bad change still needs the manual recovery
-            rollbacks = [quoted_edit(f"changes.{name}.rollback: automatic", from_top=True) for name in changes]
+            routes = (key_route("changes", name, "rollback") for name in changes)
+            rollbacks = [quoted_edit(f"{route}: automatic", from_top=True) for route in routes]
             advice += ", and roll back bad changes automatically (" + joined(", ", rollbacks) + ")"
         if isinstance(element, Component) and needs_another_mode(element):
             return with_alternative(advice + ". " + advise_redundancy(element), _PROMISE_LESS)

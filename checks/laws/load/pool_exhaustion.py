@@ -47,6 +47,8 @@ HEADROOM = 0.75
 MAX_NAMED = 5
 """How many calls a finding lists."""
 
+_NO_LIMIT = "If 0 means unlimited in your client, remove the size and declare that in `pool.bounded`"
+
 
 def _has_a_pool(call: Call) -> bool:
     pooled = is_stated(call.spec.pool) or pooler_of(call) is not None
@@ -126,12 +128,17 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
     in_use, missing = lower_bound_sum(connections_in_use(other, analyses.load) for other in sharing)
     per_instance = connections_of_one(call, size)
     offered, available = in_use.value, per_instance * count
-    if not available or not exceeds(offered, HEADROOM * available):
+    is_unlimited = size == 0 and stated(call.spec, "pool.bounded") is False
+    if is_unlimited or not count or not exceeds(offered, HEADROOM * available):
         need(call, *(() if missing is None else (missing,)), exact_count, *map(analyses.load.of_call, sharing))
         return
     is_certain = exceeds(offered, available) and all(stated(other.spec, "pool.hold") is not None for other in sharing)
     targets = " and ".join(dict.fromkeys(map(name_targets, sharing)))
     risk = "" if exceeds(offered, available) else ". Above 75% utilisation, bursts exhaust the pool"
+    # For a size of 0, compare with half a connection: worse than a size of 1, but still finite.
+    exposure = offered / (available or connections_of_one(call, 1) * count / 2)
+    needed = at_least(offered / (HEADROOM * connections_of_one(call, 1) * count))
+    larger = Clear("pool.size", needed.value, needed.text, WARNING)
     yield Finding(
         at=call,
         field="pool.size",
@@ -141,7 +148,7 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
             f"'{call.caller.label}' needs {'' if missing is None else 'at least '}{show(offered, 'connections')} to "
             f"{targets} at peak, against a total pool size of {show(available)} on {show(count, 'instances')}{risk}"
         ),
-        exposure=offered / available,
+        exposure=exposure,
         evidence=(
             Evidence("connections in use", offered),
             Evidence("instances", count),
@@ -149,13 +156,13 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
             Evidence("connections", available),
         ),
         formula="in use = sum of calls per second x hold; connections = instances x processes x pool size x streams",
-        clears=tuple(_clears_of_pool(call, sharing, offered, available, size)) if missing is None else (),
+        clears=(larger, *_shorter_hold(call, sharing, offered, available)) if missing is None else (),
         remedy=either(
-            "Raise `pool.size` to " + edit("pool.size", _needed_pool_size_text(size, offered, available)),
-            "Release connections sooner (`pool.hold`)",
+            "Raise `pool.size` to " + edit("pool.size", needed.text),
+            "Release connections sooner (`pool.hold`)" if size else _NO_LIMIT,
         ),
         related=tuple(Related(other, "uses the same pool", "pool.name") for other in sharing[1:]),
-        harm=overload_harm(offered / available) if is_certain else 2,
+        harm=overload_harm(exposure) if is_certain else 2,
     )
 
 
@@ -204,13 +211,7 @@ def _pooler_findings(call: Call, pooler: Network, analyses: Analyses) -> Iterato
     )
 
 
-def _needed_pool_size_text(size: int, offered: float, available: float) -> str:
-    return at_least(size * offered / (HEADROOM * available)).text
-
-
-def _clears_of_pool(call: Call, sharing: list[Call], offered: float, available: float, size: int) -> Iterator[Clear]:
-    needed = at_least(size * offered / (HEADROOM * available))
-    yield Clear("pool.size", needed.value, needed.text, WARNING)
-    if len(sharing) == 1 and stated(call.spec, "pool.hold") is not None:
+def _shorter_hold(call: Call, sharing: list[Call], offered: float, available: float) -> Iterator[Clear]:
+    if available and len(sharing) == 1 and stated(call.spec, "pool.hold") is not None:
         hold = at_most(float(stated(call.spec, "pool.hold")) * HEADROOM * available / offered, "s")
         yield Clear("pool.hold", hold.value, hold.text, WARNING)

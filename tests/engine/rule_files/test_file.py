@@ -16,7 +16,7 @@ from archlint.engine import exit_codes
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.documentation import page_of
-from archlint.engine.rule_files.fields import SELECTABLE, variables
+from archlint.engine.registry.field_types import SELECTABLE, variables
 from archlint.engine.rule_files.schema import rules_schema
 from archlint.engine.running.subjects import SUBJECTS
 from archlint.engine.session import Request, check_sources, exit_code

@@ -16,6 +16,7 @@ from archlint.engine.gate.matching.findings import Matching
 from archlint.engine.gate.matching.risks import risk_of
 from archlint.engine.running.runner import EVALUATION
 from archlint.engine.suppression.undecided import UnevaluatedPlaces
+from archlint.manifest.field_paths import split_route
 from archlint.plugin import Trait
 
 if TYPE_CHECKING:
@@ -227,7 +228,7 @@ def _missing_fields_at(report: Report, finding: ReportedFinding) -> set[Route]:
         if group.code == finding.code:
             subjects = UnevaluatedPlaces(("", "" if route == "system" else route) for route in group.components)
             if subjects.touches("", finding.path):
-                needs |= {tuple(need.split(".")) for need in group.needs}
+                needs |= {tuple(split_route(need)) for need in group.needs}
     return needs
 
 

@@ -10,6 +10,7 @@ from archlint.engine.findings.fingerprint import ALARMS, COMPONENT, Route
 from archlint.engine.findings.results import THERE
 from archlint.engine.gate.edits.fields import ChangedField
 from archlint.engine.gate.matching.risks import risk_of
+from archlint.manifest.field_paths import split_route
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
@@ -75,9 +76,10 @@ class Retirement:
 
     def _alarm_at(self, old: ReportedFinding) -> Address | None:
         """Return the old address of the alarm that a finding is about, or None if it is not about an alarm."""
-        name = old.path.removeprefix(f"{'.'.join(ALARMS)}.").partition(".")[0]
+        keys = tuple(split_route(old.path))
         revisions = self._pair.revisions
-        return revisions.before.alarms.get(name) if revisions and old.path.startswith(ALARMS[0]) else None
+        is_alarm = keys[:2] == ALARMS and len(keys) > 2
+        return revisions.before.alarms.get(keys[2]) if revisions and is_alarm else None
 
     def _gains_edge(self, route: Route) -> bool:
         """Return whether the change adds a call, a publish or a consume to the component of this route."""

@@ -14,6 +14,7 @@ from archlint.engine.gate.loading.rewriting import Spot
 from archlint.engine.gate.loading.values import element_at
 from archlint.engine.gate.loading.versions import canonical_technology
 from archlint.engine.gate.matching.parts import Part, references_in
+from archlint.manifest.field_paths import key_route
 from archlint.manifest.text.tree import value_at
 from archlint.system.elements import Component, stated
 
@@ -152,7 +153,7 @@ def _is_stated_by_settings(deleted: ChangedField) -> bool:
     element = element_at(deleted.new_spot.version, owner.path)
     leaves = deleted.old.leaves()
     return element is not None and all(
-        stated(element.spec, ".".join((*owner.keys, *keys))) == leaf.value for keys, leaf in leaves
+        stated(element.spec, key_route(*owner.keys, *keys)) == leaf.value for keys, leaf in leaves
     )
 
 

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.suppression.worsened_findings import Accepted
+from archlint.manifest.field_paths import item_route
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.text.tree import value_at
 from archlint.plugin import Trait
@@ -69,9 +70,8 @@ def _subject_route(finding: ReportedFinding, route: Route) -> Route:
         return route
     if Trait.FAILURE_DOMAIN in finding.traits and finding.key:
         return ()
-    item, bracket, _ = finding.path.partition(".settings[")[0].rpartition("]")
-    if bracket:
-        return route[: len(route_steps(item + bracket))]
+    if item := item_route(finding.path):
+        return route[: len(route_steps(item))]
     return route[:4] if route[2:3] == ("topics",) else route[:2]
 
 

@@ -42,6 +42,7 @@ from archlint.checks.fixes.zone_lists import names_in_brackets, zones_to_state
 from archlint.checks.laws.failures.single_points.causes import has_one_instance
 from archlint.checks.laws.failures.single_points.fixes import Advice, remedy_for_instance
 from archlint.fix import as_fix, joined, manual_step, only_precautions
+from archlint.manifest.field_paths import key_route
 from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
@@ -145,8 +146,8 @@ def _needs_new_layout(store: Component) -> bool:
 
 def placement_field(component: Component, domain: Domain) -> str:
     """Return the field that places the component's members in this kind of domain."""
-    if stated(component.spec, f"domains.{domain.kind}") is not None:
-        return f"domains.{domain.kind}"
+    if stated(component.spec, key_route("domains", domain.kind)) is not None:
+        return key_route("domains", domain.kind)
     has_members = stated(component.spec, "replication.members") is not None
     return "replication.members" if has_members and stated(component.spec, "zones") in (None, NONE) else "zones"
 
@@ -219,7 +220,7 @@ def remedy_for_domain(point: SinglePoint, severity: Severity) -> Advice:
         return _advice_for_lost_failover(component, domain)
     if isinstance(component, External):
         return Advice(domain.kind, f"Use a fallback for '{name}' that doesn't depend on {domain.quoted_label}.")
-    field = f"domains.{domain.kind}"
+    field = key_route("domains", domain.kind)
     if domain.kind == HOST and (len(point.components) > 1 or point.bystanders):
         return Advice(field, _leave_the_host(point, domain.name, severity))
     if stated(component.spec, field) is None:

@@ -1,4 +1,4 @@
-"""The variables and fields that the expressions of a rule may use, and the type of each."""
+"""The variables and fields that custom rules and plugin checks may refer to, and the type of each."""
 
 from __future__ import annotations
 
