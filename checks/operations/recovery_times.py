@@ -48,7 +48,7 @@ from archlint.plugin import (
 )
 from archlint.records import NamedTuple
 
-_SHARED_STEPS = ("operations.", "snapshots")
+_SHARED_STEPS = ("operations.", "snapshots.")
 STEP_NAMES = {
     "detection": "detection",
     "acknowledge": "response",
@@ -231,7 +231,7 @@ def _advise_shorter_step(step: str, field: str, time_left: float, *, is_manual: 
     if is_manual and field.startswith("failover"):
         change = "Make the failover `automatic`"
     time = round_down(time_left, "s").text
-    if field.startswith("snapshots"):  # that field is a rate
+    if field.startswith("snapshots."):  # that field is a rate
         return manual_step(f"{change} (`{field}`) until it takes {time} or less in a test")
     # The steps that all stores share are no fields of this one.
     target = time + implied_edit(field, time, from_top=True) if field.startswith("operations.") else edit(field, time)

@@ -10,6 +10,7 @@ from archlint.analysis.operations.support import support_of
 from archlint.engine.session import Request, run
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.dates import DATED, HALF_A_YEAR, date_of
+from tests.support.gate.repository import commit, write
 
 OLDEST = min(map(date_of, DATED))
 DAY = datetime.timedelta(days=1)
@@ -62,3 +63,63 @@ def test_limits_are_listed_by_age_with_quotas_first():
     order = [(kind != "quota", year) for year, kind, _, _ in rows]
     assert order == sorted(order)
     assert [name for _, _, name, _ in rows].count("azure-postgresql/max_connections") == 1
+
+
+HEAD = "archlint: 1\nsystem: {name: shop}\n"
+LIVE = HEAD + "from: auto\n"
+VERSIONED = HEAD + "datastores: {db: {technology: postgresql@16}}"
+LATER = ("--today", "2035-01-01")
+DEPLOYMENT = """\
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec: {template: {spec: {containers: [{name: web, image: "acme/web:1"}]}}}
+"""
+MODULE = 'module "jobs" {\n  source = "terraform-aws-modules/sqs/aws"\n  name = "jobs"\n}\n'
+
+
+def outdated_facts(result):
+    assert result.code in (0, 1), result.err
+    notes = [line for line in (result.out + result.err).splitlines() if "Upgrade archlint" in line]
+    return {fact for fact in DATED.values() for note in notes if fact in note}
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize(
+    ("manifest", "files", "facts"),
+    [
+        (HEAD + "services: {web: {replicas: 2}}", {}, set()),
+        (HEAD + "datastores: {db: {technology: postgresql}}", {}, set()),
+        (HEAD + "datastores: {db: {technology: in-house@2}}", {}, set()),
+        (VERSIONED, {}, {"end-of-support dates"}),
+        (VERSIONED.replace("@16", "@99"), {}, {"end-of-support dates"}),
+        (HEAD + "services: {web: {settings: {Runtime: node@22}}}", {}, {"end-of-support dates"}),
+        (HEAD + "services: {web: {settings: {image: 'acme/web:1'}}}", {}, {"withdrawn images"}),
+        (LIVE, {"compose.yaml": "services: {web: {image: 'acme/web:1'}}"}, {"withdrawn images"}),
+        (LIVE, {"web.yaml": DEPLOYMENT}, {"removed APIs", "withdrawn images"}),
+        (LIVE, {"main.tf": 'resource "aws_sqs_queue" "jobs" {}'}, set()),
+        (LIVE, {"main.tf": MODULE}, {"registry modules"}),
+        (VERSIONED, {"b.archlint.yaml": HEAD.replace("shop", "till")}, {"end-of-support dates"}),
+    ],
+)
+def test_the_note_names_only_used_facts_also_from_the_cache(
+    archlint, repository, tmp_path, monkeypatch, manifest, files, facts
+):
+    monkeypatch.delenv("ARCHLINT_NO_CACHE", raising=False)
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    monkeypatch.setattr("archlint.engine.session.LARGE", 0)
+    commit({"archlint.yaml": manifest, **files})
+    for _ in range(2):
+        assert outdated_facts(archlint("check", "--format", "json", *LATER)) == facts
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize(
+    "options", ["-q", "-q --format json", "-q --format github", "--ignore OPS103", "--new-since HEAD"]
+)
+def test_options_that_omit_the_note(archlint, repository, options):
+    commit({"archlint.yaml": HEAD})
+    write({"archlint.yaml": VERSIONED})
+    result = archlint("check", *options.split(), *LATER)
+    assert result.code == 0
+    assert "Upgrade archlint" not in " ".join((result.out + result.err).split())

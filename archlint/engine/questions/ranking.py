@@ -13,6 +13,7 @@ from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Question
 from archlint.engine.running.trial_budget import FOR_QUESTIONS, TrialBudget
 from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answers
+from archlint.manifest.field_paths import item_route
 from archlint.phrases import listed
 from archlint.plugin import INFO
 from archlint.records import replace
@@ -369,7 +370,7 @@ def _each_field_once(missed: Iterable[Missed], first: Container[str]) -> Iterato
     def order(field: Missed) -> tuple[bool, bool, float, bool, str]:
         # Among equals, a question about a whole component comes before one about a single call.
         path = field.question.path
-        return field.key not in first, not field.has_threshold, -field.weight, "[" in path, path
+        return field.key not in first, not field.has_threshold, -field.weight, bool(item_route(path)), path
 
     questions_by_key: dict[str, list[Question]] = {}
     specific: set[str] = set()

@@ -27,7 +27,7 @@ def test_concise_is_one_line_a_finding(make_report: MakeReport, make_finding: Ma
     needs = "checkout needs 1,000 slots at peak, its 12 replicas hold 768"
     assert render(report, "concise", RenderOptions()) == (
         f"shop.archlint.yaml:5:5: error ABC001[too-few-slots] {needs}\n"
-        "shop.archlint.yaml:12:3: warning ABC001[too-few-slots] two\\nlines\n"
+        "shop.archlint.yaml:12:3: warning ABC001[too-few-slots] two lines\n"
         "shop.archlint.yaml:14:3: info ABC002[too-slow] other\n" + END
     )
 

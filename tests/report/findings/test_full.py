@@ -136,7 +136,7 @@ def test_text_of_a_manifest_cannot_act_on_the_terminal(make_report: MakeReport, 
     source = 'a: "\x1b]0;title\x07"\n'
     finding = make_finding(message="`\x1b[2J\n\u202e` is odd", at=(1, 1, 2))
     text = full(make_report(finding, sources={"shop.archlint.yaml": source}))
-    assert "`\\x1b[2J\\n\\u202e` is odd" in text
+    assert "`\\x1b[2J \\u202e` is odd" in text
     assert "\x1b" not in text
     assert "\x07" not in text
 

@@ -66,7 +66,7 @@ def test_no_text_can_end_a_property_or_begin_a_command(make_report: MakeReport, 
     text = "100% a:b,c::error file=x::y\r\n::set-output name=a::b"
     ((level, properties, data),) = commands_of(make_report(make_finding(file=text, message=text)))
     assert level == "error"
-    shown = text.replace("\r\n", "\\r\\n")
+    shown = text.replace("\r\n", " ")
     assert (properties["file"], data) == (shown, shown)
 
 

@@ -156,7 +156,7 @@ def test_nobody_is_notified(make_report: MakeReport, make_finding: MakeFinding) 
 
 def test_controls_and_line_breaks_are_escaped(make_report: MakeReport, make_finding: MakeFinding) -> None:
     page = page_of(markdown(make_report(make_finding(message="a\n\x1b[2Jb"))))
-    assert page.lines[1].endswith(": a\\n\\x1b[2Jb.")
+    assert page.lines[1].endswith(": a \\x1b[2Jb.")
 
 
 def stopping(make_finding: MakeFinding, line: int, message: str) -> ReportedFinding:

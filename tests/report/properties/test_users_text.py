@@ -9,6 +9,7 @@ from markdown_it import MarkdownIt
 
 from archlint.cli.main import main
 from archlint.report import FORMATS
+from tests.support.gate.repository import commit, write
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -103,3 +104,54 @@ def test_no_file_name_is_a_command_of_a_runner(tmp_path, monkeypatch, capsys, na
     printed = "\n".join([*capsys.readouterr(), (tmp_path / "report.txt").read_text()])
     assert "x.yaml" in printed
     assert [line for line in printed.splitlines() if line.lstrip().startswith("::") or "##[" in line] == []
+
+
+TEXT_BLOCKS = """\
+archlint: 1
+system: {name: museum}
+flows:
+  enter: {entry: gate, slo: 99.9%}
+services:
+  gate:
+    replicas: 1
+    owner: >
+      front
+      desk
+    description: |
+      Opens the
+      turnstiles.
+waivers:
+  - check: LAW120
+    path: services.gate
+    owner: visitors
+    until: 2027-03-15
+    reason: |
+      A server arrives after the winter
+
+      break.
+"""
+GATE = "check --new-since HEAD --allow-new-ignores --format"
+
+
+@pytest.mark.parametrize(
+    ("command", "words"),
+    [
+        *((f"{GATE} {format}", "winter break.") for format in ("text", "full", "concise", "markdown")),
+        ("check --show-accepted", "winter break."),
+        ("report -o -", "winter break."),
+        ("runbook --of gate", "Opens the turnstiles."),
+        ("impact --of gate", "front desk"),
+        ("graph --format svg", "gate"),
+    ],
+)
+def test_a_text_block_is_shown_as_a_sentence(archlint, repository, command, words):
+    commit({"archlint.yaml": TEXT_BLOCKS.replace("03-15", "02-01")})
+    write({"archlint.yaml": TEXT_BLOCKS})
+    shown = " ".join(archlint(*command.split(), "--today", "2027-01-01").out.split())
+    assert words in shown
+    assert not re.search(r"(break\.|turnstiles\.|desk )[.']|(break\.|turnstiles\.) \.|\w\.?\\+n", shown)
+
+
+def test_json_keeps_the_line_breaks_of_a_text_block(archlint, repository):
+    write({"archlint.yaml": TEXT_BLOCKS})
+    assert "winter\\n\\nbreak.\\n" in archlint("check", "--format", "json", "--today", "2027-01-01").out
