@@ -393,6 +393,9 @@ def _missing_part_error(parts: Sequence[FieldPathStep], index: int, data: Any, t
         names = [key for key in data if isinstance(key, str)]
     else:
         return FieldPathError(f"{where} is a single value, so it has no `{part}`")
+    rest = f"{route_text(parts[index:])}."
+    if dotted := next((name for name in names if "." in name and rest.startswith(f"{name}.")), None):
+        return FieldPathError(f"{where} has no `{part}`; write a name with a dot as `{_key_text(dotted)}`")
     from difflib import get_close_matches  # only for a suggestion: its import is slow
 
     similar = get_close_matches(part.name or "", names, 1)

@@ -6,7 +6,17 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from archlint.manifest.field_paths import FieldPathError, FieldPathStep, format_route, parse_route, resolve, resolve_all
+from archlint.manifest.field_paths import (
+    FieldPathError,
+    FieldPathStep,
+    format_route,
+    item_route,
+    parse_route,
+    resolve,
+    resolve_all,
+    route_below,
+    split_route,
+)
 from archlint.manifest.text.problems import Path
 
 SYSTEM: dict[str, Any] = {
@@ -162,3 +172,24 @@ def test_every_route_leads_back_to_its_path(data: Any) -> None:
 def test_every_key_can_be_written(path: list[str]) -> None:
     parts = parse_route(format_route(tuple(path), None))
     assert [part.name for part in parts] == path
+
+
+@pytest.mark.parametrize(
+    ("route", "keys", "below", "item"),
+    [
+        ('services["a.b"].replicas', ["services", "a.b", "replicas"], "replicas", ""),
+        ("jobs.a.calls[c.d].rate", ["jobs", "a", "calls[c.d]", "rate"], "calls[c.d].rate", "jobs.a.calls[c.d]"),
+        ('jobs.a.calls["7"]', ["jobs", "a", 'calls["7"]'], 'calls["7"]', 'jobs.a.calls["7"]'),
+        ('jobs.a.settings["x y"]', ["jobs", "a", "settings", "x y"], 'settings["x y"]', ""),
+        ("", [], "", ""),
+    ],
+)
+def test_a_route_is_never_split_inside_a_name(route, keys, below, item):
+    assert split_route(route) == keys
+    assert route_below(route, 2) == below
+    assert item_route(route) == item
+
+
+def test_an_unquoted_name_with_a_dot_gets_a_hint():
+    with pytest.raises(FieldPathError, match=r'as `\["kiosk.eu"\]`'):
+        resolve(parse_route("services.kiosk.eu.replicas"), {"services": {"kiosk.eu": {}}})

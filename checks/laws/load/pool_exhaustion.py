@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
@@ -135,8 +136,7 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
     is_certain = exceeds(offered, available) and all(stated(other.spec, "pool.hold") is not None for other in sharing)
     targets = " and ".join(dict.fromkeys(map(name_targets, sharing)))
     risk = "" if exceeds(offered, available) else ". Above 75% utilisation, bursts exhaust the pool"
-    # For a size of 0, compare with half a connection: worse than a size of 1, but still finite.
-    exposure = offered / (available or connections_of_one(call, 1) * count / 2)
+    exposure = offered / available if available else math.inf
     needed = at_least(offered / (HEADROOM * connections_of_one(call, 1) * count))
     larger = Clear("pool.size", needed.value, needed.text, WARNING)
     yield Finding(
