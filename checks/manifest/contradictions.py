@@ -92,7 +92,7 @@ def figures_contradict(system: System, analyses: Analyses) -> Iterator[Finding]:
     - more topic replicas than nodes, or a publisher's `size` above the topic's `message_size` (warnings)
     - `operations` whose shares add up to more than 100% (a warning)
     - an asynchronous call that must outlive the request but inherits its deadline
-    - a 0 that nothing can work with, such as `partitions: 0`, or `replicas: 0` on a service with load (a warning)
+    - a 0 that nothing can work with, such as `partitions: 0`, or `replicas: 0` next to a `load.peak` (a warning)
 
     Why it matters: other checks rely on these fields. At least one of the two values is wrong, and so is every result
     based on it.
@@ -139,7 +139,7 @@ def figures_contradict(system: System, analyses: Analyses) -> Iterator[Finding]:
             *_size_contradictions(publish),
         ):
             yield _contradiction_finding(publish, contradiction)
-    for element, field in impossible_zeros(system, analyses):
+    for element, field in impossible_zeros(system):
         problem = f"`{field}` is 0, but must be above 0 to handle any work, so checks that use it may miss risks"
         remedy = f"Set `{field}` to its real value. If 0 means unlimited or unknown, remove the field."
         yield _contradiction_finding(element, Contradiction(field, problem, remedy=remedy, severity=WARNING))

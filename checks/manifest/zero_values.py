@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.analysis.analyses import Analyses
 from archlint.plugin import Element, System, stated
 
 _OF_STORES = ("capacity.rate", "capacity.partition_throughput", "partition_key.cardinality", "replication.factor")
@@ -21,7 +20,7 @@ _NEVER_ZERO = {
 """By kind of element, the fields that are above 0 in any working system."""
 
 
-def impossible_zeros(system: System, analyses: Analyses) -> Iterator[tuple[Element, str]]:
+def impossible_zeros(system: System) -> Iterator[tuple[Element, str]]:
     """Yield each element and field that the manifest sets to 0, although nothing could work with that value."""
     for element in (*system.components.values(), *system.calls, *system.consumes):
         # In a technology's own settings, 0 often means unlimited or the default.
@@ -30,6 +29,6 @@ def impossible_zeros(system: System, analyses: Analyses) -> Iterator[tuple[Eleme
             if stated(written, field) == 0 and not element.has_imported(field):
                 yield element, field
     for service in system.services.values():
-        # Without load, it is switched off on purpose.
-        if service.spec.replicas == 0 and not service.has_imported("replicas") and analyses.load.at_least(service):
+        # Without a declared load, it may be switched off on purpose.
+        if service.spec.replicas == 0 and stated(service.spec, "load.peak") and not service.has_imported("replicas"):
             yield service, "replicas"
