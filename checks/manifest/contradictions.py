@@ -17,7 +17,6 @@ from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import does, is_home_made
 from archlint.checks.manifest.zero_values import impossible_zeros
 from archlint.fix import named_edit
-from archlint.manifest.field_paths import key_route
 from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
@@ -47,6 +46,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import dataclass, replace
+from archlint.system.elements import key_route
 from archlint.system.naming import name_element
 
 TOLERANCE = 1.1

@@ -10,8 +10,8 @@ import json
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import holder_of, unused_origins
 from archlint.analysis.no_effect.model import NoEffect
-from archlint.manifest.field_paths import key_route
 from archlint.plugin import INFO, WARNING, Component, Finding, Iterator, NotApplicable, System, Trait, check, need
+from archlint.system.elements import key_route
 from archlint.system.workspace import unknown_technology_words
 
 

@@ -23,7 +23,6 @@ from archlint.analysis.operations.rollout_targets import around_entry, behind_en
 from archlint.analysis.orchestration import is_scheduled
 from archlint.checks.fixes.alternatives import quoted_on_each
 from archlint.checks.operations.rollout_advice import release_in_steps
-from archlint.manifest.field_paths import key_route
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -48,6 +47,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.elements import key_route
 from archlint.time_units import YEAR
 
 if TYPE_CHECKING:

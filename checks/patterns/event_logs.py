@@ -12,7 +12,6 @@ from archlint.checks.findings.assumed_harm import assume_data_matters
 from archlint.checks.findings.counts import edit_count
 from archlint.checks.patterns.parts import find_component
 from archlint.fix import manual_step
-from archlint.manifest.field_paths import key_route
 from archlint.plugin import (
     WARNING,
     Cache,
@@ -37,7 +36,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.system.elements import patterns_of
+from archlint.system.elements import key_route, patterns_of
 from archlint.system.sections import Projection, Snapshot
 
 if TYPE_CHECKING:

@@ -7,7 +7,6 @@ import math
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import round_down
 from archlint.analysis.primitives.steps import can_be_undone, changed_by, ends_in_time, lifetime_of
-from archlint.manifest.field_paths import key_route
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -24,6 +23,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.elements import key_route
 from archlint.system.sections import Reservation
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.primitives.steps import effects_of
 from archlint.checks.patterns.parts import find_component
-from archlint.manifest.field_paths import key_route
 from archlint.plugin import (
     ERROR,
     Cache,
@@ -28,6 +27,7 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
+from archlint.system.elements import key_route
 from archlint.system.sections import Shadow
 
 

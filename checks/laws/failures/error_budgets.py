@@ -16,7 +16,6 @@ from archlint.checks.fixes.alternatives import with_alternative
 from archlint.checks.fixes.redundancy import advise_redundancy, needs_another_mode
 from archlint.checks.laws.failures.end_to_end import promises_something, safe_release
 from archlint.fix import joined
-from archlint.manifest.field_paths import key_route
 from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
@@ -44,6 +43,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import dataclass
+from archlint.system.elements import key_route
 from archlint.time_units import YEAR
 
 if TYPE_CHECKING:

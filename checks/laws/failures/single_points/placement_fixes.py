@@ -42,7 +42,6 @@ from archlint.checks.fixes.zone_lists import names_in_brackets, zones_to_state
 from archlint.checks.laws.failures.single_points.causes import has_one_instance
 from archlint.checks.laws.failures.single_points.fixes import Advice, remedy_for_instance
 from archlint.fix import as_fix, joined, manual_step, only_precautions
-from archlint.manifest.field_paths import key_route
 from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
@@ -60,6 +59,7 @@ from archlint.plugin import (
     quoted_edit,
     stated,
 )
+from archlint.system.elements import key_route
 
 GATEWAY_IN_EACH_ZONE = "Run one NAT gateway per zone, and route each subnet through the gateway in its zone."
 
