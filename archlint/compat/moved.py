@@ -327,6 +327,7 @@ MOVED: dict[str, str] = {
     "archlint.engine.live.ignoring": "archlint.engine.live.ignore_comments",
     "archlint.engine.live.remedies": "archlint.engine.live.fixes",
     "archlint.engine.reporting.offers": "archlint.engine.reporting.unused_components",
+    "archlint.engine.rule_files.fields": "archlint.engine.registry.field_types",
     "archlint.engine.teams.accounting": "archlint.engine.teams.coverage",
     "archlint.engine.teams.own_acceptances": "archlint.engine.teams.own_suppressions",
     "archlint.files.memory": "archlint.files.import_cache",

@@ -36,7 +36,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-from archlint.system.elements import patterns_of
+from archlint.system.elements import key_route, patterns_of
 from archlint.system.sections import Projection, Snapshot
 
 if TYPE_CHECKING:
@@ -169,7 +169,7 @@ def no_snapshots(system: System, analyses: Analyses) -> Iterator[Finding]:
             continue
         events = spec.events or _least_event_count(component, analyses)
         if not events and spec.events is None:
-            missing.append(f"snapshots.{snapshot.name}.events")
+            missing.append(key_route("snapshots", snapshot.name, "events"))
         time = events / spec.replay_rate
         if time > rto:
             yield Finding(

@@ -23,6 +23,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.elements import key_route
 from archlint.system.sections import Reservation
 
 
@@ -154,7 +155,7 @@ def reservation_without_ttl(system: System, analyses: Analyses) -> Iterator[Find
     for reservation in Reservation.all_in(system):
         ttl = lifetime_of(system, reservation.spec)
         if ttl is None:
-            missing.append(f"reservations.{reservation.name}.ttl")
+            missing.append(key_route("reservations", reservation.name, "ttl"))
         elif ttl == "none" and not _is_released_by_compensation(system, reservation.spec.store):
             rate = reservation.spec.rate
             rate_text = f" ({show(rate, '/s')} at peak)" if rate else ""

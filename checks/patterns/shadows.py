@@ -27,6 +27,7 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
+from archlint.system.elements import key_route
 from archlint.system.sections import Shadow
 
 
@@ -79,7 +80,7 @@ def shadow_with_side_effects(system: System, analyses: Analyses) -> Iterator[Fin
         if not effects:
             continue
         if shadow.spec.side_effects is None:
-            missing.append(f"shadow.{shadow.name}.side_effects")
+            missing.append(key_route("shadow", shadow.name, "side_effects"))
             continue
         yield from (_real_write_finding(shadow, target, effect, written.label) for written, effect in effects.items())
     if missing:

@@ -59,6 +59,7 @@ from archlint.plugin import (
     quoted_edit,
     stated,
 )
+from archlint.system.elements import key_route
 
 GATEWAY_IN_EACH_ZONE = "Run one NAT gateway per zone, and route each subnet through the gateway in its zone."
 
@@ -145,8 +146,8 @@ def _needs_new_layout(store: Component) -> bool:
 
 def placement_field(component: Component, domain: Domain) -> str:
     """Return the field that places the component's members in this kind of domain."""
-    if stated(component.spec, f"domains.{domain.kind}") is not None:
-        return f"domains.{domain.kind}"
+    if stated(component.spec, key_route("domains", domain.kind)) is not None:
+        return key_route("domains", domain.kind)
     has_members = stated(component.spec, "replication.members") is not None
     return "replication.members" if has_members and stated(component.spec, "zones") in (None, NONE) else "zones"
 
@@ -219,7 +220,7 @@ def remedy_for_domain(point: SinglePoint, severity: Severity) -> Advice:
         return _advice_for_lost_failover(component, domain)
     if isinstance(component, External):
         return Advice(domain.kind, f"Use a fallback for '{name}' that doesn't depend on {domain.quoted_label}.")
-    field = f"domains.{domain.kind}"
+    field = key_route("domains", domain.kind)
     if domain.kind == HOST and (len(point.components) > 1 or point.bystanders):
         return Advice(field, _leave_the_host(point, domain.name, severity))
     if stated(component.spec, field) is None:
