@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
@@ -17,11 +16,12 @@ from archlint.engine.findings.results import ReportedAlternative, ReportedFindin
 from archlint.engine.running.advised_values import UnfitValueError, fields_of, with_fields
 from archlint.importers.drafting.data import Finished
 from archlint.manifest.overrides import REMOVE
+from archlint.manifest.text.literals import as_typed
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.short_forms import long_form_at
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.manifest.text.writing import flow
+from archlint.manifest.text.writing import as_json, flow
 from archlint.records import dataclass
 
 _NOT_IN_THE_TREE = re.compile(r"#|\bx-")
@@ -102,7 +102,7 @@ class _Writer:
         spans = self._document.spans
         node = spans.node(old)
         assert node is not None
-        text = self._one_line(field)[1:-1]
+        text = self._one_line(as_typed(field, self._document, [old]))[1:-1]
         return Edit(self._document.name, spans.nodes.starts[node - 1], spans.extent(node)[1], text)
 
     def _replacement(self, path: Path, value: object) -> Edit:
@@ -124,10 +124,10 @@ class _Writer:
         """Return a value on one line, in its short form if the manifest has one there."""
         if self._insertions.is_short_form(path) and isinstance(value, dict):
             value = next((part for part in value.values() if long_form_at(path, part) == value), value)
-        return self._one_line(value)
+        return self._one_line(as_typed(value, self._document, [path]))
 
     def _one_line(self, value: object) -> str:
-        return json.dumps(value, ensure_ascii=False) if self._insertions.is_json else flow(value)
+        return as_json(value) if self._insertions.is_json else flow(value)
 
     def _checked(self, edits: Sequence[Edit]) -> tuple[Edit, ...]:
         """Return the sorted changes. Raises UnfitValueError if they overlap, or may delete more than values."""

@@ -1,94 +1,113 @@
-"""Writes one answer into a manifest's text, and reads the result back."""
+"""Writes answers into a manifest's text, and reads the result back."""
 
 from __future__ import annotations
 
-import json
-import re
-from collections import Counter
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from typing import Any
 
 from archlint.editing import values
+from archlint.editing.comment_edits import comment_above, comment_after
+from archlint.editing.edits import Edit, edited
 from archlint.editing.insertion import Insertions
 from archlint.editing.live_values import changes
 from archlint.editing.merging import MergeError
 from archlint.importers.drafting.data import Finished
 from archlint.manifest.loading import load_document
 from archlint.manifest.pasted.answers import Answer, RejectionError
-from archlint.manifest.pasted.scanning import Pasted
 from archlint.manifest.text.comments import all_comments
+from archlint.manifest.text.literals import as_typed
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document, read
-from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.manifest.text.writing import flow
+from archlint.manifest.text.short_forms import long_form_at
+from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
+from archlint.manifest.text.writing import as_json, flow
 
 _UNSAFE = "it can't be moved without changing or losing something else"
-_LINE = re.compile(r"( *)[^\r\n]*")
 
 
-def with_answer_written(before: Document, line: Pasted, answer: Answer) -> Document:
-    """Return the manifest with the answer and its comments in place. Raises RejectionError if more would change."""
-    pasted = read(f"value: {line.value}".encode(), before.name)
-    new_values = dict(changes(before.data, answer.tree))
-    after = before
-    for path in new_values:
-        for length in range(1, len(path) + 1):
-            after = _made_editable(after, path[:length])
+def with_answers_written(before: Document, tree: dict[str, Any], answers: Sequence[Answer]) -> Document:
+    """Return the manifest with the answers and their comments in place. Raises RejectionError if more would change."""
+    typed = _tree_as_typed(before, tree, answers)
+    new_values = {path: as_typed(value_at(typed, path), before, [path]) for path, _ in changes(before.data, tree)}
     try:
-        after = values.edited(load_document(after), new_values).manifest.document
+        after = values.edited(load_document(_made_editable(before, new_values)), new_values).manifest.document
     except MergeError as error:
         raise RejectionError(_UNSAFE) from error
-    for comment in all_comments(pasted):
-        after = _with_comment(after, answer.path, f"#{comment.text}")
-    is_exact = after.data == answer.tree and after.extensions == before.extensions and not pasted.extensions
-    if after.problems or not is_exact or _comments(after) != _comments(before) + _comments(pasted):
+    after = _edited(after, list(_comment_edits(after, answers)))
+    pasted = [answer.parsed() for answer in answers]
+    keeps_extensions = after.extensions == before.extensions and not any(value.extensions for value in pasted)
+    keeps_comments = _comments([after]) == _comments([before, *pasted])
+    if after.problems or after.data != tree or not keeps_extensions or not keeps_comments:
         raise RejectionError(_UNSAFE)
     return after
 
 
-def newline_of(text: str) -> str:
-    line_break = re.search(r"\r\n|\r|\n", text)
-    return line_break[0] if line_break else "\n"
+def _tree_as_typed(before: Document, tree: dict[str, Any], answers: Sequence[Answer]) -> dict[str, Any]:
+    """Return the tree with the answers in the user's spelling."""
+    typed = TreeCopy(tree)
+    # Inner answers come first, so that an equal value of an outer one doesn't respell them.
+    for answer in sorted(answers, key=lambda answer: -len(answer.path)):
+        path = answer.path
+        is_new_scalar = value_at(before.data, path) is ABSENT and not isinstance(answer.value, dict | list)
+        keeps_short_form = is_new_scalar and long_form_at(path, answer.value) == value_at(tree, path)
+        value = answer.value if keeps_short_form and isinstance(path[-1], str) else value_at(typed.data, path)
+        typed.put(path, answer.as_typed(value))
+    return typed.data
 
 
-def _comments(document: Document) -> Counter[str]:
-    return Counter(comment.text for comment in all_comments(document))
+def _comments(documents: Iterable[Document]) -> Counter[str]:
+    return Counter(comment.text for document in documents for comment in all_comments(document))
 
 
-def _made_editable(document: Document, path: Path) -> Document:
-    """Return the document with the same data, in which an alias or `retries: 3` at the path can take more fields."""
-    value = value_at(document.data, path)
+def _made_editable(document: Document, paths: Collection[Path]) -> Document:
+    """Return the document with the same data, in which each alias or `retries: 3` on the paths takes more fields."""
+    for length in range(1, max(map(len, paths), default=0) + 1):
+        holders = dict.fromkeys(path[:length] for path in paths if len(path) >= length)
+        document = _edited(document, list(_expansions(document, holders)))
+    return document
+
+
+def _expansions(document: Document, paths: Iterable[Path]) -> Iterator[Edit]:
     insertions = Insertions(document, Finished({}))
     spans = document.spans
-    holder = spans.node(path[:-1])
-    if value is ABSENT or holder is None or insertions.can_extend(path):
-        return document
-    node = _child(document, holder, path[-1])
-    if node is None:  # `<<` brings it in, and an own key overrides that
-        insertions.field(path[:-1], str(path[-1]), value, ())
-        return read(insertions.text().encode(), document.name)
-    start, end = spans.extent(node)
-    if spans.nodes.targets.get(node) in spans.nodes.mappings:
-        return _replaced(document, start, end, f"{{<<: {document.text[start:end]}}}")
-    return _replaced(document, start, end, json.dumps(value) if insertions.is_json else flow(value))
+    for path in paths:
+        holder = spans.node(path[:-1])
+        if value_at(document.data, path) is ABSENT or holder is None or insertions.can_extend(path):
+            continue
+        value = as_typed(value_at(document.data, path), document, [path])
+        node = _child(document, holder, path[-1])
+        if node is None:  # `<<` brings it in, and an own key overrides that
+            insertions.field(path[:-1], str(path[-1]), value, ())
+            continue
+        start, end = spans.extent(node)
+        if spans.nodes.targets.get(node) in spans.nodes.mappings:
+            yield Edit(document.name, start, end, f"{{<<: {document.text[start:end]}}}")
+        else:
+            yield Edit(document.name, start, end, as_json(value) if insertions.is_json else flow(value))
+    yield from (Edit(document.name, index, index, text) for index, text in insertions.by_index().items())
 
 
 def _child(document: Document, holder: int, step: str | int) -> int | None:
     """Return the node that is written under a key or index, even if it is an alias."""
-    children = document.spans.children(holder)
     if isinstance(step, int):
-        return children[step]
+        return document.spans.children(holder)[step]
     key = document.spans.first_key(holder, step)
-    return key + 1 if key is not None and key in children else None
+    return key + 1 if key is not None and holder < key < document.spans.nodes.after(holder) else None
 
 
-def _with_comment(document: Document, path: Path, comment: str) -> Document:
-    """Return the document with a comment after the field's line, or above it if that line has one already."""
-    number = document.spans.nearest(path)[1].line
-    line = _LINE.match(document.text, document.spans.lines.begin(number))
-    assert line is not None
-    if any(other.place.line == number for other in all_comments(document)):
-        return _replaced(document, line.start(), line.start(), line[1] + comment + newline_of(document.text))
-    return _replaced(document, line.end(), line.end(), f"  {comment}")
+def _comment_edits(document: Document, answers: Sequence[Answer]) -> Iterator[Edit]:
+    """Yield the edits that put each answer's comment after its field's line, or above it if that has one already."""
+    by_line = defaultdict(list)
+    for answer in answers:
+        for comment in all_comments(answer.parsed()):
+            by_line[document.spans.nearest(answer.path)[1].line].append(f"#{comment.text}")
+    commented = {comment.place.line for comment in all_comments(document)}
+    for line, comments in by_line.items():
+        if line not in commented:
+            yield comment_after(document, line, comments.pop(0))
+        yield comment_above(document, line, *comments)
 
 
-def _replaced(document: Document, start: int, end: int, text: str) -> Document:
-    return read((document.text[:start] + text + document.text[end:]).encode(), document.name)
+def _edited(document: Document, edits: Sequence[Edit]) -> Document:
+    return read(edited(document.text, edits).encode(), document.name) if edits else document

@@ -8,6 +8,7 @@ from archlint.editing.edits import Edit, edited, joined, span_of, span_of_word
 from archlint.editing.insertion import Insertions
 from archlint.editing.removal import removals
 from archlint.importers.drafting.data import Finished
+from archlint.manifest.text.literals import as_typed
 from archlint.manifest.text.problems import Correction, On, Path
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import value_at
@@ -118,7 +119,9 @@ def _with_line(correction: Correction, document: Document) -> str | None:
     if correction.replaces != "addition":
         edit = _replacement(correction, document)
         return None if edit is None else edited(document.text, [edit])
+    entry = read(f"value: {{{correction.text}}}".encode(), "correction")
     key, value = written_entry(correction)
+    value = as_typed(value, entry, [("value", key)])
     insertions = Insertions(document, Finished({}))
     return insertions.text() if insertions.field(correction.path, key, value, ()) else None
 

@@ -2,33 +2,39 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
+from archlint.editing.comment_edits import ignore_removal
 from archlint.editing.copies import without_copies
-from archlint.editing.edits import Edit, span_of, with_edits
-from archlint.editing.pasting import record_answers
+from archlint.editing.edits import Edit, with_edits
+from archlint.editing.ignore_moves import with_ignores_kept
+from archlint.editing.pasting import Recording, record_answers, without_printed_comments
 from archlint.editing.typo_fixes import proofread, without_typos
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.findings.results import Report, ReportedFinding
+from archlint.engine.findings.results import Question, Report, ReportedFinding
+from archlint.engine.linting import check_sources
 from archlint.engine.live.drafts import Drafts
-from archlint.engine.request import Request
+from archlint.engine.registration import load_registry
+from archlint.engine.registry.registry import Registry
+from archlint.engine.request import Request, settings_finder
 from archlint.engine.suppression.ignores import manifest_line
+from archlint.engine.teams.coverage import without_findings_in_copies
+from archlint.engine.teams.reading import read_with_others
 from archlint.engine.texts import load_sources
 from archlint.files.discovery import Source
 from archlint.files.live_manifests import is_live
 from archlint.manifest.layers import FROM
+from archlint.manifest.pasted.recognising import find_pasted
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.problems import Correction, Place
-from archlint.manifest.text.reader import read
-from archlint.manifest.text.spans import Lines
+from archlint.manifest.text.reader import Document, read
+from archlint.notes import Note
 from archlint.phrases import counted
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
 
 UNUSED_IGNORE = "MAN014"
 _MAX_ROUNDS = 12
 """A removed ignore may set a copy free, and a removed copy may leave an ignore unused."""
-_NAMES = re.compile(r"\[([^\[\]]*)\]")
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,23 +46,91 @@ class Fix:
     edit: Edit
 
 
-def fixed(sources: Sequence[Source], request: Request, check: Callable[[Sequence[Source]], Report]) -> list[Source]:
-    """Return the sources with all fixes applied, so that a second call changes nothing."""
-    current = without_typos(sources, request)
-    for _ in range(_MAX_ROUNDS):
-        report = check(current)
-        fixes = [*fixes_of_copies(current, request, report)] or [*fixes_of_ignores(report)]
-        if not fixes:
-            break
-        current = [with_edits(source, [fix.edit for fix in fixes]) for source in current]
-    return current
+@dataclass(frozen=True, slots=True)
+class Removal:
+    """A file before and after a fix that deletes text. `what` names that text, such as "unused ignores"."""
+
+    what: str
+    before: Source
+    after: Source
 
 
-def fixes_of_answers(sources: Iterable[Source], request: Request) -> Iterator[Fix]:
+class Fixer:
+    """Applies fixes to the own manifests of a request, and collects what the user must be told about them."""
+
+    def __init__(self, request: Request, registry: Registry) -> None:
+        self.request, manifests = read_with_others(request)
+        self.sources = [source for source in manifests if not source.is_other]
+        self.notes: list[Note] = []
+        self.removals: list[Removal] = []
+        self.questions: Sequence[Question] = ()
+        """Those of the manifests without their pasted answers."""
+        self._registry = registry
+        self._settings_of = settings_finder(self.request, registry)
+        self._last_run: tuple[list[Source], Report] | None = None
+
+    def record_answers(self) -> dict[Source, Recording]:
+        """Move the pasted answers into place, and return the recording of each manifest that has any."""
+        recordings = record_answers(self.sources, self.request)
+        if not recordings:
+            return {}
+        # Typos and skipped lines make a manifest invalid, so the ignores are compared without either.
+        unanswered = [recordings[source].unanswered if source in recordings else source for source in self.sources]
+        old_report = self._check(without_typos(unanswered, self.request))
+        self.questions = old_report.questions
+        for source, recording in recordings.items():
+            recordings[source] = without_printed_comments(recording, self.questions, self.request)
+        answered = [recordings[source].answered if source in recordings else source for source in self.sources]
+        answered = self._keep_ignores(old_report, without_typos(answered, self.request))
+        for index, source in enumerate(self.sources):
+            if source in recordings:
+                recordings[source] = replace(recordings[source], answered=answered[index])
+                answered[index] = recordings[source].result
+        self.sources = answered
+        return recordings
+
+    def clean_up(self) -> None:
+        """Correct typos, and remove copied values and unused ignores, so that a second call changes nothing."""
+        self.sources = without_typos(self.sources, self.request)
+        for _ in range(_MAX_ROUNDS):
+            report = self._check(self.sources)
+            misplaced = list(_misplaced_ignores(report))
+            if fixes := list(fixes_of_copies(self.sources, self.request, report)):
+                self._remove("copied values", fixes)
+                self.sources = self._keep_ignores(report, self.sources)
+            elif fixes := list(fixes_of_ignores(report, [unused for unused, _ in misplaced])):
+                self._remove("unused ignores", fixes)
+            else:
+                self.notes += [_note_on_misplaced(unused, finding) for unused, finding in misplaced]
+                break
+
+    def _remove(self, what: str, fixes: Sequence[Fix]) -> None:
+        edited = [with_edits(source, [fix.edit for fix in fixes]) for source in self.sources]
+        self.removals += [Removal(what, *pair) for pair in zip(self.sources, edited, strict=True)]
+        self.sources = edited
+
+    def _keep_ignores(self, old_report: Report, edited: Sequence[Source]) -> list[Source]:
+        sources, notes = with_ignores_kept(old_report, edited, self._check)
+        self.notes += notes
+        return sources
+
+    def _check(self, sources: Sequence[Source]) -> Report:
+        """Check the own manifests among the other systems: an ignore may be for the load that these send."""
+        if self._last_run is None or self._last_run[0] != list(sources):
+            others = self.request.others
+            report = check_sources([*sources, *others.copies], self.request, self._settings_of, self._registry)
+            self._last_run = list(sources), without_findings_in_copies(report, others)
+        return self._last_run[1]
+
+
+def fixes_of_answers(documents: Iterable[Document], request: Request) -> Iterator[Fix]:
     """Yield a fix at each pasted answer that can be recorded. It records all those of its manifest."""
-    for recording in record_answers(sources, request).values():
+    if not any(map(find_pasted, documents)):
+        return
+    fixer = Fixer(request, load_registry(rules=request.rules, deferred=True))
+    for recording in fixer.record_answers().values():
         document = recording.document
-        edit = Edit(document.name, 0, len(document.text), decode(recording.answered.content)[0])
+        edit = Edit(document.name, 0, len(document.text), decode(recording.result.content)[0])
         title = f"Move {counted(len(recording.recorded), 'pasted answer')} into place"
         for line in recording.recorded:
             yield Fix(title, document.spans.lines.place(line.start, line.end), edit)
@@ -102,31 +176,38 @@ def _is_complete_run(report: Report) -> bool:
     return not (is_unread or report.faults or any(finding.code in MANIFEST_ERRORS for finding in report.findings))
 
 
-def fixes_of_ignores(report: Report) -> Iterator[Fix]:
+def fixes_of_ignores(report: Report, kept: Sequence[ReportedFinding] = ()) -> Iterator[Fix]:
     """Yield a fix for each comment with unused ignores in a manifest. Other tools' files are never changed."""
     if not _is_complete_run(report):
         return
     unused: dict[tuple[str, Place], list[ReportedFinding]] = {}
     for finding in report.unsuppressed:
-        if finding.code == UNUSED_IGNORE and report.sources.get(finding.file):
+        if finding.code == UNUSED_IGNORE and report.sources.get(finding.file) and finding not in kept:
             unused.setdefault((finding.file, finding.place), []).append(finding)
+    documents = {file: read(report.sources[file].encode(), file) for file in {file for file, _ in unused}}
     for (file, place), findings in unused.items():
         names = [finding.key for finding in findings]
-        start, end, text = _ignore_removal(names, place, report.sources[file])
-        yield Fix(f"Remove the unused ignore for {', '.join(names)}", place, Edit(file, start, end, text))
+        title = f"Remove the unused ignore for {', '.join(names)}"
+        yield Fix(title, place, ignore_removal(documents[file], place, names))
 
 
-def _ignore_removal(unused: list[str], place: Place, text: str) -> tuple[int, int, str]:
-    """Return the span and the new text that remove names from an ignore, or the whole comment if none is left."""
-    lines = Lines(text)
-    start, end = span_of(place, lines)
-    name_list = _NAMES.search(text, start, end)
-    if name_list and (
-        remaining := [name.strip() for name in name_list[1].split(",") if name.strip() not in ("", *unused)]
-    ):
-        return *name_list.span(1), ", ".join(remaining)
-    line_start = lines.begin(place.line)
-    if code := text[line_start:start].rstrip(" \t"):
-        return line_start + len(code), end, ""
-    line_end = re.match(r"[ \t]*(?:\r\n|\r|\n)?", text[end : end + 200])
-    return line_start, end + len(line_end[0] if line_end else ""), ""
+def _misplaced_ignores(report: Report) -> Iterator[tuple[ReportedFinding, ReportedFinding]]:
+    """Yield each unused ignore whose check reports the same component or call on another line, with that finding.
+
+    An edit by hand or a corrected typo may have moved it. No earlier run shows that, so the user decides.
+    """
+    findings = {(name, *finding.subject): finding for finding in report.unsuppressed for name in finding.names}
+    for unused in report.unsuppressed:
+        route = unused.path if unused.code == UNUSED_IGNORE and report.sources.get(unused.file) else ""
+        while route and (unused.key, unused.system, route) not in findings and not route.endswith("]"):
+            route = route.rpartition(".")[0]
+        if route and (finding := findings.get((unused.key, unused.system, route))):
+            yield unused, finding
+
+
+def _note_on_misplaced(unused: ReportedFinding, finding: ReportedFinding) -> Note:
+    message = (
+        f"kept the unused ignore for {unused.key}, because it may be meant for {finding.file}:{finding.place.line}; "
+        "move it there or delete it"
+    )
+    return Note(message, unused.file, unused.place.line)

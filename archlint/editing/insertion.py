@@ -13,7 +13,7 @@ from archlint.manifest.text.comments import MARK
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import value_at
-from archlint.manifest.text.writing import flow, scalar
+from archlint.manifest.text.writing import as_json, flow, scalar
 from archlint.production.parts import Origin
 from archlint.records import dataclass, field
 
@@ -147,7 +147,7 @@ class Insertions:
 
     def _flow_text(self, value: dict[str, Any]) -> str:
         """Return a mapping on one line: as JSON in a JSON manifest, else as YAML in braces."""
-        return json.dumps(value, ensure_ascii=False) if self.is_json else flow(value)
+        return as_json(value) if self.is_json else flow(value)
 
     # -- blocks
 
@@ -204,7 +204,7 @@ class Insertions:
         """Return the last scalar or bracketed collection inside a block."""
         nodes = self._spans.nodes
         while nodes.after(node) > node + 1 and self._text[self._spans.extent(node)[0]] not in "[{":
-            node = self._spans.children(node)[-1]
+            node = self._spans.last_child(node)
         return node
 
     def _can_follow(self, leaf: int) -> bool:
@@ -262,7 +262,7 @@ class Insertions:
             lead = [] if has_comma else [(braces.last, braces.depth, ",")]
             return [*lead, (self._line_start(close), braces.depth, self._added_lines(braces))]
         # A closing bracket on the line of the last child, or after a comma that begins its own line.
-        index = len(self._text[:close].rstrip(" \t"))
+        index = braces.start + len(self._text[braces.start : close].rstrip(" \t"))
         width = self._line_end(index) - self._line_start(index) + len(", ".join(texts))
         has_comment = any(origin is not None for _, _, origin in braces.added)  # which speaks of one line
         wraps = width > _MAX_LINE and not has_comment and self._may_wrap(braces.end)

@@ -5,40 +5,58 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from archlint.editing.answer_text import newline_of, with_answer_written
+from archlint.editing.answer_text import with_answers_written
+from archlint.editing.comment_edits import newline_of
 from archlint.editing.typo_fixes import without_typos
 from archlint.engine.findings.results import Question
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.request import Request
 from archlint.engine.texts import load_sources
 from archlint.files.discovery import Source
-from archlint.manifest.pasted.answers import Answer, RejectionError, in_turn, read_answer
+from archlint.manifest.pasted.answers import Answer, Recorder, RejectionError
 from archlint.manifest.pasted.recognising import find_pasted
-from archlint.manifest.pasted.scanning import Pasted
-from archlint.manifest.text.decoding import encoded_like
+from archlint.manifest.pasted.scanning import Pasted, gaps_around
+from archlint.manifest.pasted.spaces import SPACES
+from archlint.manifest.text.comments import MARK, may_have_directives
+from archlint.manifest.text.decoding import decode, encoded_like
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import leaves
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
 
-_INDENTATION = " \t\xa0"
-_COMMENTS_BELOW = re.compile(r"(?:(?:\r\n|\r|\n)[ \t]*#[^\r\n]*)+")
+_COMMENTS_BELOW = re.compile(rf"(?:(?:\r\n|\r|\n)[{SPACES}]*#[^\r\n]*)+")
+_IGNORES_ABOVE = re.compile(rf"(?<![^\r\n])(?:[{SPACES}]*+# *{MARK}[^\r\n]*+[\r\n]++)++[{SPACES}]*+")
 _LINE_BREAK = re.compile(r"\A(?:\r\n|\r|\n)")
+_ONLY_COMMENTS = re.compile(r"\A(?:\s*+#[^\r\n]*+)++\s*+\Z")
 
 
 @dataclass(frozen=True, slots=True)
 class Recording:
-    """What `--fix` does with the text pasted into `document`.
+    """What `--fix` does with the `parts` pasted into `document`.
 
-    `rest` is the manifest without that text, and `unanswered` also has its typos corrected.
+    `rest` is the manifest without them, `unanswered` also has its typos corrected, and `answered` also has the
+    `recorded` answers. `dropped` are the comments that a report printed below these answers.
     """
 
     document: Document
+    parts: Sequence[Pasted]
     rest: Source
     unanswered: Source
     answered: Source
     recorded: Mapping[Pasted, Answer]
     rejected: Mapping[Pasted, RejectionError]
-    has_question_text: bool
+    dropped: Sequence[Pasted]
+
+    @property
+    def changes_file(self) -> bool:
+        return bool(self.recorded) or self.unanswered != self.rest
+
+    @property
+    def result(self) -> Source:
+        """Return the manifest with its answers, followed by the parts that weren't recorded."""
+        if not self.changes_file:
+            return _with_text(self.rest, self.document.text)
+        left = [part for part in self.parts if part not in self.recorded]
+        return _with_text(self.rest, _with_appended(decode(self.answered.content)[0], left))
 
 
 def record_answers(sources: Iterable[Source], request: Request) -> dict[Source, Recording]:
@@ -47,26 +65,24 @@ def record_answers(sources: Iterable[Source], request: Request) -> dict[Source, 
     for source in sources:
         document = read(source.content, source.name)
         if parts := find_pasted(document):
-            recordings[source] = _record(source, document, parts, request)
+            recordings[source] = _record(source, document, _with_ignores_above(parts, document.text), request)
     return recordings
 
 
 def with_answers(sources: Iterable[Source], recordings: Mapping[Source, Recording]) -> list[Source]:
-    return [recordings[source].answered if source in recordings else source for source in sources]
+    return [recordings[source].result if source in recordings else source for source in sources]
 
 
 def without_printed_comments(recording: Recording, questions: Iterable[Question], request: Request) -> Recording:
     """Return the recording without the thresholds that were pasted along with its answers. They would go stale."""
     printed = {comment for question in questions for comment in _possible_comments(question)}
-    text = recording.document.text
-    for line in sorted(recording.recorded, key=lambda line: -line.start):
-        below = _COMMENTS_BELOW.match(text, line.end)
+    dropped = []
+    for line in recording.recorded:
+        below = _COMMENTS_BELOW.match(recording.document.text, line.end)
         if below and " ".join(word for word in below[0].split() if word != "#") in printed:
-            text = text[: line.end] + text[below.end() :]
-    if text == recording.document.text:
-        return recording
-    source = _with_text(recording.rest, text)
-    return record_answers([source], request)[source]
+            start = line.end + below[0].index("#")
+            dropped.append(Pasted(start, 0, recording.document.text[start : below.end()]))
+    return _record(recording.rest, recording.document, recording.parts, request, dropped) if dropped else recording
 
 
 def _possible_comments(question: Question) -> Iterator[str]:
@@ -75,44 +91,54 @@ def _possible_comments(question: Question) -> Iterator[str]:
             yield from filter(None, (stake, line.explanation, f"{stake} {line.explanation}"))
 
 
-def is_example(line: Pasted, answer: Answer, questions: Iterable[Question]) -> bool:
-    """Return whether the answer contains the example that a question prints, or is a part of it."""
-    fields = _fields(line.route, answer.value).items()
-    for printed in (printed for question in questions for printed in question.answer_lines):
-        if printed.route.startswith(line.route) or line.route.startswith(printed.route):
-            parsed = read(f"value: {printed.value}".encode(), "example").data or {}
-            example = _fields(printed.route, parsed.get("value")).items()
-            if example <= fields or fields <= example:
-                return True
-    return False
+def unchanged_examples(recording: Recording, questions: Iterable[Question]) -> Iterator[Pasted]:
+    """Yield the answers that contain the example that a question prints, or are a part of it."""
+    examples_by_field: dict[str, list[dict[str, object]]] = {}
+    asked = (question for question in questions if question.file == recording.document.name)
+    for printed in (printed for question in asked for printed in question.answer_lines):
+        parsed = read(f"value: {printed.value}".encode(), "example").data or {}
+        example = _fields(printed.route, parsed.get("value"))
+        for field in example:
+            examples_by_field.setdefault(field, []).append(example)
+    for line, answer in recording.recorded.items():
+        fields = _fields(line.route, answer.value).items()
+        examples = (example.items() for field, _ in fields for example in examples_by_field.get(field, ()))
+        if any(example <= fields or fields <= example for example in examples):
+            yield line
 
 
 def _fields(route: str, value: object) -> dict[str, object]:
     return {".".join(map(str, path)): leaf for path, leaf in leaves((route,), value)}
 
 
-def _record(source: Source, document: Document, parts: Sequence[Pasted], request: Request) -> Recording:
-    rest = _with_text(source, _without(document.text, parts))
+def _with_ignores_above(parts: Sequence[Pasted], text: str) -> list[Pasted]:
+    """Return the parts with each ignore comment above an answer as part of that answer, so that both move."""
+    ignores_by_end = {match.end(): match[0].lstrip(SPACES) for match in _IGNORES_ABOVE.finditer(text)}
+    extended = []
+    for part in parts:
+        above = ignores_by_end.get(part.start, "") if part.route else ""
+        comments = "".join(f"\n {line.strip(SPACES)}" for line in above.splitlines())
+        extended.append(
+            replace(part, start=part.start - len(above), text=above + part.text, value=part.value + comments)
+        )
+    return extended
+
+
+def _record(
+    source: Source, document: Document, parts: Sequence[Pasted], request: Request, dropped: Sequence[Pasted] = ()
+) -> Recording:
+    rest = _with_text(source, _without(document.text, sorted([*parts, *dropped], key=lambda part: part.start)))
     (unanswered,) = without_typos([rest], request)
     drafts = Drafts()
     (loaded,), _ = load_sources([unanswered], request, drafts)
-    manifest = read(unanswered.content, source.name)
-    recorded: dict[Pasted, Answer] = {}
-
-    def record(line: Pasted) -> None:
-        nonlocal manifest
-        if loaded.manifest is None:
-            raise RejectionError("the manifest has other errors, so fix those first")
-        answer = read_answer(line, manifest, drafts.join_of(source.name))
-        manifest = with_answer_written(manifest, line, answer)
-        recorded[line] = answer
-
-    rejected = in_turn(parts, record)
-    if not recorded and unanswered == rest:
-        return Recording(document, rest, unanswered, source, recorded, rejected, has_question_text=False)
-    left = [part for part in parts if part not in recorded]
-    answered = _with_text(source, _with_appended(manifest.text, left))
-    return Recording(document, rest, unanswered, answered, recorded, rejected, any(not part.route for part in parts))
+    if loaded.manifest is None:
+        rejection = RejectionError("the manifest has other errors, so fix those first")
+        rejected = {part: rejection for part in parts if part.route}
+        return Recording(document, parts, rest, unanswered, unanswered, {}, rejected, dropped)
+    recorder = Recorder(read(unanswered.content, source.name), drafts.join_of(source.name), with_answers_written)
+    rejected = recorder.record(parts)
+    answered = _with_text(source, recorder.manifest.text)
+    return Recording(document, parts, rest, unanswered, answered, recorder.recorded, rejected, dropped)
 
 
 def _with_text(source: Source, text: str) -> Source:
@@ -121,11 +147,16 @@ def _with_text(source: Source, text: str) -> Source:
 
 def _without(text: str, parts: Sequence[Pasted]) -> str:
     """Return the text without the lines of these parts, and without the blank lines that they leave at its end."""
-    for part in reversed(parts):
-        before = text[: part.start].rstrip(_INDENTATION)
-        after = text[part.end :]
-        is_whole_line = before[-1:] in "\r\n"
-        text = before + (_LINE_BREAK.sub("", after) if is_whole_line else after)
+    first, *gaps = gaps_around(text, parts)
+    kept = [first.rstrip(" ")]
+    for gap in gaps:
+        is_whole_line = kept[-1][-1:] in "\r\n"
+        after = _LINE_BREAK.sub("", gap) if is_whole_line else gap
+        # A text block at the end of the manifest would swallow an indented comment.
+        if _ONLY_COMMENTS.match(after):
+            after = re.sub(r"(?<![^\r\n]) +", "", after)
+        kept.append(after.rstrip(" "))
+    text = "".join(kept)
     content = text.rstrip()
     rest_of_last_line = text[len(content) :].splitlines(keepends=True)[:1]
     trimmed = "".join([content, *rest_of_last_line])
@@ -136,11 +167,14 @@ def _without(text: str, parts: Sequence[Pasted]) -> str:
 
 
 def _with_appended(text: str, parts: Sequence[Pasted]) -> str:
-    """Return the text followed by the parts: answers unindented, so nothing swallows them; questions as comments."""
+    """Return the text followed by the parts, unindented so that nothing swallows them."""
     newline = newline_of(text)
     if parts and not text.endswith(("\r", "\n")):
         text += newline
-    for part in parts:
-        lines = [part.text] if part.route else [f"# {line.strip()}".rstrip() for line in part.text.splitlines()]
-        text += newline.join(lines) + newline
-    return text
+    return text + "".join((_as_comment(part.text) if part.is_report_text else part.text) + newline for part in parts)
+
+
+def _as_comment(line: str) -> str:
+    comment = f"# {line}".rstrip()
+    # A report may quote an ignore comment, which must not take effect here.
+    return comment.replace("#", "##") if may_have_directives(comment) else comment

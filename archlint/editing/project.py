@@ -94,7 +94,7 @@ class Project:
         """Return all automatic fixes: of pasted answers, typos, copied values and unused ignores."""
         sources, request, report = self._sources.values(), self._request, self.report
         return [
-            *fixes_of_answers(sources, request),
+            *fixes_of_answers(map(_parse_cached, sources), request),
             *fixes_of_typos(sources, request),
             *fixes_of_copies(sources, request, report),
             *fixes_of_ignores(report),

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Collection, Mapping
 from typing import Any
 
@@ -14,7 +13,7 @@ from archlint.manifest.loading import Loaded
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.manifest.text.writing import flow, scalar
+from archlint.manifest.text.writing import as_json, flow
 from archlint.records import dataclass
 
 
@@ -75,10 +74,8 @@ def _extent(document: Document, path: Path) -> tuple[int, int]:
 
 def _text_in_same_style(document: Document, path: Path, value: object) -> str:
     """Return the value as text: in double quotes if the old value is, or if the manifest is JSON."""
-    is_quoted = document.text[_extent(document, path)[0]] == '"' or document.text.lstrip().startswith("{")
-    if is_quoted:
-        return json.dumps(value)
-    return flow(value) if isinstance(value, dict) else scalar(value)
+    is_quoted = document.text[_extent(document, path)[0]] == '"' and not isinstance(value, dict)
+    return as_json(value) if is_quoted or document.text.lstrip().startswith("{") else flow(value)
 
 
 def _replace_values(document: Document, texts: Mapping[Path, str]) -> str:
@@ -95,8 +92,9 @@ def _is_empty_component(document: Document, path: Path) -> bool:
     """Return whether the path is a component written as `{}` at the end of a line in a block."""
     if len(path) != 2 or value_at(document.data, path) != {} or document.text[_extent(document, path[:1])[0]] == "{":
         return False
-    end = _extent(document, path)[1]
-    return document.text[end : end + 1] in ("", "\r", "\n")
+    start, end = _extent(document, path)
+    # The braces may hold a comment or an `x-` block, which the tree doesn't have.
+    return not document.text[start:end].strip("{} ") and document.text[end : end + 1] in ("", "\r", "\n")
 
 
 def _fields_as_block(document: Document, path: Path, fields: Mapping[Any, Any]) -> str:

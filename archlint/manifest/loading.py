@@ -67,12 +67,13 @@ def with_pasted_answers(rest: Document, pasted: Sequence[Pasted], join: Join | N
 
     Only with `join` can it say which answers a live manifest would reject.
     """
-    from archlint.manifest.pasted.answers import find_rejections, problem_of
+    from archlint.manifest.pasted.answers import Recorder, problem_of
 
     own_problems = _load_as_written(replace(rest, text=rest.spans.text)).problems
     can_try = not own_problems and (join is not None or not reads_files(rest.data))
-    rejections = find_rejections(pasted, rest, join) if can_try else {}
-    problems = [without_secrets(problem_of(line, rest, rejections.get(line))) for line in pasted if line.route]
+    rejections = Recorder(rest, join).record(pasted) if can_try else {}
+    lines = [line for line in pasted if not line.is_report_text]
+    problems = [without_secrets(problem_of(line, rest, rejections.get(line))) for line in lines]
     in_order = sorted((*own_problems, *problems), key=_problem_sort_key)
     return Loaded(rest, None, tuple(in_order), pasted=() if own_problems else tuple(pasted))
 

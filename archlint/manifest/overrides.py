@@ -239,6 +239,9 @@ def _extend_path(path: Path, rest: Sequence[FieldPathStep], data: Any) -> Path:
     """Return `path` extended by the rest of a route. Missing parts other than fields raise FieldPathError."""
     for index, part in enumerate(rest):
         current = extendable(path, value_at(data, path))
+        # `resolve` would compare a new key with all others, only to suggest one.
+        if isinstance(current, dict) and part.name not in current:
+            return _path_of_new_field(path, rest[index:], data)
         try:
             path += resolve((part,), current)
         except FieldPathError:

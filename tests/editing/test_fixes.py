@@ -174,3 +174,17 @@ def test_certain_words_of_other_tools_are_rewritten_and_guesses_stay(manifest):
     manifest.write_text(head + before + "    calls: [{to: web, optional: true}]\n")
     assert main(["check", "--fix"]) == 1
     assert manifest.read_text() == head + after + "    calls: [{to: web, required: false}]\n"
+
+
+@pytest.mark.parametrize(
+    ("entry", "corrected"),
+    [
+        ("services: {web: {minReplicas: 02}}", "replicas: {min: 02}"),
+        ("services: {web: {owner: 0600}}", '"0600"'),
+        ("datastores: {db: {technology: postgresql, version: 16.10}}", "technology: postgresql@16.10"),
+    ],
+)
+def test_a_correction_keeps_the_digits_as_typed(entry, corrected):
+    (problem,) = load(f"archlint: 1\nsystem: {{name: shop}}\n{entry}\n".encode(), "archlint.yaml").problems
+    assert problem.correction.text == corrected
+    assert corrected in problem.hint

@@ -1,6 +1,8 @@
 """Answers pasted at the end of a manifest get one error each, and `--fix` moves them into place."""
 
 import json
+import re
+import textwrap
 from pathlib import Path
 
 import pytest
@@ -14,6 +16,7 @@ from archlint.engine.request import Request
 from archlint.files.discovery import Source
 from archlint.manifest.loading import load
 from archlint.testing import TODAY
+from tests.support.counting import counted_calls
 
 FILE = Path("archlint.yaml")
 HEAD = "archlint: 1\nsystem: {name: shop}\ndatastores:\n  db: {technology: postgresql}\n"
@@ -250,7 +253,7 @@ def test_a_live_manifest_gets_the_component_but_never_contradicts_its_files(caps
 
 
 @pytest.mark.parametrize(
-    ("calls", "lines"), [(" [db, web]", 1), ("\n      - db  # main store", 2), ("\n      - {to: db}", 3)]
+    ("calls", "lines"), [(" [db, web]", 1), ("\n      - db  # main store", 2), ("\n      - {to: db}", 4)]
 )
 def test_a_long_line_wraps_only_if_nothing_follows_the_mapping(calls, lines):
     answers = [f"idempotency.key: {'k' * 70}", "timeout: 1s"]
@@ -283,3 +286,179 @@ def test_printed_comments_below_answers_are_dropped_but_own_ones_stay(capsys):
     assert "      # " in pasted
     check(f"{HEAD}{WEB}{pasted}    services.web.description: shop\n      # ask Kim\n", capsys, "--fix")
     assert FILE.read_text().partition("#")[2] == " ask Kim\n"
+
+
+@pytest.mark.parametrize(
+    "value", ["16.10", "0600", "1e3", "1_000", "0x1F", "+5", "no", "on", "True", "'on'", '"a"', "2026-01-02", "für$"]
+)
+def test_values_stay_as_typed(value):
+    lines = [f"db.settings.a: {value}", f"log.settings: {{a: {value}, b: 16.1}}", "copy.settings.b: 1"]
+    own = f"  log: {{x-base: &base {{settings: {{a: {value}}}}}}}\n  copy: *base\n"
+    after = fixed(HEAD + own + "".join(f"datastores.{line}\n" for line in lines))
+    assert not errors(after)
+    assert f"postgresql, settings: {{a: {value}}}" in after
+    assert f"{{a: {value}, b: 16.1}}" in after
+    assert f"{{<<: *base, settings: {{a: {value}, b: 1}}}}" in after
+
+
+@pytest.mark.parametrize(
+    "field", ["zones: ['01', \"b\", no]", "description: Kim's shop, EU", "slo: 99.90%", "replicas: {min: 02, max: 2}"]
+)
+def test_a_field_is_written_as_typed(field):
+    own = HEAD + "services:\n  web:\n    owner: us\n"
+    assert fixed(f"{own}services.web.{field}\n") == f"{own}    {field}\n"
+
+
+def test_an_expanded_short_form_keeps_its_quotes():
+    text = HEAD + "  log: {partition_key: 'day'}\ndatastores.log.partition_key.hottest: 5.0%\n"
+    assert fixed(text) == HEAD + "  log: {partition_key: {name: 'day', hottest: 5.0%}}\n"
+
+
+@pytest.mark.parametrize("space", ["\xa0", "\u202f", "\u2003", "\u3000", "\u200b", " \xa0"])
+def test_special_spaces(space):
+    pasted = "~\n~~# note\n~~datastores.db.nodes:~2~~# ask\n~\n~~datastores.db.zones:~[a,~b]~\n~"
+    after = fixed(HEAD + pasted.replace("~", space))
+    assert not errors(after)
+    assert "nodes: 2, zones: [a, b]}  # ask\n" in after
+    assert "# note" in after
+
+
+def test_a_quoted_no_break_space_stays():
+    assert "'a\xa0b'" in fixed(HEAD + "\xa0datastores.db.description:\xa0'a\xa0b'\n")
+
+
+def test_a_terminal_may_wrap_an_answer_anywhere():
+    line = "datastores.db.backup: {every: 1d, point_in_time: 5m, retention: 35d}"
+    expected = fixed(f"{HEAD}{line}\n{NODES}")
+    for width in range(len("datastores.d"), len(line)):
+        assert fixed(f"{HEAD}    {line[:width]}\n{line[width:]}\n    {NODES}") == expected, line[:width]
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "system.budget: 40000\nUSD/month",
+        "datastores.db.zones: [a,\nb]",
+        "datastores.db.size:\n20GB",
+        "datastores.db.description: our main\n    store",
+        "datastores.db.description: 'Ask\n      Kim or Lee'",
+    ],
+)
+def test_an_answer_wrapped_between_words(line):
+    after = load(fixed(f"{HEAD}    {line}\n").encode(), FILE.name)
+    assert not after.problems
+    assert after.manifest == load(fixed(HEAD + " ".join(line.split())).encode(), FILE.name).manifest
+
+
+@pytest.mark.parametrize("line", ["description: our ma\nin store", "shards: 1\n2"])
+def test_a_wrapped_value_with_two_readings_is_skipped(line):
+    after = fixed(f"{HEAD}    datastores.db.{line}\n    {NODES}")
+    assert after == f"{ANSWERED}datastores.db.{line}\n"
+    assert fixed(after) == after
+
+
+def test_the_rest_of_a_wrapped_comment_stays():
+    after = fixed(f"{HEAD}    {NODES.rstrip()}  # as agreed wi\nth Kim\n")
+    assert after == f"{ANSWERED.rstrip()}  # as agreed wi\n# th Kim\n"
+
+
+def test_a_text_block_does_not_swallow_a_pasted_comment():
+    own = "  log:\n    description: |\n      Our log\n"
+    assert fixed(f"{HEAD}{own}    {NODES}      # ask Kim\n") == f"{ANSWERED}{own}# ask Kim\n"
+
+
+@pytest.mark.parametrize("indent", ["", "    "])
+@pytest.mark.parametrize(
+    ("position", "bad"),
+    [(0, "ores.db.size: 1GB")]
+    + [(position, bad) for position in (1, 2) for bad in ("db.size: 1GB", "asdf", "}}", "size: [", "db size 1GB")],
+)
+def test_a_stray_line_is_reported_and_stays(bad, position, indent):
+    lines = [NODES, "datastores.db.backup: none\n"]
+    lines.insert(position, f"{bad}\n")
+    text = HEAD + "".join(indent + line for line in lines)
+    assert errors(text) == [("MAN002", 5), ("MAN002", 6), ("MAN002", 7)]
+    assert fixed(text) == ANSWERED.replace("2}", "2, backup: none}") + f"{bad}\n"
+
+
+@pytest.mark.parametrize("last", ["replicas 3", "replicas:3", "zones [a, b]", "descr: our shop. It sells"])
+def test_a_mistake_in_the_last_own_line_is_not_commented_out(last):
+    text = f"{HEAD}services:\n  web:\n    owner: us\n    {last}\n    {NODES}"
+    assert "#" not in fixed(text)
+
+
+@pytest.mark.parametrize("between", ["", "Passed: 1 info.\n"])
+@pytest.mark.parametrize("own", ["  log: {}\n", "  log:\n    nodes: 3\n", "caches:\n  hot: {}\n"])
+def test_own_lines_below_the_answers_stay(own, between):
+    assert f"\n{own}" in fixed(HEAD + NODES + between + own)
+
+
+@pytest.mark.parametrize("ending", ["", "as_of: 2026-01-01\n", "  log:\n    nodes: 3\n"])
+@pytest.mark.parametrize(
+    "printed",
+    [
+        "Passed.",
+        "Failed: 2 errors.",
+        "Needs review: 1 place in the code to check since origin/main.",
+        "Incomplete: 1 question.",
+        "Missing information",
+        "  How many nodes?",
+        "  In the file archlint.yaml:",
+        "note: compose.yaml: 2 services were not read",
+        "$ archlint check",
+        "```",
+        "archlint.................Failed\n- hook id: archlint\n- exit code: 1",
+        "  9 |   db: {}  # archlint: ignore[LAW120] fine",
+    ],
+)
+def test_report_text_before_between_and_after(printed, ending):
+    text = f"{HEAD}{ending}{printed}\n    {NODES}{printed}\n    datastores.db.description: x\n{printed}"
+    after = fixed(text)
+    assert after.startswith(ANSWERED.replace("2}", "2, description: x}") + ending)
+    assert not errors(after)
+    assert after.count(printed.split()[-1]) >= 3
+    assert " # archlint:" not in after
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("options", ["text", "text --show-unknown", "full", "concise", "markdown"])
+def test_a_whole_report_at_any_width(options, capsys):
+    own = HEAD + WEB.replace("write}]", "write, retries: 3}], replicas: 1, capacity: {per_replica: 1/s}")
+    FILE.write_text(own)
+    main(["check", "--format", *options.split()])
+    lines = ["    datastores.db.description: 'x'", *capsys.readouterr().out.splitlines(), "", f"    {NODES}"]
+    answers = [line for line in lines if re.match(r"    \w+\.\S+: ", line)]
+    expected = load(fixed(own + "\n".join(answers)).encode(), FILE.name)
+    for width in (60, 67, 72, 80, 91, 1000):
+        cut = ["\n".join(re.findall(f".{{1,{width}}}", line)) for line in lines]
+        filled = [textwrap.fill(line, width, break_on_hyphens=False, break_long_words=False) for line in lines]
+        for wrapped in (cut, filled):
+            pasted = [line if line in answers else text for line, text in zip(lines, wrapped, strict=True)]
+            for selection in (pasted, [*pasted[1:], pasted[0]]):
+                after = load(fixed(own + "\n".join(selection)).encode(), FILE.name)
+                assert len(after.problems) == len(expected.problems), after.document.text
+                assert after.document.data == expected.document.data, after.document.text
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize(
+    "line",
+    [
+        "services.s{}.capacity.concurrency: 8  # measured",
+        "services.s{}.calls[db].retries.base: 1 second",
+        "services.s{}.replicas: many",
+        "datastores.db.settings.key{}: 1",
+    ],
+)
+def test_the_work_grows_linearly(line):
+    def work(count):
+        services = "".join(f"  s{index}:\n    calls: [{{to: db, retries: 3}}]\n" for index in range(count))
+        pasted = "".join(f"  How many?\n    {line.format(index)}\n" for index in range(count))
+        text = f"{HEAD}services:\n{services}{pasted}"
+        with counted_calls() as counted:
+            assert len(errors(text)) == count
+            assert (fixed(text) == text) == ("many" in line)
+        return counted.calls
+
+    work(1)  # imports and caches
+    assert work(64) < 8.5 * work(8)

@@ -10,19 +10,16 @@ from pathlib import Path
 
 from archlint.cli.editing.pasted_answers import describe_recording
 from archlint.cli.output import refuse_read_only, to_files, to_stderr, to_stdout
-from archlint.editing.fixes import fixed
-from archlint.editing.pasting import record_answers, with_answers, without_printed_comments
+from archlint.editing.fixes import Fixer, Removal
+from archlint.editing.pasting import record_answers
 from archlint.editing.typo_fixes import count_fixable_errors
 from archlint.engine import exit_codes
-from archlint.engine.findings.results import Report
 from archlint.engine.gate.suppression.spent_ignores import without_spent_ignores
-from archlint.engine.linting import check_sources, load_and_link
+from archlint.engine.linting import load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.registry.registry import Registry
-from archlint.engine.request import Request, settings_finder
+from archlint.engine.request import Request
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
-from archlint.engine.teams.coverage import without_findings_in_copies
-from archlint.engine.teams.reading import read_with_others
 from archlint.engine.texts import read_sources
 from archlint.files.discovery import Source, display_name, may_cite_code
 from archlint.files.errors import UsageError
@@ -34,17 +31,17 @@ from archlint.report.style import visible
 
 
 def fix(request: Request) -> bool:
-    """Apply all fixes to the files, print the name of each changed file, and return whether there is one."""
+    """Apply all fixes to the files, print what they record, move and remove, and return whether a file changed."""
     if request.stdin is not None:
         raise UsageError("--fix can't edit standard input; use --diff instead")
-    changes, answer_lines = _changes(request, "recorded")
-    changes = [(before, after) for before, after in changes if _is_on_disk(before)]
-    on_disk = set(filter(_is_on_disk, answer_lines))
+    all_changes, messages, removals = _changes(request, "recorded")
+    changes = [(before, after) for before, after in all_changes if _is_on_disk(before)]
+    skipped = {before.name for before, _ in all_changes} - {before.name for before, _ in changes}
     for _, after in changes:
         refuse_read_only(after.name)
     to_files({after.name: after.content for _, after in changes})
-    for lines in (lines for source, lines in answer_lines.items() if source in on_disk):
-        to_stderr("\n".join(lines))
+    messages += [(removal.before.name, line) for removal in removals for line in _describe_removal(removal)]
+    to_stderr("\n".join(line for file, line in messages if file not in skipped))
     for _, after in changes:
         to_stderr(visible(f"fixed {after.name}"))
     return bool(changes)
@@ -57,9 +54,8 @@ def _is_on_disk(source: Source) -> bool:
 
 def show_difference(request: Request) -> int:
     """Print the diff that `--fix` would apply, and return the exit code: 1 if there is something to fix."""
-    changes, answer_lines = _changes(request, "would record")
-    for lines in answer_lines.values():
-        to_stderr("\n".join(lines))
+    changes, messages, _ = _changes(request, "would record")
+    to_stderr("\n".join(line for _, line in messages))
     to_stdout("".join(without_credentials(line) for before, after in changes for line in _diff_lines(before, after)))
     return exit_codes.FINDINGS if changes else exit_codes.CLEAN
 
@@ -76,26 +72,20 @@ def fixable_errors(request: Request) -> int:
         return 0
 
 
-def _changes(request: Request, verb: str) -> tuple[list[tuple[Source, Source]], dict[Source, list[str]]]:
-    """Return each file that the fixes change, before and after, and the lines to print about its pasted answers."""
+def _changes(request: Request, verb: str) -> tuple[list[tuple[Source, Source]], list[tuple[str, str]], list[Removal]]:
+    """Return each file that the fixes change, before and after, the lines to print by file, and the removals."""
     if request.is_what_if:
         raise UsageError("--fix and --diff can't be used with --set or --scale-load")
     registry = load_registry(rules=request.rules, deferred=True)
-    request, manifests = read_with_others(request)
-    settings_of = settings_finder(request, registry)
-    before = [source for source in manifests if not source.is_other]
-
-    def check(sources: Sequence[Source]) -> Report:
-        """Check the own manifests among the other systems: an ignore may be for the load that these send."""
-        report = check_sources([*sources, *request.others.copies], request, settings_of, registry)
-        return without_findings_in_copies(report, request.others)
-
-    recordings = record_answers(before, request)
-    unanswered = [recordings[source].unanswered if source in recordings else source for source in before]
-    questions = check(unanswered).questions if recordings else ()
-    recordings = {source: without_printed_comments(recordings[source], questions, request) for source in recordings}
-    answer_lines = {source: list(describe_recording(recordings[source], questions, verb)) for source in recordings}
-    after = fixed(with_answers(before, recordings), request, check)
+    fixer = Fixer(request, registry)
+    request = fixer.request
+    before = fixer.sources
+    messages = []
+    for source, recording in fixer.record_answers().items():
+        messages += [(source.name, line) for line in describe_recording(recording, fixer.questions, verb)]
+    fixer.clean_up()
+    messages += [(note.file, without_credentials(f"note: {note.text}")) for note in fixer.notes]
+    after = fixer.sources
     if any(map(may_cite_code, after)):
         from archlint.editing.fingerprints import with_fingerprints
 
@@ -104,8 +94,23 @@ def _changes(request: Request, verb: str) -> tuple[list[tuple[Source, Source]], 
         name for check in registry.checks if check.subject in CHANGE_SUBJECTS for name in (check.code, check.name)
     }
     deployed = list(_commented_files(after, request, registry))
-    after = [without_spent_ignores(source, change_checks) for source in (*after, *deployed)]
-    return [pair for pair in zip((*before, *deployed), after, strict=True) if pair[0] != pair[1]], answer_lines
+    spent = [
+        Removal("ignores for merged changes", source, without_spent_ignores(source, change_checks))
+        for source in (*after, *deployed)
+    ]
+    pairs = zip((*before, *deployed), (removal.after for removal in spent), strict=True)
+    return [(old, new) for old, new in pairs if old != new], messages, [*fixer.removals, *spent]
+
+
+def _describe_removal(removal: Removal) -> Iterator[str]:
+    """Yield each line that lost text, and what is left of it."""
+    if removal.before == removal.after:
+        return
+    yield f"removed {removal.what} from {removal.before.name}:"
+    _, _, *lines = _diff_lines(removal.before, removal.after)
+    for line in lines:
+        if line.startswith(("-", "+")) and (text := line[1:].partition("\n")[0].strip()):
+            yield f"  {line[0]} {without_credentials(text)}"
 
 
 def _commented_files(manifests: Sequence[Source], request: Request, registry: Registry) -> Iterator[Source]:

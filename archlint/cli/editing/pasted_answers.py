@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 
-from archlint.editing.pasting import Recording, is_example
+from archlint.editing.pasting import Recording, unchanged_examples
 from archlint.engine.findings.results import Question
 from archlint.manifest.loading import without_secrets
 from archlint.manifest.text.credentials import without_credentials
@@ -16,14 +17,28 @@ from archlint.phrases import counted
 def describe_recording(recording: Recording, questions: Sequence[Question], verb: str) -> Iterator[str]:
     """Yield a line for each pasted answer. `questions` are those of the manifests without these answers."""
     name = recording.document.name
-    asked = [question for question in questions if question.file == name]
+    examples = set(unchanged_examples(recording, questions))
     if recording.recorded:
         yield f"{verb} {counted(len(recording.recorded), 'answer')} in {name}:"
     for line, answer in recording.recorded.items():
-        flag = "  (same as the example; check that it's true)" if is_example(line, answer, asked) else ""
-        yield without_credentials(f"  {line.route}: {flow(answer.value)}") + flag
+        flag = "  (same as the example; check that it's true)" if line in examples else ""
+        yield without_credentials(f"  {line.route}: {flow(answer.as_typed(answer.value))}") + flag
     for line, rejection in recording.rejected.items():
         reason = without_secrets(Problem("MAN002", rejection.reason, rejection.path)).message
         yield f"note: {name}: skipped the answer for `{without_credentials(line.route)}`: {reason}"
-    if recording.has_question_text:
-        yield f"note: {name}: the pasted question text is kept as comments at the end, which you can delete"
+    for comment in recording.dropped:
+        text = " ".join(word for word in comment.text.split() if word != "#")
+        yield f"note: {name}: dropped a comment that was copied from the report: {text}"
+    yield from (without_credentials(f"note: {name}: {note}") for note in _notes_on_other_lines(recording))
+
+
+def _notes_on_other_lines(recording: Recording) -> Iterator[str]:
+    for part in recording.parts:
+        if part.is_stray:
+            yield f"skipped a line that isn't an answer: {part.text}"
+    if recording.changes_file and any(part.is_report_text for part in recording.parts):
+        yield "the text around the answers is kept as comments at the end, which you can delete"
+    for answer, part in pairwise(recording.parts):
+        is_at_margin_below = recording.document.text[answer.end : part.start] in ("\n", "\r\n")
+        if answer in recording.recorded and part.is_report_text and is_at_margin_below:
+            yield f"this line is kept as a comment, not as part of `{answer.route}`: {part.text}"

@@ -12,7 +12,7 @@ from functools import partial
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, UNKNOWN_REFERENCE
 from archlint.engine.findings.places import route_of
-from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
+from archlint.engine.findings.results import EvidenceRow, IgnoreUse, Report, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.suppression.admission import (
@@ -52,6 +52,7 @@ class _IgnoredName:
     name: str
     target: Target
     standing: Standing
+    comment: str
     used: bool = False
 
 
@@ -102,6 +103,7 @@ class Ignores:
         self, texts: Iterable[CommentedText], targets: Targets, sites: Mapping[str, Site], admits: Admits
     ) -> None:
         """Parse the comments of each text, and store them as the `ignores` of its system."""
+        self.uses: list[IgnoreUse] = []
         self._sites = sites
         self._targets = targets
         self._admits = admits
@@ -127,6 +129,9 @@ class Ignores:
             ignored.used = True
             if ignored.standing in COUNTING_STANDINGS:
                 ignore, is_new = ignored.ignore, ignored.standing == "new"
+                file = ignore.system.document.name
+                use = IgnoreUse(file, ignore.place, ignore.path, ignored.comment, ignored.name, ignore.reason, finding)
+                self.uses.append(use)
                 shared_in = self._shared_file(ignore, finding.system)
                 suppressions.append(Suppressed("inline", ignore.reason or None, is_new=is_new, shared_in=shared_in))
         return deciding_suppression(suppressions)
@@ -182,9 +187,10 @@ class Ignores:
         if is_for_others:  # the gate applies it to a reference that the change breaks
             resolved = [(name, target) for name, target in resolved if name not in _BROKEN_REFERENCE]
         mistakes = [target for _, target in resolved if isinstance(target, Mistake)]
+        written = f"{comment.mark} {comment.text}"
         ignore = Ignore(
             system=system,
-            text=f"{comment.mark} {comment.text}",
+            text=written,
             path=(None if line is None else text.path_on(line) or text.path_on(call or line)) or system.path,
             place=comment.place,
             line=line,
@@ -198,7 +204,7 @@ class Ignores:
         for name, target in resolved:
             if isinstance(target, Target):
                 standing = self._admits(("ignore", system.name, route_of(ignore), str(target), reach, exact))
-                ignored = _IgnoredName(ignore, name, target, standing, used=is_for_others)
+                ignored = _IgnoredName(ignore, name, target, standing, written, used=is_for_others)
                 self._names_by_line.setdefault((system.document.name, line), []).append(ignored)
                 if call is not None:
                     self._in_calls.append((ignored, (system.document.name, call)))

@@ -33,7 +33,7 @@ def apply_ignores_and_waivers(
     report = suppressed(report, [ignores, waivers])
     ignores.settle(report)
     waivers.settle(report)
-    return _check_acceptances(_with_notes(report, ignores), checked, run_checks)
+    return _check_acceptances(_with_ignores(report, ignores), checked, run_checks)
 
 
 def apply_ignores(
@@ -49,13 +49,14 @@ def apply_ignores(
     ignores.widen_to_calls(report)
     report = suppressed(report, [ignores])
     ignores.settle(report)
-    return _check_acceptances(_with_notes(report, ignores), checked, run_checks)
+    return _check_acceptances(_with_ignores(report, ignores), checked, run_checks)
 
 
-def _with_notes(report: Report, ignores: Ignores) -> Report:
-    """Return the report with the notes on the dates in its own ignores."""
+def _with_ignores(report: Report, ignores: Ignores) -> Report:
+    """Return the report with the uses of the ignores, and the notes on the dates in its own ones."""
     own = (ignore for ignore in ignores.lasting if not ignore.system.is_other)
-    return replace(report, note_records=tuple(dict.fromkeys((*report.note_records, *notes_on_dates(own)))))
+    notes = tuple(dict.fromkeys((*report.note_records, *notes_on_dates(own))))
+    return replace(report, note_records=notes, ignore_uses=(*report.ignore_uses, *ignores.uses))
 
 
 def _check_acceptances(report: Report, checked: Checked, run_checks: RunChecks) -> Report:

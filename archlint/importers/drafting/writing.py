@@ -9,7 +9,7 @@ from typing import Any
 from archlint.importers.drafting.data import Finished
 from archlint.manifest.origins import ORIGINS
 from archlint.manifest.text.problems import Path
-from archlint.manifest.text.writing import flow, scalar
+from archlint.manifest.text.writing import Literal, flow, scalar
 from archlint.production.parts import Origin
 
 INDENT_STEP = "  "
@@ -66,7 +66,8 @@ def _field_lines(name: str, value: Any, path: Path, origins: _Origins, indent: s
         for index, item in enumerate(value):
             yield from _list_item_lines(item, (*path, index), origins, indent + step, step)
     else:
-        yield f"{indent}{key}: {flow(value)}{origin_comment(origin or origins.first_below.get(path))}"
+        text = value.text if isinstance(value, Literal) else flow(value)
+        yield f"{indent}{key}: {text}{origin_comment(origin or origins.first_below.get(path))}"
 
 
 def _list_item_lines(value: Any, path: Path, origins: _Origins, indent: str, step: str) -> Iterator[str]:

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Iterable, Iterator
 
 from archlint.manifest.corrections.tree import CorrectedTree
+from archlint.manifest.text.literals import as_typed, literals_below
 from archlint.manifest.text.problems import Correction, Path, Problem
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.manifest.text.writing import flow
+from archlint.manifest.text.writing import as_json, flow
 from archlint.phrases import listed
 from archlint.records import dataclass, replace
 
@@ -103,14 +103,27 @@ def _correction(line: Path, group: list[Move], tree: CorrectedTree) -> Correctio
     sources = [move.problem.path for move in group if value_at(tree.document.data, move.problem.path) is not ABSENT]
     sources = [path for path in sources if path != holder]  # that of a missing key
     replaced = _collapse_emptied_mappings(list(dict.fromkeys([*existing, *sources])), holder, tree)
+    value = _value_as_typed(line, replaced, tree)
     if isinstance(line[-1], int) or (replaced == [written] and written[-1] == line[-1] and existing):
-        return Correction(written, "value", _value_text(tree.at(line), tree), is_certain)
-    text = _entry_text(line[-1], tree.at(line), tree)
+        return Correction(written, "value", _value_text(value, tree), is_certain)
+    text = _entry_text(line[-1], value, tree)
     replaced_in_place = next((path for path in replaced if path[:-1] == holder), None)
     removed = tuple(path for path in replaced if path != replaced_in_place)
     if replaced_in_place is None:
         return Correction(holder, "addition", text, is_certain, removed)
     return Correction(replaced_in_place, "entry", text, is_certain, removed)
+
+
+def _value_as_typed(line: Path, sources: list[Path], tree: CorrectedTree) -> object:
+    """Return the corrected value of a line, in the spelling of the entries that it replaces."""
+    value = tree.at(line)
+    literals = (literal for source in sources for _, literal in literals_below(source, tree.document))
+    numbers = {str(literal.value): literal.text for literal in literals if type(literal.value) in (int, float)}
+    if isinstance(value, str):
+        # A number that becomes a name or a version keeps its digits: `postgresql@16.10`.
+        name, at_sign, number = value.rpartition("@")
+        value = name + at_sign + numbers.get(number, number)
+    return as_typed(value, tree.document, sources)
 
 
 def _collapse_emptied_mappings(paths: list[Path], holder: Path, tree: CorrectedTree) -> list[Path]:
@@ -127,7 +140,9 @@ def _collapse_emptied_mappings(paths: list[Path], holder: Path, tree: CorrectedT
 def _instruction(move: Move, line: Path, correction: Correction, tree: CorrectedTree) -> str:
     """Return the sentence that tells the user what to write, add, move or remove."""
     is_item = isinstance(line[-1], int)
-    text = correction.text if is_item else _entry_text(line[-1], tree.at(line), tree)
+    text = correction.text
+    if correction.replaces == "value" and not is_item:
+        text = f"{_value_text(line[-1], tree)}: {text}"
     if len(text) > _LONGEST_LINE:
         return f"Move it to `{'.'.join(map(str, move.target))}`."
     shown = f"your own value, such as `{text}`" if move.is_example else f"`{text}`"
@@ -162,4 +177,4 @@ def _entry_text(key: object, value: object, tree: CorrectedTree) -> str:
 
 def _value_text(value: object, tree: CorrectedTree) -> str:
     """Return the value on one line, which is valid in a block and in braces. In JSON for a manifest in JSON."""
-    return json.dumps(value, ensure_ascii=False) if _JSON.match(tree.document.text) else flow(value)
+    return as_json(value) if _JSON.match(tree.document.text) else flow(value)

@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
+from archlint.manifest.fast_path.plans import plan_at
 from archlint.manifest.field_paths import FieldPathError, format_route, parse_route
+from archlint.manifest.models import SECTIONS
 from archlint.manifest.overrides import REMOVE, OverrideError, parse_value, path_to_set
 from archlint.manifest.pasted.adding import ConflictError, with_answer
 from archlint.manifest.pasted.scanning import Pasted
+from archlint.manifest.pasted.wrapping import indented, valid_readings
+from archlint.manifest.text.literals import as_typed
 from archlint.manifest.text.problems import Path, Problem
-from archlint.manifest.text.reader import Document
+from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.short_forms import COMPONENTS, long_form_at
 from archlint.manifest.text.tree import ABSENT, leaves, value_at
 from archlint.manifest.text.writing import flow
@@ -23,6 +27,7 @@ Join = Callable[[Document], Document]
 PLACEHOLDERS = frozenset({"CALLER", "NAME", "SERVICE", "VERSION"})
 """The words that questions print where only the user knows the name."""
 _CORRECT_IT = "Correct this line and run `archlint check --fix`, or remove it."
+_JOIN_IT = "Put the answer on one line, and run `archlint check --fix`."
 _REMOVE_ONE = "Edit the existing value if it is wrong, and remove this line."
 
 
@@ -38,79 +43,139 @@ class RejectionError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """An answer that can be recorded. `tree` is the manifest's tree with the `value` at `path`."""
+    """An answer that can be recorded at `path` in the manifest. `text` is its value as YAML, with any comments."""
 
     path: Path
     value: Any
-    tree: dict[str, Any]
+    text: str
+
+    def parsed(self) -> Document:
+        """Return a document whose only field has the answer's text."""
+        # Only under `settings` does the reader keep a key such as `x-queue-type`.
+        key = "settings" if self.path[-1] == "settings" else "value"
+        return read(f"{key}: {self.text}\n".encode(), "answer")
+
+    def as_typed(self, value: Any) -> Any:
+        """Return the value with the scalars of this answer in the user's spelling."""
+        parsed = self.parsed()
+        return as_typed(value, parsed, [(key,) for key in parsed.data or ()])
 
 
-def read_answer(line: Pasted, manifest: Document, join: Join | None = None) -> Answer:
-    """Return what the line adds to a valid manifest. Raises RejectionError."""
-    joined = join(manifest) if join else manifest
-    path, value = _path_and_value(line, joined.data or {})
-    answer = _added(path, value, manifest, joined)
-    if (respelt := _respelt(answer, manifest)) != value:
-        answer = _added(path, respelt, manifest, joined)
-    if answer.tree != manifest.data:
-        answered = replace(manifest, data=answer.tree)
+Write = Callable[[Document, dict[str, Any], Sequence[Answer]], Document]
+"""Returns the manifest with the text of the tree that has these answers. May raise RejectionError."""
+
+
+class Recorder:
+    """Adds answers to a valid manifest: to its tree, and with `write` also to its text.
+
+    Each answer is validated with only its own component. All steps that read the whole manifest run once for all
+    answers, and for halves only if that fails, so the time grows linearly.
+    """
+
+    def __init__(self, manifest: Document, join: Join | None, write: Write | None = None) -> None:
+        self.manifest = manifest
+        self.recorded: dict[Pasted, Answer] = {}
+        self._join = join
+        self._write = write
+        self._joined = join(manifest) if join else None
+
+    def record(self, parts: Sequence[Pasted]) -> dict[Pasted, RejectionError]:
+        """Record the answers, and return the rejections. An answer is retried, as it may need a later one."""
+        waiting = [part for part in parts if part.route]
+        while len(rejections := self._record_batch(waiting)) < len(waiting):
+            waiting = list(rejections)
+        return rejections
+
+    def _record_batch(self, lines: Sequence[Pasted]) -> dict[Pasted, RejectionError]:
+        answers = {}
+        rejections = {}
+        answered = self.manifest
+        for line in lines:
+            try:
+                answers[line], answered = _read_answer(line, answered, self._joined or answered)
+            except RejectionError as rejection:
+                rejections[line] = rejection
+        try:
+            if answers:
+                self._commit(answers, answered)
+        except RejectionError as rejection:
+            if len(lines) == 1:
+                return {lines[0]: rejection}
+            half = len(lines) // 2
+            return self._record_batch(lines[:half]) | self._record_batch(lines[half:])
+        return rejections
+
+    def _commit(self, answers: Mapping[Pasted, Answer], answered: Document) -> None:
+        """Make `answered` the current manifest. Raises RejectionError, and then changes nothing."""
         _reject_invalid(answered)
-        _reject_shared(answer.path, manifest)
-        if join:
-            _reject_overruled(line, joined, join(answered))
-    return answer
+        joined = self._join(answered) if self._join else None
+        if joined and self._joined and answered.data != self.manifest.data:
+            _reject_overruled(list(answers), self._joined, joined)
+        if self._write:
+            answered = self._write(self.manifest, answered.data or {}, list(answers.values()))
+        self.manifest = answered
+        self._joined = joined
+        self.recorded.update(answers)
 
 
-def _added(path: Path, value: Any, manifest: Document, joined: Document) -> Answer:
+def _read_answer(line: Pasted, manifest: Document, joined: Document) -> tuple[Answer, Document]:
+    """Return the line's answer, and the manifest with it in its tree. Raises RejectionError."""
+    path = _path_of(line, joined.data or {})
+    text = _unwrapped_value(line)
+    value = _parsed_value(path, text, joined.data or {})
+    answered, written_path = _added(path, value, manifest, joined)
+    excerpt = _excerpt(answered, written_path)
+    if problems := validate(excerpt)[1]:
+        if all(problem.correction and problem.correction.is_certain for problem in problems):
+            value = _respelt(value, written_path, excerpt)
+            answered, written_path = _added(path, value, manifest, joined)
+        _reject_invalid(_excerpt(answered, written_path))
+    if value_at(answered.data, written_path) != value_at(manifest.data, written_path):
+        _reject_shared(written_path, manifest)
+    return Answer(written_path, value, text), answered
+
+
+def _added(path: Path, value: Any, manifest: Document, joined: Document) -> tuple[Document, Path]:
+    """Return the manifest with the value in its tree, and the value's path there."""
     try:
         tree, written_path = with_answer(manifest.data, joined.data, path, long_form_at(path, value))
     except ConflictError as conflict:
-        reason = f"`{format_route(conflict.path, joined.data)}` is already set to `{flow(conflict.value)}`"
+        existing = flow(as_typed(conflict.value, manifest, [conflict.path]))
+        reason = f"`{format_route(conflict.path, joined.data)}` is already set to `{existing}`"
         raise RejectionError(reason, _REMOVE_ONE, conflict.path) from None
-    return Answer(written_path, value, tree)
+    return replace(manifest, data=tree), written_path
 
 
-def _respelt(answer: Answer, manifest: Document) -> Any:
-    """Return the answer's value with the corrections that `--fix` makes anywhere, such as `2s` for `2 seconds`."""
-    answered = replace(manifest, data=answer.tree)
-    corrections = [problem.correction for problem in validate(answered)[1]]
-    if not corrections or not all(correction and correction.is_certain for correction in corrections):
-        return answer.value
+def _excerpt(manifest: Document, path: Path) -> Document:
+    """Return the manifest without the components, topics and settings that the path doesn't lead through."""
+    sections = (manifest.data or {}).items()
+    data = {key: value for key, value in sections if key == path[0] or SECTIONS[key].shape == "one"}
+    return replace(manifest, data=_without_siblings(data, path, 0))
+
+
+def _without_siblings(tree: Any, path: Path, depth: int) -> Any:
+    if depth == len(path) or not isinstance(tree, dict):
+        return tree
+    own = {path[depth]: _without_siblings(tree[path[depth]], path, depth + 1)}
+    return own if plan_at(path[:depth])[:1] == ("named",) else tree | own
+
+
+def _respelt(value: Any, path: Path, answered: Document) -> Any:
+    """Return the value with the corrections that `--fix` makes anywhere, such as `2s` for `2 seconds`."""
     from archlint.manifest.diagnosis import diagnose
 
-    corrected = value_at(diagnose(answered).tree.data, answer.path)
+    corrected = value_at(diagnose(answered).tree.data, path)
     # A correction may move a value to another field, where the answer would lose it.
-    is_whole = corrected is not ABSENT and len(list(leaves((), corrected))) == len(list(leaves((), answer.value)))
-    return corrected if is_whole else answer.value
-
-
-def in_turn(parts: Sequence[Pasted], record: Callable[[Pasted], None]) -> dict[Pasted, RejectionError]:
-    """Call `record` for each answer, and return the rejections. An answer is retried, as it may need a later one."""
-    waiting = [part for part in parts if part.route]
-    while True:
-        rejections = {}
-        for line in waiting:
-            try:
-                record(line)
-            except RejectionError as rejection:
-                rejections[line] = rejection
-        if len(rejections) == len(waiting):
-            return rejections
-        waiting = list(rejections)
-
-
-def find_rejections(parts: Sequence[Pasted], manifest: Document, join: Join | None) -> dict[Pasted, RejectionError]:
-    """Return the answers that `--fix` would reject, with the reasons."""
-
-    def record(line: Pasted) -> None:
-        nonlocal manifest
-        manifest = replace(manifest, data=read_answer(line, manifest, join).tree)
-
-    return in_turn(parts, record)
+    is_whole = corrected is not ABSENT and len(list(leaves((), corrected))) == len(list(leaves((), value)))
+    return corrected if is_whole else value
 
 
 def problem_of(line: Pasted, document: Document, rejection: RejectionError | None) -> Problem:
-    """Return the one error of a pasted answer."""
+    """Return the one error of a pasted answer, or of a stray line."""
+    if line.is_stray:
+        place = document.spans.lines.place(line.start, line.end)
+        message = "this line is among pasted answers, but isn't an answer such as `services.web.replicas: 2`"
+        return Problem("MAN002", message, (), "place", place, hint=_CORRECT_IT)
     place = document.spans.lines.place(line.start, line.start + len(line.route))
     if rejection is None:
         message = f"the answer for `{line.route}` isn't recorded yet"
@@ -120,7 +185,7 @@ def problem_of(line: Pasted, document: Document, rejection: RejectionError | Non
     return Problem("MAN002", message, rejection.path or (line.route,), "place", place, hint=rejection.hint)
 
 
-def _path_and_value(line: Pasted, data: dict[str, Any]) -> tuple[Path, Any]:
+def _path_of(line: Pasted, data: dict[str, Any]) -> Path:
     try:
         steps = parse_route(line.route)
         if any(step.any for step in steps):
@@ -128,17 +193,31 @@ def _path_and_value(line: Pasted, data: dict[str, Any]) -> tuple[Path, Any]:
         if steps[0].name == "from":
             raise RejectionError("`from` decides which files are read", "Edit `from` by hand, and remove this line.")
         _reject_placeholders([step.name for step in steps[:2]], data)
-        path = path_to_set(steps, data)
+        return path_to_set(steps, data)
     except FieldPathError as error:
         raise RejectionError(error.message) from None
+
+
+def _unwrapped_value(line: Pasted) -> str:
+    """Return the answer's value as valid YAML. Raises RejectionError if its lines can be joined in several ways."""
+    text = indented(line.value)
+    readings = valid_readings(line.route, line.value) if text != line.value else []
+    if len(readings) > 1:
+        raise RejectionError("it is wrapped, and the line break may or may not be a space", _JOIN_IT)
+    if readings and valid_readings(line.route, line.value.splitlines()[0]):
+        raise RejectionError("the next line may or may not be part of its value", _JOIN_IT)
+    return next(iter(readings), text).lstrip(" \t").rstrip()
+
+
+def _parsed_value(path: Path, text: str, data: dict[str, Any]) -> Any:
     try:
-        value = parse_value(path[-1], line.value.lstrip(" \t\xa0").rstrip())
+        value = parse_value(path[-1], text)
     except OverrideError:
         value = REMOVE
     if value is REMOVE:
         raise RejectionError("its value is missing or isn't valid YAML")
     _reject_placeholders(value, data)
-    return path, value
+    return value
 
 
 def _reject_placeholders(value: object, data: dict[str, Any]) -> None:
@@ -173,8 +252,8 @@ def _reject_shared(path: Path, manifest: Document) -> None:
             raise RejectionError(reason, hint)
 
 
-def _reject_overruled(line: Pasted, before: Document, after: Document) -> None:
-    """Reject an answer that would have no effect once the manifest is merged with its deployment files."""
+def _reject_overruled(lines: Sequence[Pasted], before: Document, after: Document) -> None:
+    """Reject answers that would have no effect once the manifest is merged with its deployment files."""
     assert before.layers is not None
     assert after.layers is not None
     known = {copy.written for copy in before.layers.copies}
@@ -183,6 +262,6 @@ def _reject_overruled(line: Pasted, before: Document, after: Document) -> None:
         reason = f"the deployment files already set `{copy.field}` to {copy.drafted}"
         raise RejectionError(reason, _REMOVE_ONE, copy.path)
     _reject_invalid(after)
-    path, _ = _path_and_value(line, after.data or {})
-    if not copies and value_at(after.data, path) is ABSENT:
+    is_copy = len(lines) == 1 and bool(copies)
+    if not is_copy and any(value_at(after.data, _path_of(line, after.data or {})) is ABSENT for line in lines):
         raise RejectionError("several entries have this name", "Set the field by hand, and remove this line.")

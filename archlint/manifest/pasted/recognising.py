@@ -8,7 +8,8 @@ from itertools import dropwhile
 
 from archlint.manifest.field_paths import FieldPathError, parse_route
 from archlint.manifest.models import SECTIONS
-from archlint.manifest.pasted.scanning import Pasted, blanked, scan
+from archlint.manifest.pasted.scanning import Pasted, blanked, can_start_paste, scan
+from archlint.manifest.pasted.spaces import SPACES, SPECIAL_SPACES
 from archlint.manifest.text.expansion import is_extension
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document, read
@@ -19,20 +20,37 @@ from archlint.records import replace
 
 
 def find_pasted(document: Document) -> list[Pasted]:
-    """Return the pasted answers of an invalid manifest, and any questions among them. A valid one has none."""
+    """Return the pasted answers of an invalid manifest, and any other lines among them. A valid one has none."""
     further_up, tail = scan(document.text)
     if not any(part.route for part in further_up + tail) or _is_valid(document) or _is_badly_encoded(document):
         return []
-    further_up = [part for part in further_up if not _is_own_line(part, document)]
-    rest = read(blanked(document.text, further_up).encode(), document.name)
-    tail = list(dropwhile(lambda part: _is_own_line(part, rest), tail))
-    return further_up + tail if any(part.route for part in tail) else further_up
+    rest = _read_without(document, further_up)
+    tail = list(dropwhile(lambda part: not can_start_paste(part) or _is_own_line(part, rest), tail))
+    if not any(part.route for part in tail):
+        tail = []
+    parts = _pasted_further_up(further_up, tail, document) + tail
+    # The manifest may go on below the answers.
+    without_strays = [part for part in parts if not part.is_stray]
+    if without_strays != parts and _is_valid(_read_without(document, without_strays)):
+        return without_strays
+    return parts
+
+
+def _pasted_further_up(candidates: list[Pasted], tail: list[Pasted], document: Document) -> list[Pasted]:
+    if document.data is not None or not candidates:
+        return [part for part in candidates if not _is_own_line(part, document)]
+    # After another syntax error, only a clear answer counts.
+    rest = _read_without(document, candidates + tail)
+    return [part for part in candidates if rest.data is not None or _leads_to_field(part, rest)]
+
+
+def _read_without(document: Document, parts: list[Pasted]) -> Document:
+    return read(blanked(document.text, parts).encode(), document.name) if parts else document
 
 
 def without_pasted(document: Document, parts: list[Pasted]) -> Document:
     """Return the document as if these parts were blank. It keeps its text, so that errors can quote them."""
-    rest = read(blanked(document.text, parts).encode(), document.name)
-    return replace(rest, text=document.text, is_other=document.is_other)
+    return replace(_read_without(document, parts), text=document.text, is_other=document.is_other)
 
 
 def notes_on_swallowed(document: Document) -> Iterator[Note]:
@@ -58,6 +76,8 @@ def _is_badly_encoded(document: Document) -> bool:
 
 def _is_own_line(part: Pasted, document: Document) -> bool:
     """Return whether the part has a meaning where it is."""
+    if any(space in SPECIAL_SPACES for space in document.text[part.start - part.column : part.start][:2]):
+        return False
     if document.data is None:
         document = read(document.text[: part.end].encode(), document.name)
     if document.data is None:
@@ -66,12 +86,38 @@ def _is_own_line(part: Pasted, document: Document) -> bool:
         return is_broken_above and not _leads_to_field(part, document)
     line = document.spans.lines.position(part.start)[0]
     path = document.spans.path_on(line)
-    if path is None or any(map(is_extension, path)):  # a text block, or an `x-` mapping
+    if path is None:
+        return not _continues_top_level_value(part, document)
+    if any(map(is_extension, path)):
         return True
     if not part.route:
-        # YAML reads "Is it so? If so:" as a key, but a setting such as `Max Pool Size` really is one.
-        return not re.search(r"[?`,]|^If ", str(path[-1]))
-    return path[-1] != part.route or _is_own_key(part, path, document)
+        return _is_own_entry(part, path, document)
+    return str(path[-1]).strip(SPACES) != part.route or _is_own_key(part, path, document)
+
+
+def _continues_top_level_value(part: Pasted, document: Document) -> bool:
+    """Return whether YAML reads the line as more of a value such as `from: auto`, which never takes two lines."""
+    for key, value in (document.data or {}).items():
+        node = document.spans.node((key,))
+        if node is not None and isinstance(value, str):
+            start, end = document.spans.extent(node)
+            if start < part.start < end:
+                return True
+    return False
+
+
+def _is_own_entry(part: Pasted, path: Path, document: Document) -> bool:
+    """Return whether a line that is no answer is meant as the key or item at `path`, as which YAML reads it."""
+    from archlint.manifest import shapes
+
+    if len(path) <= 1:
+        return part.text.startswith(("{", '"'))
+    if part.is_stray and shapes.model_at(path[:-1]):
+        return bool(shapes.at((*path[:-1], str(path[-1]).partition(".")[0])))
+    if len(path) == 2 and shapes.is_item(path) and isinstance(value_at(document.data, path), str):
+        return path[0] == "from"
+    # YAML reads "Is it so? If so:" as a key, but a setting such as `Max Pool Size` really is one.
+    return not re.search(r"[?`, ]" if len(path) == 2 else r"[?`,]", str(path[-1]))
 
 
 def _is_own_key(part: Pasted, path: Path, document: Document) -> bool:

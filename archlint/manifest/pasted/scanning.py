@@ -1,4 +1,7 @@
-"""Finds text that looks as if it was copied from a report's questions. The file doesn't have to be valid YAML."""
+"""Finds text that looks as if it was copied from a report. The file doesn't have to be valid YAML.
+
+Lines are classified by their shape, never by the report's wording.
+"""
 
 from __future__ import annotations
 
@@ -6,26 +9,44 @@ import re
 from collections.abc import Iterator, Sequence
 
 from archlint.manifest.models import SECTIONS
+from archlint.manifest.pasted.spaces import SPACES, with_plain_spaces
 from archlint.manifest.spelling import only_spelling
 from archlint.records import dataclass, replace
 
-_LINE = re.compile(r"\S[^\r\n]*")
+_LINE = re.compile(rf"[^\s{SPACES}][^\r\n]*")
+_BREAK = re.compile(r"\r\n|\r|\n")
 _STEP = r'(?:\.[\w*-]++|\[(?:"(?:[^"\\]|\\.)*"|[^\]\s"])*\])'
 _ANSWER = re.compile(rf"(?P<route>(?P<section>\w++){_STEP}+)(?:\s*+[:=]|\s|$)")
 _WHOLE_SECTION = re.compile(r"(?P<route>flows|guards):(?=\s+[\[{])")
 """The questions for these sections have a path without a dot."""
-_BEFORE_APPENDED = re.compile(r"[^#]*?(?:[^\s:,{\[#-] {2,}+|[}\]])(?=[a-z]+\.)")
+_CODE_SPAN = re.compile(r"`([^`]+: [^`]+)`\.?\s*")
+_BEFORE_APPENDED = re.compile(r"[^#]*?(?:[^\s:,{\[#-]\s{2,}+|[}\]])(?=[a-z]+\.)")
 """A last line without a line break, up to an answer that was appended to it."""
-_SENTENCE = re.compile(r"(?:[A-Z][^\s:]*|'[^']+'|`[^`]+`) [A-Za-z'`]")
-_UNFINISHED_SENTENCE = re.compile(r"[.?]\s+[A-Z][^.?:]*\Z")
-_YAML = re.compile(r"""- |[\[\]{}]|(?:[^\s:]+|"[^"]*"|'[^']*'):(?:\s|$)""")
+_DOTTED_KEY = re.compile(rf"[\w-]*+{_STEP}+:\s")
+_YAML = re.compile(r"""- |---|[\[\]{}"]|(?:[^\s:]+|'[^']*'):(?:\s|$)|\w[\w ]*: [^\s`]*[^\s.`]$""")
+_LOCATION = re.compile(r"\S+:\d+(?::\d+)?: ")
+_PROSE = re.compile(
+    r"""(?:[A-Z][^\s:]*|'[^']+'\S*|`[^`]+`\S*|\d+)\ [\w'`(|]  # a sentence, a count or a line of source code
+    |(?:-\ )?[A-Z][a-z]+:\ \S+\ \S                            # a label and its sentence
+    |-\ (?:\*\*|\w+\ [\w'`])                                  # a bullet
+    |\S+:\ `                                                  # no YAML value starts with a backtick
+    |[a-z][^:#]*\ [^:#]*[.?](?:\ |$)                          # the end of a sentence
+    """,
+    re.VERBOSE,
+)
+_PROSE_AT_MARGIN = re.compile(r"[A-Z`*$>(]|<[^<]|\[[A-Z]+\] |- \w|[\w-]+: [^\s\[{]+ \S+ \S|.*(?:archlint|\.\.\.)")
+"""A heading, a verdict, markup, a note, a command or a hook's status."""
+_QUOTED_OR_COMMENT = re.compile(r"""(?<!\w)"(?:[^"\\]|\\.)*+"|(?<!\w)'(?:[^']|'')*+'|(?<!\S)#[^\r\n]*""")
+_TEXT_INDENT = 2
+"""The column of a report's sentences."""
 
 
 @dataclass(frozen=True, slots=True)
 class Pasted:
-    """An answer, or without a `route` the text of a question. `start` is its index in the file.
+    """An answer, or without a `route` another line among the answers. `start` is its index in the file.
 
-    `value` is all that follows the colon, including comments and further lines.
+    `value` is all that follows the colon, including comments and further lines. A line that is neither an answer nor
+    a report's text is *stray*.
     """
 
     start: int
@@ -33,56 +54,156 @@ class Pasted:
     text: str
     route: str = ""
     value: str = ""
+    is_report_text: bool = False
 
     @property
     def end(self) -> int:
         return self.start + len(self.text)
 
+    @property
+    def is_stray(self) -> bool:
+        return not self.route and not self.is_report_text
+
 
 def scan(text: str) -> tuple[list[Pasted], list[Pasted]]:
-    """Return the unindented answers further up, and the answers and questions that end the text."""
+    """Return the unindented answers further up, and the last lines that may be pasted. Own lines may lead these."""
     unindented: list[Pasted] = []
     tail: list[Pasted] = []
+    paragraph = ""  # the first line after the last blank line or answer
+    end = 0
     for line in _lines(text):
-        if answer := _as_answer(line):
-            tail.append(answer)
-        elif tail and _continues(tail[-1], line):
-            more = text[tail[-1].end : line.end]
-            tail[-1] = replace(tail[-1], text=tail[-1].text + more, value=tail[-1].value + more)
-        elif _SENTENCE.match(line.text):
-            tail.append(line)
+        previous = tail[-1] if tail else None
+        gap = text[end : line.start]
+        end = line.end
+        if previous is None or previous.route or _follows_blank_line(gap) or _LOCATION.match(line.text):
+            paragraph = line.text
+        if previous and (longer := _continued(previous, gap, line)):
+            tail[-1] = longer
+        elif part := _classified(line, previous, gap, paragraph):
+            tail.append(part)
         else:
             unindented += [part for part in tail if "." in part.route and not part.column]
             tail = _appended_answer(line)
     return unindented, tail
 
 
+def can_start_paste(part: Pasted) -> bool:
+    """Return whether the line looks pasted on its own, and not like a mistake in the manifest's last line."""
+    if part.route or _DOTTED_KEY.match(part.text) or _is_prose(part):
+        return True
+    return not part.column and not _YAML.match(part.text)
+
+
+def gaps_around(text: str, parts: Sequence[Pasted]) -> list[str]:
+    """Return the text before, between and after the parts. Adjoining blank lines and comments get plain spaces."""
+    starts = [0, *(part.end for part in parts)]
+    ends = [*(part.start for part in parts), len(text)]
+    return [_with_plain_ending(text[start:end]) for start, end in zip(starts, ends, strict=True)]
+
+
 def blanked(text: str, parts: Sequence[Pasted]) -> str:
     """Return the text with spaces in place of the parts, so that everything else keeps its position."""
-    for part in parts:
-        start = len(text[: part.start].rstrip(" \t\xa0"))
-        text = text[:start] + re.sub(r"[^\r\n]", " ", text[start : part.end]) + text[part.end :]
-    return text
+    if not parts:
+        return text
+    blanks = [re.sub(r"[^\r\n]", " ", part.text) for part in parts]
+    return "".join(gap + blank for gap, blank in zip(gaps_around(text, parts), [*blanks, ""], strict=True))
+
+
+def _with_plain_ending(gap: str) -> str:
+    end = max((line.start + len(line.text.rstrip(SPACES)) for line in _lines(gap)), default=0)
+    return gap[:end] + re.sub(rf"(?<![^\r\n])[{SPACES}]+", lambda indent: " " * len(indent[0]), gap[end:])
 
 
 def _lines(text: str) -> Iterator[Pasted]:
     """Yield each line that is neither blank nor a comment, without its indentation."""
     end = 0
     for match in _LINE.finditer(text):
-        indent = re.split(r"[\r\n]", text[end : match.start()])[-1]
+        indent = _BREAK.split(text[end : match.start()])[-1]
         end = match.end()
         if not match[0].startswith("#"):
             yield Pasted(match.start(), len(indent), match[0])
 
 
+def _follows_blank_line(gap: str) -> bool:
+    lines_between = _BREAK.split(gap)[1:-1]
+    return bool(lines_between) and "#" not in lines_between[-1]
+
+
+def _classified(line: Pasted, previous: Pasted | None, gap: str, paragraph: str) -> Pasted | None:
+    """Return the line as an answer, a report's text or a stray line; None if it belongs to the manifest."""
+    is_adjacent = not _follows_blank_line(gap)
+    follows_text = previous is not None and is_adjacent and previous.is_report_text
+    follows_comment = is_adjacent and ("#" in gap or (previous is not None and " #" in previous.value))
+    is_in_finding = follows_text and bool(_LOCATION.match(paragraph))
+    report_text = replace(line, is_report_text=True)
+    if answer := _as_answer(line):
+        # A finding lists the values that would clear it as `path = value`. These are not answers.
+        has_separator = re.match(r"\s*:|=", line.text.removeprefix(answer.route))
+        is_quoted = follows_text and "?" not in paragraph and not has_separator
+        return report_text if is_quoted else answer
+    if _starts_section(line) or _appended_answer(line):
+        return report_text if is_in_finding or (follows_text and "`" in line.text) else None
+    if previous and _is_nested_in_stray(line, previous):
+        return None
+    is_yaml = bool(_YAML.match(line.text))
+    if is_in_finding or _is_prose(line) or (not is_yaml and (follows_text or follows_comment)):
+        return report_text
+    if previous and follows_text and _is_wrapped_text(line, previous):
+        return report_text
+    return line if not is_yaml or _can_be_stray(line, previous) else None
+
+
+def _is_wrapped_text(line: Pasted, previous: Pasted) -> bool:
+    """Return whether a line that looks like YAML, such as "so:", is more of the text above it."""
+    if "`" in line.text:
+        return True
+    if line.column > _TEXT_INDENT or _DOTTED_KEY.match(line.text):
+        return False
+    is_mid_sentence = " " in previous.text and not previous.text.rstrip().endswith(".")
+    return is_mid_sentence or not line.column
+
+
+def _is_prose(line: Pasted) -> bool:
+    text = with_plain_spaces(line.text)
+    if line.column > _TEXT_INDENT and _YAML.fullmatch(text):  # a setting, such as `Max Pool Size: 10`
+        return False
+    return bool(_PROSE.match(text) or _LOCATION.match(text) or (not line.column and _PROSE_AT_MARGIN.match(text)))
+
+
+def _starts_section(line: Pasted) -> bool:
+    key, colon, _ = line.text.partition(":")
+    return bool(colon) and not line.column and (key in SECTIONS or key.startswith("x-"))
+
+
+def _is_nested_in_stray(line: Pasted, previous: Pasted) -> bool:
+    """Return whether the line is the content of a key or bracket, so that both are the manifest's own."""
+    opens_block = previous.text.rstrip().endswith((":", "|", ">", "|-", ">-"))
+    return previous.is_stray and opens_block and line.column > previous.column
+
+
+def _can_be_stray(line: Pasted, previous: Pasted | None) -> bool:
+    """Return whether a line of YAML may be a mistyped answer, rather than more of the manifest."""
+    if _DOTTED_KEY.match(line.text):
+        return True
+    if previous is None or (previous.is_stray and line.column):
+        return False
+    if previous.is_report_text:  # the place of a question's answer
+        return previous.column > 0 or not line.column
+    return line.column in (0, previous.column)
+
+
 def _as_answer(line: Pasted) -> Pasted | None:
-    match = _ANSWER.match(line.text)
+    span = _CODE_SPAN.fullmatch(line.text)
+    text = with_plain_spaces(span[1] if span else line.text)
+    match = _ANSWER.match(text)
+    if match and match["section"] == "archlint":  # a file name
+        return None
     if match and match["section"] not in SECTIONS:
         is_typo = match["route"].count(".") > 1 and only_spelling(match["section"], SECTIONS)
         if not is_typo:
             return None
-    match = match or _WHOLE_SECTION.match(line.text)
-    return replace(line, route=match["route"], value=line.text[match.end() :]) if match else None
+    match = match or _WHOLE_SECTION.match(text)
+    return Pasted(line.start, line.column, line.text, match["route"], text[match.end() :]) if match else None
 
 
 def _appended_answer(line: Pasted) -> list[Pasted]:
@@ -94,14 +215,44 @@ def _appended_answer(line: Pasted) -> list[Pasted]:
     return [answer] if answer else []
 
 
-def _continues(part: Pasted, line: Pasted) -> bool:
-    """Return whether the line is more of a question's text, or of an answer's value."""
-    if not part.route:
-        # A question can wrap so that its last line, such as "so:", looks like a key.
-        ends_sentence = _UNFINISHED_SENTENCE.search(part.text) and line.text.rstrip().endswith(":")
-        return line.column >= part.column and bool(ends_sentence or not _YAML.match(line.text))
-    if _SENTENCE.match(line.text):
+def _continued(part: Pasted, gap: str, line: Pasted) -> Pasted | None:
+    """Return the answer with this line, if that is more of its path or value."""
+    if _as_answer(line):
+        return None
+    text = part.text + gap + line.text
+    is_cut_in_path = _BREAK.fullmatch(gap) and not re.search(r"[\s:=]", part.text) and not _starts_section(line)
+    if is_cut_in_path and re.match(r"(?![A-Z])[^\s:]*:", line.text):
+        answer = _as_answer(replace(part, text=part.text + line.text))
+        return answer and replace(answer, text=text)
+    if not part.route or _starts_section(line):
+        return None
+    longer = replace(part, text=text, value=with_plain_spaces(part.value + gap + line.text))
+    return longer if _continues_value(part, gap, line, longer.value) else None
+
+
+def _continues_value(answer: Pasted, gap: str, line: Pasted, longer_value: str) -> bool:
+    from archlint.manifest.pasted.wrapping import valid_readings
+
+    is_deeper = line.column > answer.column
+    is_next_line = len(_BREAK.findall(gap)) == 1
+    is_text = line.column <= _TEXT_INDENT and _is_prose(line)
+    if _is_open(answer.value):
+        return not _is_open(longer_value) or ((is_deeper or is_next_line) and not is_text)
+    first_line = re.split(r"[#\r\n]", answer.value)[0].strip()
+    if is_deeper and (first_line.startswith(("|", ">")) or not (first_line or is_text)):
+        return True
+    if not is_next_line or " #" in answer.value:
         return False
-    first_line = re.split(r"[#\r\n]", part.value)[0].strip()
-    is_open = sum(map(part.value.count, "[{")) > sum(map(part.value.count, "]}"))
-    return (line.column > part.column and (is_open or not first_line)) or (is_open and line.text[0] in "]}")
+    # Any line would fit a field that takes free text.
+    if is_text and valid_readings(answer.route, "any free text"):
+        return False
+    is_word = not is_text or not valid_readings(answer.route, answer.value)
+    return is_word and bool(valid_readings(answer.route, longer_value))
+
+
+def _is_open(value: str) -> bool:
+    """Return whether a quote or a bracket of the value isn't closed."""
+    bare = _QUOTED_OR_COMMENT.sub("", value).lstrip()
+    if bare.startswith(("[", "{")):
+        return sum(map(bare.count, "[{")) > sum(map(bare.count, "]}"))
+    return bare.startswith(("'", '"'))

@@ -89,13 +89,14 @@ class Found(NamedTuple):
 class SpanIndex:
     """Finds where the parts of one document are in its text."""
 
-    __slots__ = ("_entries", "_lines", "_orders", "nodes", "text")
+    __slots__ = ("_entries", "_last_children", "_lines", "_orders", "nodes", "text")
 
     def __init__(self, text: str, nodes: Nodes) -> None:
         self.text = text
         self.nodes = nodes
         self._lines: Lines | None = None
         self._entries: dict[int, dict[str | int, Entry]] = {}
+        self._last_children: dict[int, int] = {}
         self._orders: dict[int, list[tuple[int, str | int]]] = {}
 
     @property
@@ -218,7 +219,7 @@ class SpanIndex:
             return start, min(start + 1, len(self.text))
         end = node
         while self.nodes.after(end) > end + 1 and self.text[self._content_start(end)] not in "[{":
-            end = self._last_child(end)
+            end = self.last_child(end)
         return (start, self.nodes.ends[end]) if end in self.nodes.extents else (start, self.extent(end)[1])
 
     def _content_start(self, node: int) -> int:
@@ -233,11 +234,11 @@ class SpanIndex:
         """Return the end index of a scalar without trailing white space."""
         return start + len(self.text[start:end].rstrip())
 
-    def _last_child(self, node: int) -> int:
-        child = node + 1
-        while (following := self.nodes.after(child)) < self.nodes.extents[node]:
-            child = following
-        return child
+    def last_child(self, node: int) -> int:
+        """Return the last node directly inside a collection that is not empty. The result is cached."""
+        if node not in self._last_children:
+            self._last_children[node] = self.children(node)[-1]
+        return self._last_children[node]
 
     def _named_place(self, location: Found) -> Place:
         """Return the place that identifies an entry: its key or alias, or for a list item its name or first key."""

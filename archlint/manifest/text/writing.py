@@ -5,11 +5,37 @@ from __future__ import annotations
 import json
 import re
 
+from archlint.records import dataclass
 from archlint.yaml_scalars import resolve
 
 _PLAIN = re.compile(r"[A-Za-z0-9_/.+][A-Za-z0-9_/.+@%() -]*(?::(?=\S)[A-Za-z0-9_/.+@%() -]+)*")
 _UNWRITABLE = re.compile(r"[\x7f-\x9f\u2028\u2029\ud800-\udfff\ufeff\ufffe\uffff]")
 """Characters that JSON allows unescaped in a string, but that YAML refuses or hides."""
+_JSON_NUMBER = r"-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][-+]?[0-9]+)?"
+
+
+@dataclass(frozen=True, slots=True)
+class Literal:
+    """A scalar with the `text` that somebody typed for it, which is valid in a block."""
+
+    value: object
+    text: str
+
+    def __str__(self) -> str:
+        """Return the text, in quotes if it needs them in braces."""
+        is_safe = self.text.startswith(("'", '"')) or set(self.text).isdisjoint(",[]{}?")
+        return self.text if is_safe else scalar(self.value)
+
+
+def as_json(value: object) -> str:
+    """Return the value as JSON on one line. A Literal keeps its text if JSON allows it."""
+    if isinstance(value, dict):
+        return "{" + ", ".join(f"{as_json(name)}: {as_json(part)}" for name, part in value.items()) + "}"
+    if isinstance(value, list):
+        return "[" + ", ".join(map(as_json, value)) + "]"
+    if isinstance(value, Literal):
+        return value.text if re.fullmatch(_JSON_NUMBER, value.text) else as_json(value.value)
+    return json.dumps(value, ensure_ascii=False)
 
 
 def flow(value: object) -> str:

@@ -1,0 +1,50 @@
+"""Keeps the spelling of values that an edit writes again. The tree alone would turn `16.10` into `16.1`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+from archlint.manifest.text.problems import Path
+from archlint.manifest.text.reader import Document
+from archlint.manifest.text.tree import value_at
+from archlint.manifest.text.writing import Literal
+from archlint.yaml_scalars import resolve
+
+
+def as_typed(value: Any, document: Document, sources: Iterable[Path]) -> Any:
+    """Return the value with a Literal for each scalar that the document has at or below one of the `sources`."""
+    by_ending: dict[tuple[Path, str], Literal] = {}
+    for source in sources:
+        for path, literal in literals_below(source, document):
+            for start in range(len(source), len(path) + 1):
+                by_ending.setdefault((path[start:], repr(literal.value)), literal)
+    return _with_literals(value, (), by_ending)
+
+
+def literals_below(path: Path, document: Document) -> Iterator[tuple[Path, Literal]]:
+    """Yield each scalar at or below the path that is written on one line."""
+    value = value_at(document.data, path)
+    if isinstance(value, dict | list):
+        for step in value if isinstance(value, dict) else range(len(value)):
+            yield from literals_below((*path, step), document)
+        return
+    spans = document.spans
+    # A short form, `pool: 5`, is written where its mapping would be.
+    place = spans.written_place(path, "value") or spans.written_place(path[:-1], "value")
+    if place is None or place.line != place.end_line:
+        return
+    line_start = spans.lines.begin(place.line) - 1
+    text = spans.text[line_start + place.column : line_start + place.end_column]
+    if text.startswith(("'", '"')) or repr(resolve(text)) == repr(value):
+        yield path, Literal(value, text)
+
+
+def _with_literals(value: Any, path: Path, by_ending: Mapping[tuple[Path, str], Literal]) -> Any:
+    if isinstance(value, dict):
+        return {key: _with_literals(part, (*path, key), by_ending) for key, part in value.items()}
+    if isinstance(value, list):
+        return [_with_literals(item, (*path, index), by_ending) for index, item in enumerate(value)]
+    # An edit may nest or rename a value. Of equal values, the one whose path ends most alike is its source.
+    keys = ((path[start:], repr(value)) for start in range(len(path) + 1))
+    return next((by_ending[key] for key in keys if key in by_ending), value)
