@@ -131,3 +131,19 @@ def test_the_ignore_of_a_resolved_finding_is_removed_and_printed(options, capsys
     output = capsys.readouterr()
     assert IGNORE in output.err
     assert json.loads(output.out)
+
+
+def test_an_ignore_in_a_deployment_file_is_copied_and_a_removed_copy_is_printed(capsys):
+    web = "image: shop/web:1\n    deploy: {replicas: 2}\n    environment:\n      DATABASE_URL: postgres://db/shop"
+    compose = f"services:\n  web:\n    {web}  {IGNORE}\n  db: {{image: postgres:16}}\n"
+    Path("compose.yaml").write_text(compose)
+    copy = "replicas: 2  # from compose.yaml:4"
+    own = "archlint: 1\nfrom: auto\nsystem: {name: shop}\ndefaults: {call: {access: write, retries: 2}}\n"
+    FILE.write_text(own)
+    assert reasons() == {"db": REASON}
+    after = fixed(f"{own}services:\n  web:\n    {copy}\n{ANSWER.replace('audit', 'db')}")
+    assert reasons() == {"db": REASON}
+    assert IGNORE in after
+    assert copy in capsys.readouterr().err
+    assert Path("compose.yaml").read_text() == compose
+    assert fixed(after) == after

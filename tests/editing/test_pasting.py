@@ -462,3 +462,11 @@ def test_the_work_grows_linearly(line):
 
     work(1)  # imports and caches
     assert work(64) < 8.5 * work(8)
+
+
+@pytest.mark.tier("ci")
+def test_a_live_manifest_with_a_pasted_report_is_not_a_broken_compose_file(capsys):
+    Path("compose.yaml").write_text(COMPOSE)
+    pasted = "  Fix: Set a policy (`restart: always`) for `image: web`.\n    datastores.db.backup: none\n"
+    check(f"{LIVE}services:\n  web:\n    owner: us\n{pasted}", capsys, "--fix")
+    assert not errors(FILE.read_text())

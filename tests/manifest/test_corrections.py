@@ -329,7 +329,7 @@ def test_a_value_carries_over(route, written, meant):
         ("datastores: {a: {technology: rds, multi_az: true}}", "Write `settings: {multi_az: true}`."),
         ("datastores: {a: {technology: mysql, multi_az: true}}", "Write `zones: [a, b]`."),
         ("jobs: {a: {every: 1 hour}}", "Write `every: 1h`."),
-        ("jobs: {a: {every: '0 2 * * *'}}", 'Write `at: "0 2 * * *"`.'),
+        ("jobs: {a: {every: '0 2 * * *'}}", "Write `at: '0 2 * * *'`."),
         ("caches: {a: {}}\nservices: {b: {consumes: [a]}}", "`a-queues: {runs_on: [a], topics: {default: {}}}`"),
         ("services: {a: {port: 80}}", "rename it to `x-port` to keep it"),
         ("services: {a: {technology: postgresql, backup: 1d}}", "Move it to the `datastores` section."),

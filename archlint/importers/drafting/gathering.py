@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from archlint.files.boundary import refuse_link_out
-from archlint.files.discovery import STANDARD_INPUT, refuse_missing
+from archlint.files.discovery import STANDARD_INPUT, is_manifest, refuse_missing
 from archlint.files.errors import UsageError
 from archlint.files.gitignore import Rules
 from archlint.files.inventory import Contents, Entry, UnreadPart
@@ -282,6 +282,8 @@ class Search:
 
 def _looks_like_deployment(text: str, path: str) -> bool:
     """Return whether a file has the name or the keys of a format that an importer reads."""
+    if is_manifest(os.path.basename(path)):  # it has `services`, and pasted answers may break its syntax
+        return False
     if _NAME_OF_COMPOSE.search(path):
         return True
     match = _DEPLOYMENT_KEYS.search(text)
