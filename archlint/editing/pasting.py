@@ -69,10 +69,6 @@ def record_answers(sources: Iterable[Source], request: Request) -> dict[Source, 
     return recordings
 
 
-def with_answers(sources: Iterable[Source], recordings: Mapping[Source, Recording]) -> list[Source]:
-    return [recordings[source].result if source in recordings else source for source in sources]
-
-
 def without_printed_comments(recording: Recording, questions: Iterable[Question], request: Request) -> Recording:
     """Return the recording without the thresholds that were pasted along with its answers. They would go stale."""
     printed = {comment for question in questions for comment in _possible_comments(question)}

@@ -10,7 +10,7 @@ import pytest
 from archlint.cli.editing.lsp import _request_for
 from archlint.cli.main import main
 from archlint.editing.edits import edited
-from archlint.editing.pasting import record_answers, with_answers
+from archlint.editing.pasting import record_answers
 from archlint.editing.project import Project
 from archlint.engine.request import Request
 from archlint.files.discovery import Source
@@ -38,8 +38,9 @@ def folder(tmp_path, monkeypatch):
 
 
 def fixed(text, encoding="utf-8"):
-    sources = [Source(FILE.name, text.encode(encoding))]
-    return with_answers(sources, record_answers(sources, Request(TODAY)))[0].content.decode(encoding)
+    source = Source(FILE.name, text.encode(encoding))
+    recording = record_answers([source], Request(TODAY)).get(source)
+    return recording.result.content.decode(encoding) if recording else text
 
 
 def errors(text):
