@@ -72,6 +72,8 @@ class Trait(StrEnum):
 
     The finding is shown last among the warnings. With `harm=5`, the gate treats it like any other risk.
     """
+    DUPLICATE_WRITE = auto()
+    """The finding repeats the writes of its call, consumer, job or scheduler. The gate blocks one more such write."""
 
     # The order of findings.
     LOSES_DATA = auto()

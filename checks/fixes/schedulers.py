@@ -6,7 +6,7 @@ from itertools import count
 
 from archlint.analysis.load.instances import must_run_alone
 from archlint.analysis.orchestration import is_called
-from archlint.plugin import Component, Remedy, quoted_edit, stated
+from archlint.plugin import Call, Component, Remedy, quoted_edit, stated
 
 
 def serves_requests(service: Component) -> bool:
@@ -39,3 +39,8 @@ def _unused_lock_name(service: Component) -> str:
     while name in service.system.locks or name in service.system.components:
         name = f"{service.name}-leader-{next(suffixes)}"
     return name
+
+
+def cause_of_scheduled_write(call: Call) -> str:
+    """Return the `shares` name that lists a timer's write under the finding on its scheduler."""
+    return f"scheduled write of {call.caller.name} to {call.called}"

@@ -31,6 +31,7 @@ from archlint.analysis.primitives.commits import has_transactions
 from archlint.analysis.primitives.effects import stays_in_a_store
 from archlint.analysis.primitives.guards import suggested_guard
 from archlint.analysis.primitives.idempotency import (
+    contradicting_write,
     keyed_write_nearby,
     shortfall_of_dedupe,
     takes_no_key,
@@ -46,7 +47,7 @@ from archlint.analysis.timing.retries import key_of
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.findings.assumed_harm import assume_duplicate_matters
 from archlint.checks.fixes.alternatives import ID_FROM_SENDER, disable_proxy_retries, quoted_on_each, with_alternative
-from archlint.checks.fixes.schedulers import advise_leader_lock, serves_requests
+from archlint.checks.fixes.schedulers import advise_leader_lock, cause_of_scheduled_write, serves_requests
 from archlint.checks.primitives.intervals import show_every
 from archlint.fix import joined
 from archlint.phrases import listed, listed_names
@@ -109,8 +110,13 @@ def describe(duplicate: Duplicate) -> Finding:
             *_unstated_protections(duplicate),
             *_assumed_cause_of_write(duplicate),
         ),
-        traits=finding.traits + _traits_of_harm(duplicate),
+        traits=finding.traits + _traits_of_harm(duplicate) + _traits_of_writes(duplicate),
     )
+
+
+def _traits_of_writes(duplicate: Duplicate) -> tuple[Trait, ...]:
+    has_write = isinstance(duplicate, RepeatedCall) or bool(duplicate.writes)
+    return (Trait.DUPLICATE_WRITE,) if has_write and duplicate.harm > Harm.NOTICE else ()
 
 
 def _traits_of_harm(duplicate: Duplicate) -> tuple[Trait, ...]:
@@ -198,15 +204,15 @@ def _repeated_call_finding(duplicate: RepeatedCall) -> Finding:
             )
         case Timer(in_deploys=True) as timer:
             finding = _deploy_finding(call, timer, shortfall)
-        case SecondStart():
-            finding = _second_start_finding(call, shortfall)
+        case SecondStart() as start:
+            finding = _second_start_finding(call, start, shortfall)
         case Timer() as timer:
             finding = replace(_timer_finding(call, timer, shortfall), harm=_rank_of_outside_repeat(duplicate))
         case JobRetry() as retry:
             return _retried_job_finding(call, retry)  # each job is fixed at its own line
     unstated = "idempotency" if duplicate.coverage is Coverage.NOT_STATED else ""
     remedy = _fix_of_shortfall(call, shortfall) or finding.remedy
-    return replace(finding, remedy=remedy, unstated=unstated, shares=(_shared_fix(call),))
+    return replace(finding, remedy=remedy, unstated=unstated, shares=(_shared_fix(call), *finding.shares))
 
 
 def _rank_of_outside_repeat(duplicate: RepeatedCall) -> int | None:
@@ -570,16 +576,31 @@ def _deploy_finding(call: Call, timer: Timer, shortfall: Shortfall | None) -> Fi
     )
 
 
-def _second_start_finding(call: Call, shortfall: Shortfall | None) -> Finding:
-    job = call.caller.label
-    event = f"If '{job}' is started twice, it writes to {name_targets(call)} again"
+def _second_start_finding(call: Call, start: SecondStart, shortfall: Shortfall | None) -> Finding:
+    runner = start.runner.label
+    target = name_targets(call)
+    if isinstance(start.runner, Job):
+        writer = "it" if start.runner is call.caller else f"'{call.caller.label}'"
+        event = f"If '{runner}' is started twice, {writer} writes to {target} again"
+        assumes = "an operator or the scheduler can start the job a second time"
+        summary = f"starting '{runner}' twice duplicates a write to {target}"
+    else:
+        event = f"If the timer in '{runner}' repeats a run, it writes to {target} again"
+        assumes = "a run can be repeated after a crash or restart, even with a lock or a single instance"
+        summary = f"a repeated '{runner}' timer run duplicates a write to {target}"
+    shares = [cause_of_scheduled_write(call)]
+    if write := unsafe_write_behind(call):
+        shares.append(_shared_fix(write))
+        if call.spec.idempotency is None:
+            shortfall = shortfall or contradicting_write(call)
     return Finding(
         at=call,
         field="idempotency",
         message=_repeated_call_message(call, event, shortfall, "is applied twice"),
-        assumes="an operator or the scheduler can start the job a second time",
-        summary=f"starting '{job}' twice duplicates a write",
-        remedy=_fix_of_second_run(call),
+        assumes=assumes,
+        summary=summary,
+        remedy=_fix_of_shortfall(call, shortfall) or _fix_of_second_run(call),
+        shares=tuple(shares),
     )
 
 

@@ -109,7 +109,7 @@ SEVERITIES: tuple[Grade[Duplicate], ...] = (
     ),
     Grade(
         INFO,
-        "the write repeats only if the job is started twice",
+        "the write repeats only if a job or timer repeats a run",
         "nothing declared does that",
         lambda duplicate: isinstance(duplicate.cause, SecondStart),
     ),

@@ -58,10 +58,12 @@ def retry_without_idempotency(call: Call, analyses: Analyses) -> Iterator[Findin
     If a call doesn't set `retries`, archlint uses the retry defaults of the provider's SDK, such as OpenAI's. Retries
     by the caller's job library or workflow engine count too.
 
-    If duplicates are harmful, two more cases are reported even without declared retries:
+    Two more cases are reported even without declared retries:
 
-    - A timer fires on both the old and the new instance during a deploy, unless `deploy` rules out the overlap.
-    - A job is started twice, and its write sets `idempotency: none`.
+    - A timer with a harmful write fires on both the old and the new instance during a deploy, unless `deploy` rules out
+      the overlap.
+    - A job or timer repeats a run, and its write with `idempotency: none` is harmful or reaches a provider. A lock or a
+      single instance doesn't prevent this.
 
     The first matching row sets the severity. "Safeguard" means the call's `idempotency`.
 
@@ -71,7 +73,7 @@ def retry_without_idempotency(call: Call, analyses: Analyses) -> Iterator[Findin
     | info | the target holds disposable data | a duplicate costs little |
     | info | all of the target's consumers `dedupe` by the sender's key | they skip the duplicate |
     | info | a later call retries on conflict, with no declared transaction | this write may not be repeated |
-    | info | the write repeats only if the job is started twice | nothing declared does that |
+    | info | the write repeats only if a job or timer repeats a run | nothing declared does that |
     | warning | a timer sends a notification | it is duplicated on every run |
     | warning | a notification is sent in a critical context | a duplicate may matter |
     | info | any other notification | losing it is worse than sending it twice |

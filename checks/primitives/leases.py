@@ -49,6 +49,7 @@ from archlint.plugin import (
     Service,
     Severity,
     Topic,
+    Trait,
     Unknown,
     check,
     edit,
@@ -769,6 +770,7 @@ def _job_findings(job: Job) -> Iterator[Finding]:
         ),
         unstated="" if job.spec.overlap or named_setting(job, "concurrencyPolicy") else "overlap",
         needs_objective=not any(call.writes for call in job.calls),
+        traits=(Trait.DUPLICATE_WRITE,),
     )
 
 

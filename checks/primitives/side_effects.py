@@ -29,6 +29,7 @@ from archlint.plugin import (
     Rise,
     Service,
     Severity,
+    Trait,
     Unknown,
     check,
     quoted_edit,
@@ -152,6 +153,7 @@ def side_effect_before_durable_write(call: Call, analyses: Analyses) -> Iterator
         related=(Related(record, "records the side effect too late", "to"),),
         assumes="; ".join(assumed_by(shortfall, late.shortfall)),
         also_assumes=assume_duplicate_matters(other) if harm in (Harm.CRITICAL_NOTICE, Harm.UNKNOWN) else (),
+        traits=(Trait.DUPLICATE_WRITE,) if harm > Harm.NOTICE else (),
     )
 
 

@@ -103,7 +103,9 @@ class Timer:
 
 @dataclass(frozen=True, slots=True)
 class SecondStart:
-    """A person or the scheduler starts the job a second time."""
+    """The `runner`, a job or a service with a timer, does the work of one run a second time."""
+
+    runner: Caller
 
 
 @dataclass(frozen=True, slots=True)

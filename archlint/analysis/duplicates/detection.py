@@ -12,9 +12,9 @@ from archlint.analysis.duplicates.causes import (
     MessageCause,
     ProviderSwitch,
     RepeatedWork,
+    ResentRequest,
     Restart,
     SecondCopy,
-    SecondStart,
     Timer,
 )
 from archlint.analysis.duplicates.harm import (
@@ -27,6 +27,7 @@ from archlint.analysis.duplicates.harm import (
 from archlint.analysis.duplicates.redelivery import redelivery_behind, repeat_of_message, runs_jobs
 from archlint.analysis.duplicates.resending import later_conflict, repeating_fallback, resend_of
 from archlint.analysis.duplicates.resent_requests import resent_requests
+from archlint.analysis.duplicates.second_runs import second_start_of
 from archlint.analysis.duplicates.timers import timer_in_deploys, timer_in_each_instance
 from archlint.analysis.duplicates.verdicts import shortfall_of_delivery, shortfall_of_work, verdict_of_call
 from archlint.analysis.primitives.effects import is_only_way_in, publishes_of_message, stays_in_a_store
@@ -116,21 +117,38 @@ def duplicates_of_call(call: Call, analyses: Analyses) -> list[RepeatedCall]:
 
     Without any, raises Unknown if a field that is not stated decides, NotApplicable if the call is never repeated.
     """
-    duplicates = _unprotected(call, _causes_of(call, analyses), analyses)
-    if not duplicates:
-        duplicates = _unprotected(call, _unstated_causes_of(call), analyses)
+    second_start = second_start_of(call, analyses)
+    second_starts = [second_start] if second_start and _is_key_known(call) else []
+    likeliest_first = (_causes_of(call, analyses), _overlapping_deploys(call), second_starts)
+    duplicates = _first_unprotected(call, likeliest_first, analyses)
     if not duplicates and call.may_write and call.spec.idempotency in (None, NONE):
-        _raise_unless_protected(call)
+        _raise_unless_protected(call, can_start_twice=second_start is not None)
     return duplicates
 
 
-def _unprotected(call: Call, causes: Iterable[CallCause], analyses: Analyses) -> list[RepeatedCall]:
-    duplicates = []
-    for cause in causes:
-        verdict = verdict_of_call(call, cause, analyses)
-        if not isinstance(verdict, Protection):
-            duplicates.append(_repeated_call(call, cause, verdict))
-    return duplicates
+def _is_key_known(call: Call) -> bool:
+    """Return whether the call sets `idempotency`, or causes a write that sets it to `none`."""
+    return call.spec.idempotency is not None or unsafe_write_behind(call) is not None
+
+
+def _first_unprotected(call: Call, groups: Iterable[Iterable[CallCause]], analyses: Analyses) -> list[RepeatedCall]:
+    """Return the duplicates of the first group of causes that has any. Raises Unknown only if no group has one."""
+    undecided = None
+    for causes in groups:
+        duplicates = []
+        for cause in causes:
+            try:
+                verdict = verdict_of_call(call, cause, analyses)
+            except Unknown as unknown:
+                undecided = unknown
+                continue
+            if not isinstance(verdict, Protection):
+                duplicates.append(_repeated_call(call, cause, verdict))
+        if duplicates:
+            return duplicates
+    if undecided is not None:
+        raise undecided
+    return []
 
 
 def may_change_something(call: Call) -> bool:
@@ -156,19 +174,24 @@ def _causes_of(call: Call, analyses: Analyses) -> Iterator[CallCause]:
         yield conflict
     if resend and _is_known_write(call):
         yield resend
-    for cause in (*resent_requests(call)[:1], timer_in_each_instance(call)):
+    for cause in (*_distinct_requests(call), timer_in_each_instance(call)):
         if cause and (call.writes or unsafe_write_behind(call) or harm_of_call(call) is Harm.HARMFUL):
             yield cause
 
 
-def _unstated_causes_of(call: Call) -> Iterator[CallCause]:
-    """Yield what repeats a harmful write in any system: a deploy that overlaps, or a second start of a job."""
-    is_job_without_key = isinstance(call.caller, Job) and _states_no_key(call)
-    if not (call.is_periodic or is_job_without_key) or harm_of_call(call) is not Harm.HARMFUL:
+def _distinct_requests(call: Call) -> Iterable[ResentRequest]:
+    """Return the first resent request of each kind, because a protection may stop only some kinds."""
+    by_kind: dict[tuple[Shortfall | None, bool], ResentRequest] = {}
+    for request in resent_requests(call):
+        by_kind.setdefault((request.shortfall, request.publisher is None), request)
+    return by_kind.values()
+
+
+def _overlapping_deploys(call: Call) -> Iterator[Timer]:
+    """Yield the timer of a harmful write if only a deploy runs it on two instances."""
+    if not call.is_periodic or harm_of_call(call) is not Harm.HARMFUL:
         return
-    if is_job_without_key:
-        yield SecondStart()
-    elif timer_in_each_instance(call) is None and (timer := timer_in_deploys(call)):
+    if timer_in_each_instance(call) is None and (timer := timer_in_deploys(call)):
         yield timer
 
 
@@ -184,15 +207,17 @@ def _is_known_write(call: Call) -> bool:
     return causes_only_unsafe_writes(call) or causes_write_at_vendor(call) or bool(unsafe_write_behind(call))
 
 
-def _raise_unless_protected(call: Call) -> None:
+def _raise_unless_protected(call: Call, *, can_start_twice: bool) -> None:
     """Raise NotApplicable if the call is never repeated, or Unknown with the missing fields if it is unprotected."""
     resend = resend_of(call)
-    if resend is None and call.spec.retries is not None:
+    if resend is None and call.spec.retries is not None and not can_start_twice:
         raise NotApplicable
     if not is_exposed(call):
         return
     fields = [] if call.writes or call.spec.idempotency else ["access", "idempotency"]
-    if resend is None:
+    if can_start_twice and call.writes and call.spec.idempotency is None and not is_guarded(call):
+        fields.append("idempotency")
+    if resend is None and call.spec.retries is None:
         fields.append("retries.attempts")
     if fields:
         raise Unknown(*fields)

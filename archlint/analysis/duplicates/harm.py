@@ -51,6 +51,15 @@ def causes_harmful_unsafe_write(call: Call) -> bool:
     return _HARMFUL_UNSAFE_WRITES.first_behind(call) is not None
 
 
+def provider_write_behind(call: Call) -> Call | None:
+    """Return the nearest unprotected write to a provider that the call causes, unless its harm is slight."""
+    return _PROVIDER_WRITES.first_behind(call)
+
+
+def _may_harm_at_provider(write: Call) -> bool:
+    return any(isinstance(target, External) for target in write.targets) and not harm_at_targets(write).is_slight
+
+
 def harm_at_targets(call: Call) -> Harm:
     """Return the harm of the call, without that of the writes which its targets make in turn."""
     if harmful_write_behind(call):
@@ -80,6 +89,7 @@ def exposed_behind(sent: Sent) -> Iterator[Sent]:
 
 
 _HARMFUL_WRITES = Trail(exposed_behind, lambda _: True, lambda write: harm_at_targets(write) is Harm.HARMFUL)
+_PROVIDER_WRITES = _HARMFUL_WRITES._replace(is_goal=_may_harm_at_provider)
 _HARMFUL_UNSAFE_WRITES = UNSAFE_WRITES._replace(
     is_goal=lambda write: is_unsafe(write) and harm_of_call(write) is Harm.HARMFUL
 )

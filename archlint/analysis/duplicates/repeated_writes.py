@@ -1,4 +1,4 @@
-"""Lists the writes that a retried call or a redelivered message duplicates, at any depth."""
+"""Lists the writes that a retried call, a redelivered message or a second run duplicates, at any depth."""
 
 from __future__ import annotations
 
@@ -8,14 +8,17 @@ from collections.abc import Mapping, Sequence
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.detection import RepeatedMessage, duplicates_of_consume
 from archlint.analysis.duplicates.harm import Harm, exposed_behind, harm_at_targets, stated_harm
+from archlint.analysis.duplicates.second_runs import is_scheduled_call
 from archlint.analysis.formulas.closures.bits import Bits
 from archlint.analysis.formulas.closures.widest import Closures, Edges
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.load.rates.send_counts import count_per_request
+from archlint.analysis.primitives.guards import is_guarded
 from archlint.analysis.primitives.repeats import Sent
+from archlint.analysis.primitives.unsafe_writes import is_exposed
 from archlint.analysis.requests.units import NO_FLOW, causes_of
 from archlint.analysis.values import unless_undecided
-from archlint.system.elements import Call, Consume, Element
+from archlint.system.elements import NONE, Call, Caller, Consume, Element, External
 
 
 class RepeatedWrites:
@@ -43,6 +46,13 @@ class RepeatedWrites:
             harmful |= self._bits.of(*(write for write in unknown if not self._behind.of([write]) & self._harmful))
         return _of_same_flows(self._bits.named(harmful), first)
 
+    def serious_of(self, repeated: Element) -> list[Call]:
+        """Return the harmful writes, and the declared writes whose duplicates are assumed to be harmful."""
+        first = self._first_writes(repeated)
+        # A service's own writes may be safe in ways that its callers' manifests don't show.
+        writes = (write for write in self.all_of(repeated) if write in first or _is_known_risk(write))
+        return list(dict.fromkeys((*self.harmful_of(repeated), *filter(_is_assumed_harmful, writes))))
+
     def counts_of(self, repeated: Element) -> Mapping[Sent, float]:
         """Return how often one repeat makes each call and publish on average, summed over all paths to it."""
         first = self._first_writes(repeated)
@@ -55,6 +65,9 @@ class RepeatedWrites:
         return counts
 
     def _first_writes(self, repeated: Element) -> list[Call]:
+        if isinstance(repeated, Caller):
+            scheduled = (call for call in repeated.calls if call.may_write and is_scheduled_call(call))
+            return [call for call in scheduled if is_exposed(call) and not is_guarded(call)]
         if not isinstance(repeated, Consume):
             return [repeated] if isinstance(repeated, Call) else []
         duplicates = []
@@ -70,6 +83,17 @@ class RepeatedWrites:
         if harm_at_targets(sent) is Harm.HARMFUL:
             self._harmful |= bit
         return bit
+
+
+def _is_known_risk(write: Call) -> bool:
+    return write.spec.idempotency == NONE or any(isinstance(target, External) for target in write.targets)
+
+
+def _is_assumed_harmful(call: Call) -> bool:
+    """Return whether the call is a declared write that may do harm itself, and isn't just a hop to other writes."""
+    is_write = call.writes or call.spec.idempotency is not None
+    is_hop = any(isinstance(sent, Call) and sent.writes and _is_known_risk(sent) for sent in exposed_behind(call))
+    return is_write and harm_at_targets(call) > Harm.NOTICE and not is_hop
 
 
 def _next_sends(sent: Sent) -> Edges[Sent]:

@@ -10,6 +10,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
+from archlint.analysis.duplicates.harm import harm_of_call
+from archlint.analysis.duplicates.second_runs import runner_of
 from archlint.analysis.load.key_names import parts_of
 from archlint.analysis.memo import remembering
 from archlint.engine.findings.places import route_of
@@ -138,6 +140,8 @@ class AnswerTrials:
         """Run the trial of one candidate, and return its question if the answer matters, else None."""
         analyses, outcomes = self._run_checks(candidate)
         causes = list(self._causes(candidate, outcomes))
+        if ordinary_answers()[candidate.answer].field in ("access", "idempotency"):
+            causes = _ranked_by_harm(causes)
         causes.sort(key=lambda cause: _is_specific_risk(cause, candidate), reverse=True)
         system = next(iter(analyses.systems.values()))
         self._sooner[candidate] = self._first_warnings(candidate, causes, analyses)
@@ -321,6 +325,22 @@ def _with_answers(document: Document, candidates: Iterable[CandidateAnswer]) -> 
                 tree.put((*path[:-1], "name"), name)
             tree.put(path, value)
     return replace(document, data=tree.data)
+
+
+def _ranked_by_harm(causes: Iterable[tuple[Raised, Path]]) -> list[tuple[Raised, Path]]:
+    """Return the causes with notifications last. A scheduled write that may be harmful ranks as a warning."""
+    serious = []
+    slight = []
+    with remembering():
+        for raised, path in causes:
+            call = raised.finding.at
+            if isinstance(call, Call) and harm_of_call(call).is_slight:
+                slight.append((raised, path))
+            elif isinstance(call, Call) and raised.severity == INFO and runner_of(call):
+                serious.append((replace(raised, finding=replace(raised.finding, severity=WARNING)), path))
+            else:
+                serious.append((raised, path))
+    return [*serious, *slight]
 
 
 def _is_serious_risk(raised: Raised) -> bool:

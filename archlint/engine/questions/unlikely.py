@@ -5,8 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
+from archlint.analysis.duplicates.resending import resend_of
+from archlint.analysis.duplicates.second_runs import runner_of
 from archlint.analysis.formulas.skew import hottest_share
 from archlint.analysis.load.key_names import parts_of
+from archlint.analysis.primitives.unsafe_writes import is_exposed
 from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.technology import is_notice, keeps_objects
 from archlint.analysis.timing.slow_targets import time_waited
@@ -46,6 +49,9 @@ def is_typical_at(element: Element, answer: OrdinaryAnswer) -> bool:
     if answer.field == "duplicates" and answer.is_paired and isinstance(element, External):
         # A retry of any other write is a warning without this answer.
         return any(is_notice(call, element) for call in element.incoming_calls)
+    if answer.field == "zones" and answer.topic == "duplicates":
+        locks = (lock.spec for lock in element.system.locks.values())
+        return any(lock.scope == "zone" and element.name in (lock.holders or ()) for lock in locks)
     if answer.field == "shards" and answer.raised_by == "own" and not answer.is_paired:
         return any(stated(element.spec, field) for field in _AMOUNTS_OF_DATA)
     return not isinstance(element, Call) or _is_typical_of_call(element, answer)
@@ -53,12 +59,22 @@ def is_typical_at(element: Element, answer: OrdinaryAnswer) -> bool:
 
 def _is_typical_of_call(call: Call, answer: OrdinaryAnswer) -> bool:
     if answer.topic == "duplicates" and answer.field == "retries.attempts":
+        if answer.raised_by == "any" and not _is_decided_by_retries(call):
+            return False
         return harm_of_call(call) is not Harm.HARMLESS
+    if answer.field == "idempotency" and answer.is_paired:
+        # Any other repeated write has a finding without this answer.
+        return call.access is None and runner_of(call) is not None
     if answer.topic == "single point" and answer.field == "timeout":
         return not call.is_required  # a required target takes down the flow anyway
     if answer.topic == "partition" and answer.field in ("payload", "response"):
         return not isinstance(call.target, External | Service)  # these have no partitions that the team can see
     return True
+
+
+def _is_decided_by_retries(call: Call) -> bool:
+    """Return whether the call may be an unprotected write, and nothing shows whether it is sent again."""
+    return call.may_write and call.spec.retries is None and is_exposed(call) and resend_of(call) is None
 
 
 def _is_unlikely_share(system: System, path: Path, threshold: float) -> bool:

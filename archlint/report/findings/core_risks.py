@@ -16,12 +16,17 @@ _MOST_SHOWN = 5
 
 
 def worst_core_risks(findings: Iterable[ReportedFinding]) -> list[ReportedFinding]:
-    """Return up to five findings that are about a core risk, or have such a repeat. The worst comes first."""
+    """Return up to five findings that are about a core risk, or have such a repeat. The worst comes first.
+
+    Up to five more are added for duplicate writes that may be harmful, because other risks often outrank them.
+    """
     risks = [finding for finding in findings if any(map(_is_core_risk, (finding, *finding.repeats)))]
     # Many findings of one check must not push out the only finding of another.
     worst = worst_of_each_check(risks)
     others = [finding for finding in rank_findings(risks) if not any(finding is other for other in worst)]
-    return rank_findings([*worst, *others][:_MOST_SHOWN])
+    ranked = [*worst, *others]
+    duplicates = [finding for finding in ranked[_MOST_SHOWN:] if Trait.DUPLICATE_WRITE in finding.traits]
+    return rank_findings([*ranked[:_MOST_SHOWN], *duplicates[:_MOST_SHOWN]])
 
 
 def _is_core_risk(finding: ReportedFinding) -> bool:

@@ -17,7 +17,7 @@ from archlint.analysis.timing.balancers import Balancer, Failure, as_balancer, a
 from archlint.analysis.timing.proxies import passes_on
 from archlint.analysis.timing.slow_targets import time_waited
 from archlint.checks.findings.assumed_defaults import default_trait_if
-from archlint.checks.fixes.alternatives import ID_FROM_SENDER, disable_proxy_retries
+from archlint.checks.fixes.alternatives import ID_FROM_SENDER, disable_proxy_retries, quoted_on_each
 from archlint.checks.fixes.timeouts import timeout_advice
 from archlint.phrases import listed, upper_first
 from archlint.plugin import (
@@ -36,6 +36,7 @@ from archlint.plugin import (
     Related,
     Remedy,
     Service,
+    Trait,
     Unknown,
     check,
     either,
@@ -178,9 +179,7 @@ def balancer_repeats_writes(network: Component, analyses: Analyses) -> Iterator[
         max_instances = greatest(service)
         tries = balancer.tries(max_instances.value if isinstance(max_instances, Known) else 2)
         if failures and writes and tries > 1:
-            yield _repeated_write_finding(
-                balancer, service, max(writes, key=lambda call: bool(call.spec.idempotency)), tries, failures
-            )
+            yield _repeated_write_finding(balancer, service, list(dict.fromkeys(writes)), tries, failures)
 
 
 def _repeats_writes_after_any_error(balancer: Balancer) -> bool:
@@ -207,7 +206,11 @@ def _is_unsafe_to_repeat(call: Call) -> bool:
     return call.writes and is_exposed(call)
 
 
-def _repeated_write_remedy(balancer: Balancer, write: Call) -> Remedy:
+def _target_names(writes: list[Call]) -> list[str]:
+    return list(dict.fromkeys(map(name_targets, writes)))
+
+
+def _repeated_write_remedy(balancer: Balancer, writes: list[Call]) -> Remedy:
     network = balancer.network
 
     def setting(statement: str) -> Remedy:
@@ -215,8 +218,8 @@ def _repeated_write_remedy(balancer: Balancer, write: Call) -> Remedy:
 
     use_key = (
         "Use an idempotency key ("
-        + quoted_edit("idempotency: {key: request_id}", write)
-        + f" on the call to {name_targets(write)}). {ID_FROM_SENDER}"
+        + quoted_on_each("idempotency: {key: request_id}", writes)
+        + f" on the call to {listed(_target_names(writes))}). {ID_FROM_SENDER}"
     )
     if not behaves(network, "retries-lost-connections"):
         limit_retries = "Retry only when the connection can't be established (" + setting("retries.on: [connect]") + ")"
@@ -228,12 +231,13 @@ def _repeated_write_remedy(balancer: Balancer, write: Call) -> Remedy:
 
 
 def _repeated_write_finding(
-    balancer: Balancer, service: Component, write: Call, tries: int, failures: list[Failure]
+    balancer: Balancer, service: Component, writes: list[Call], tries: int, failures: list[Failure]
 ) -> Finding:
     network, slowest = balancer.network, slowest_answer(service)
     is_late = "timeout" in failures and slowest is not None and exceeds(slowest[0], balancer.timeout)
     if balancer.repeats_writes:
-        severity, requests = ERROR if write.spec.idempotency else WARNING, "a request"
+        severity = ERROR if any(write.spec.idempotency for write in writes) else WARNING
+        requests = "a request"
     else:
         severity, requests = WARNING if is_late else INFO, "a PUT or DELETE"
     late_note = f". '{service.label}' takes longer than the {show(balancer.timeout, 's')} timeout" if is_late else ""
@@ -246,14 +250,14 @@ def _repeated_write_finding(
         summary=f"'{network.label}' retries may duplicate '{service.label}' writes",
         message=(
             f"'{network.label}' retries {requests} to '{service.label}' after a {listed(failures, 'or')} "
-            f"(up to {tries} attempts). Nothing deduplicates the write to {name_targets(write)}, "
+            f"(up to {tries} attempts). Nothing deduplicates the write to {listed(_target_names(writes), 'or')}, "
             f"so it may be applied more than once{late_note}"
         ),
         evidence=(Evidence("tries", tries), Evidence("tries of a POST", tries if balancer.repeats_writes else 1)),
-        remedy=_repeated_write_remedy(balancer, write),
-        related=(Related(write, "may be duplicated", "idempotency"),),
+        remedy=_repeated_write_remedy(balancer, writes),
+        related=tuple(Related(write, "may be duplicated", "idempotency") for write in writes),
         assumes=assumed_of(network, "retries.on"),
-        traits=default_trait_if(bool(assumed_of(network, "retries.on"))),
+        traits=(Trait.DUPLICATE_WRITE, *default_trait_if(bool(assumed_of(network, "retries.on")))),
         key=service.name,
     )
 

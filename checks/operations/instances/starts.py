@@ -10,7 +10,7 @@ from archlint.analysis.orchestration import is_scheduled
 from archlint.analysis.settings.configuration import flag, setting
 from archlint.analysis.timing.proxies import standbys
 from archlint.checks.findings.assumed_harm import assume_data_matters
-from archlint.checks.fixes.schedulers import advise_leader_lock, serves_requests
+from archlint.checks.fixes.schedulers import advise_leader_lock, cause_of_scheduled_write, serves_requests
 from archlint.checks.fixes.settings import in_manifest
 from archlint.fix import manual_step, named_edit
 from archlint.plugin import (
@@ -50,6 +50,7 @@ _RECREATE = "`deploy.strategy` to `recreate`" + implied_edit("deploy.strategy", 
     harm=5,
     when=3,
     purpose="To run each task only once",
+    traits=(Trait.DUPLICATE_WRITE,),
 )
 def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Two instances of a scheduler run at the same time, so every task starts twice.
@@ -101,6 +102,7 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
         return
     lock_note = "" if verdict is None else f". The lock doesn't prevent this: {verdict.reason}"
     max_replicas, name = need(service, greatest(service)), service.label
+    shares = tuple(cause_of_scheduled_write(call) for call in service.calls if call.is_periodic)
     if max_replicas > 1:
         yield Finding(
             at=service,
@@ -115,6 +117,7 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
             remedy=_remedy_for_replicas(service),
             related=(Related(service, "must run as a single instance", "singleton"),),
             when=4,
+            shares=shares,
         )
     elif max_replicas and overlaps(service) and not standbys(service):
         yield Finding(
@@ -132,6 +135,7 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
             exposure=max_replicas,  # so that more replicas count as worse
             harm=3,
             when=2,
+            shares=shares,
         )
 
 

@@ -40,16 +40,23 @@ def _without_older_ignore(finding: ReportedFinding, change: Comparison) -> Repor
     if accepted is None or accepted.by != "inline" or accepted.is_new:
         return finding
     old = change.matching_as_written.old.get(finding.fingerprint)
-    if old is not None and old.suppressed is not None:
+    gains_write = _duplicates_another_write(finding, change)
+    if old is not None and old.suppressed is not None and not gains_write:
         return finding
     if accepted.is_extended:
         return _shown_again(finding, "ignored", change)
-    if not _joins_a_line(finding, change):
+    if not gains_write and not _joins_a_line(finding, change):
         return finding
     # A second ignore on that line has the identity of the first, so only its text shows that it is new.
     if reason := _new_reason_at(finding, change):
         return replace(finding, suppressed=replace(accepted, reason=reason, is_new=True))
     return _shown_again(finding, "ignored", change)
+
+
+def _duplicates_another_write(finding: ReportedFinding, change: Comparison) -> bool:
+    if Trait.DUPLICATE_WRITE not in finding.traits:
+        return False
+    return any(affected.is_write for affected in change.matching_as_written.newly_affected(finding))
 
 
 def _joins_a_line(finding: ReportedFinding, change: Comparison) -> bool:

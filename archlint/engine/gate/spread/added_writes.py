@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
+from archlint.analysis.duplicates.repeated_writes import RepeatedWrites
 from archlint.analysis.formulas.thresholds import TOLERANCE, exceeds
 from archlint.analysis.load.rates.send_counts import comparable_totals, count_per_request
 from archlint.analysis.technology import slug_of
 
 if TYPE_CHECKING:
-    from archlint.analysis.duplicates.repeated_writes import RepeatedWrites
     from archlint.system.elements import Call, Element
 
 _Counts = Mapping["Call", float]
@@ -20,15 +20,28 @@ _Counts = Mapping["Call", float]
 
 
 def added_writes(
-    before: RepeatedWrites, old_subjects: Sequence[Element], after: RepeatedWrites, subject: Element
+    before: RepeatedWrites, old_subjects: Sequence[Element], after: RepeatedWrites, subjects: Sequence[Element]
 ) -> list[Call]:
     """Return a write to each target that gains one, unless it only takes over the share that other targets lose."""
-    harmful = after.harmful_of(subject)
-    old_harmful = list(dict.fromkeys(call for old in old_subjects for call in before.harmful_of(old)))
+    # Known harm is also compared alone, because removing a milder write doesn't make up for it.
+    selections = (RepeatedWrites.harmful_of, RepeatedWrites.serious_of)
+    added = (write for select in selections for write in _added_among(select, before, old_subjects, after, subjects))
+    return _one_per_target(added)
+
+
+def _added_among(
+    select: Callable[[RepeatedWrites, Element], list[Call]],
+    before: RepeatedWrites,
+    old_subjects: Sequence[Element],
+    after: RepeatedWrites,
+    subjects: Sequence[Element],
+) -> list[Call]:
+    harmful = list(dict.fromkeys(call for subject in subjects for call in select(after, subject)))
+    old_harmful = list(dict.fromkeys(call for old in old_subjects for call in select(before, old)))
     if _are_unchanged(old_harmful, harmful):
         return []
     old_counts = _counts(before, old_subjects)
-    all_counts = _counts(after, [subject])
+    all_counts = _counts(after, subjects)
     counts = {write: all_counts[write] for write in harmful}
     added = []
     gained = lost = 0.0

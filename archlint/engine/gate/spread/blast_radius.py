@@ -14,7 +14,7 @@ from archlint.engine.findings.priority import exceeds_a_limit, is_single_point, 
 from archlint.engine.trials import analyses_without_figures
 from archlint.plugin import Trait
 from archlint.records import dataclass
-from archlint.system.elements import Cache, Component, Datastore, Element, Flow, Send, System
+from archlint.system.elements import Cache, Call, Component, Datastore, Element, Flow, Send, System
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
@@ -69,6 +69,15 @@ class BlastRadius:
         name, route = finding.subject
         system = self._analyses.systems.get(name)
         return None if system is None else self._elements_of(system).get(route)
+
+    def repeated_by(self, finding: ReportedFinding) -> list[Element]:
+        """Return what a duplicate finding repeats: the calls that a proxy's finding lists, or else its subject."""
+        subject = self.subject_of(finding)
+        if not isinstance(subject, Component):
+            return [] if subject is None else [subject]
+        elements = self._elements_of(subject.system)
+        related = (elements.get(place.path.removesuffix(".idempotency")) for place in finding.related)
+        return [element for element in related if isinstance(element, Call)] or [subject]
 
     def outage_of(self, finding: ReportedFinding) -> ReportedOutage | None:
         subject = self.subject_of(finding)

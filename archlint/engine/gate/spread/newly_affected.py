@@ -61,13 +61,12 @@ class NewlyAffected:
                 yield Affected(name, is_write=False, blocks=blocks)
 
     def _writes(self, finding: ReportedFinding, older: Sequence[ReportedFinding]) -> list[Affected]:
-        subject = self._after.subject_of(finding)
-        if subject is None or Trait.IRREVERSIBLE not in finding.traits:
+        if {Trait.IRREVERSIBLE, Trait.DUPLICATE_WRITE}.isdisjoint(finding.traits):
             return []
         from archlint.engine.gate.spread.added_writes import added_writes
 
-        old_subjects = list(filter(None, map(self._before.subject_of, older)))
-        added = added_writes(self._before.writes, old_subjects, self._after.writes, subject)
+        old_subjects = [subject for old in older for subject in self._before.repeated_by(old)]
+        added = added_writes(self._before.writes, old_subjects, self._after.writes, self._after.repeated_by(finding))
         return [Affected(write.name or write.called, is_write=True, blocks=True) for write in added]
 
     @cached_property
