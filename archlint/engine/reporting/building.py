@@ -42,7 +42,7 @@ from archlint.fix import as_fix
 from archlint.manifest.field_paths import Ordinals, format_route
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.problems import Place, Problem
-from archlint.plugin import Call, Check, Component, Consume, Element, Finding, Publish, Related, System
+from archlint.plugin import Call, Check, Component, Consume, Element, Finding, Publish, Related, System, Trait
 from archlint.records import dataclass, replace
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import Workspace
@@ -272,6 +272,7 @@ def _to_reported_finding(raised: Raised) -> ReportedFinding:
         rule=finding.rule,
         hidden_by=tuple(map(code_system_and_route, raised.hidden_by)),
         replaced_by=tuple(map(code_system_and_route, raised.replaced_by)),
+        related_calls=_related_calls(finding) if Trait.DUPLICATE_WRITE in finding.traits else (),
         subject=_system_and_route_of_risk(raised),
         summary=_shorten_queue_names(finding.summary, finding.at.system),
         harm=harm,
@@ -452,6 +453,11 @@ def _related_places(finding: Finding, location: Located) -> Iterator[RelatedPlac
         place = place_of_field(related.at, related.field)
         path = concrete_path(related.at, related.field) if related.at.system.drafted else ()
         yield RelatedPlace(related.at.system.document.name, place, _with_subject(related), path)
+
+
+def _related_calls(finding: Finding) -> tuple[tuple[str, str], ...]:
+    calls = (related.at for related in finding.related if isinstance(related.at, Call))
+    return tuple((call.system.name, route_of(call)) for call in calls)
 
 
 def _with_subject(related: Related) -> str:

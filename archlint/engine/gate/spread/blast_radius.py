@@ -14,7 +14,7 @@ from archlint.engine.findings.priority import exceeds_a_limit, is_single_point, 
 from archlint.engine.trials import analyses_without_figures
 from archlint.plugin import Trait
 from archlint.records import dataclass
-from archlint.system.elements import Cache, Call, Component, Datastore, Element, Flow, Send, System
+from archlint.system.elements import Cache, Component, Datastore, Element, Flow, Send, System
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
@@ -66,7 +66,10 @@ class BlastRadius:
 
     def subject_of(self, finding: ReportedFinding) -> Element | None:
         """Return the component, call, publish or consumer that a finding is about, or None if it is not linked."""
-        name, route = finding.subject
+        return self._element_at(finding.subject)
+
+    def _element_at(self, place: tuple[str, str]) -> Element | None:
+        name, route = place
         system = self._analyses.systems.get(name)
         return None if system is None else self._elements_of(system).get(route)
 
@@ -75,9 +78,7 @@ class BlastRadius:
         subject = self.subject_of(finding)
         if not isinstance(subject, Component):
             return [] if subject is None else [subject]
-        elements = self._elements_of(subject.system)
-        related = (elements.get(place.path.removesuffix(".idempotency")) for place in finding.related)
-        return [element for element in related if isinstance(element, Call)] or [subject]
+        return list(filter(None, map(self._element_at, finding.related_calls))) or [subject]
 
     def outage_of(self, finding: ReportedFinding) -> ReportedOutage | None:
         subject = self.subject_of(finding)
