@@ -166,7 +166,7 @@ def test_each_instance_runs_a_job_on_any_schedule(at):
     assert severities(debit(at, "replicas: 1"), "PRM070") == [INFO]  # it can be started twice
 
 
-@pytest.mark.parametrize(("processes", "expected"), [(4, [WARNING]), (1, [])])
+@pytest.mark.parametrize(("processes", "expected"), [(4, [WARNING]), (1, [INFO])])
 def test_each_process_may_start_its_own_timer(processes, expected):
     text = f"""
 services:

@@ -148,7 +148,7 @@ TARGETS = "externals: {bank: {}}\ndatastores: {db: {}}\n"
     [
         ("on-failure", CHARGE, ["error"]),
         ("always", "{to: db, access: write, retries: none}", ["warning"]),
-        ("none", CHARGE, []),
+        ("none", CHARGE, ["info"]),  # it can still be started twice
         ("on-failure", "db", []),
         ("on-failure", "{to: bank, access: write, idempotency: {key: payout}}", []),
     ],
