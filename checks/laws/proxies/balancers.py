@@ -17,7 +17,7 @@ from archlint.analysis.timing.balancers import Balancer, Failure, as_balancer, a
 from archlint.analysis.timing.proxies import passes_on
 from archlint.analysis.timing.slow_targets import time_waited
 from archlint.checks.findings.assumed_defaults import default_trait_if
-from archlint.checks.fixes.alternatives import ID_FROM_SENDER, disable_proxy_retries, quoted_on_each
+from archlint.checks.fixes.alternatives import ID_FROM_SENDER, disable_proxy_retries
 from archlint.checks.fixes.timeouts import timeout_advice
 from archlint.phrases import listed, upper_first
 from archlint.plugin import (
@@ -36,7 +36,6 @@ from archlint.plugin import (
     Related,
     Remedy,
     Service,
-    Trait,
     Unknown,
     check,
     either,
@@ -178,8 +177,9 @@ def balancer_repeats_writes(network: Component, analyses: Analyses) -> Iterator[
         writes = [write for route in routes for write in _unsafe_writes(service, route, repeats_all)]
         max_instances = greatest(service)
         tries = balancer.tries(max_instances.value if isinstance(max_instances, Known) else 2)
-        if failures and writes and tries > 1:
-            yield _repeated_write_finding(balancer, service, list(dict.fromkeys(writes)), tries, failures)
+        if failures and tries > 1:
+            for write in sorted(dict.fromkeys(writes), key=lambda call: not call.spec.idempotency):
+                yield _repeated_write_finding(balancer, service, write, tries, failures)
 
 
 def _repeats_writes_after_any_error(balancer: Balancer) -> bool:
@@ -206,11 +206,7 @@ def _is_unsafe_to_repeat(call: Call) -> bool:
     return call.writes and is_exposed(call)
 
 
-def _target_names(writes: list[Call]) -> list[str]:
-    return list(dict.fromkeys(map(name_targets, writes)))
-
-
-def _repeated_write_remedy(balancer: Balancer, writes: list[Call]) -> Remedy:
+def _repeated_write_remedy(balancer: Balancer, write: Call) -> Remedy:
     network = balancer.network
 
     def setting(statement: str) -> Remedy:
@@ -218,8 +214,8 @@ def _repeated_write_remedy(balancer: Balancer, writes: list[Call]) -> Remedy:
 
     use_key = (
         "Use an idempotency key ("
-        + quoted_on_each("idempotency: {key: request_id}", writes)
-        + f" on the call to {listed(_target_names(writes))}). {ID_FROM_SENDER}"
+        + quoted_edit("idempotency: {key: request_id}", write)
+        + f" on the call to {name_targets(write)}). {ID_FROM_SENDER}"
     )
     if not behaves(network, "retries-lost-connections"):
         limit_retries = "Retry only when the connection can't be established (" + setting("retries.on: [connect]") + ")"
@@ -231,13 +227,12 @@ def _repeated_write_remedy(balancer: Balancer, writes: list[Call]) -> Remedy:
 
 
 def _repeated_write_finding(
-    balancer: Balancer, service: Component, writes: list[Call], tries: int, failures: list[Failure]
+    balancer: Balancer, service: Component, write: Call, tries: int, failures: list[Failure]
 ) -> Finding:
     network, slowest = balancer.network, slowest_answer(service)
     is_late = "timeout" in failures and slowest is not None and exceeds(slowest[0], balancer.timeout)
     if balancer.repeats_writes:
-        severity = ERROR if any(write.spec.idempotency for write in writes) else WARNING
-        requests = "a request"
+        severity, requests = ERROR if write.spec.idempotency else WARNING, "a request"
     else:
         severity, requests = WARNING if is_late else INFO, "a PUT or DELETE"
     late_note = f". '{service.label}' takes longer than the {show(balancer.timeout, 's')} timeout" if is_late else ""
@@ -250,14 +245,14 @@ def _repeated_write_finding(
         summary=f"'{network.label}' retries may duplicate '{service.label}' writes",
         message=(
             f"'{network.label}' retries {requests} to '{service.label}' after a {listed(failures, 'or')} "
-            f"(up to {tries} attempts). Nothing deduplicates the write to {listed(_target_names(writes), 'or')}, "
+            f"(up to {tries} attempts). Nothing deduplicates the write to {name_targets(write)}, "
             f"so it may be applied more than once{late_note}"
         ),
         evidence=(Evidence("tries", tries), Evidence("tries of a POST", tries if balancer.repeats_writes else 1)),
-        remedy=_repeated_write_remedy(balancer, writes),
-        related=tuple(Related(write, "may be duplicated", "idempotency") for write in writes),
+        remedy=_repeated_write_remedy(balancer, write),
+        related=(Related(write, "may be duplicated", "idempotency"),),
         assumes=assumed_of(network, "retries.on"),
-        traits=(Trait.DUPLICATE_WRITE, *default_trait_if(bool(assumed_of(network, "retries.on")))),
+        traits=default_trait_if(bool(assumed_of(network, "retries.on"))),
         key=service.name,
     )
 
@@ -332,7 +327,6 @@ def balancer_ejects_all_instances(network: Component, analyses: Analyses) -> Ite
         raise NotApplicable
     missing: list[str] = []
     for balancer, service, routes in ejecting:
-        ejections: list[tuple[float, Call, float]] = []
         for call in _calls_of_some_requests(service, routes):
             wait, rate = time_waited(call, analyses.retries), analyses.load.of_call_at_least(call)
             if isinstance(wait, Known) and not exceeds(wait.value, balancer.timeout):
@@ -342,9 +336,8 @@ def balancer_ejects_all_instances(network: Component, analyses: Analyses) -> Ite
                 continue
             count, requests = need(service, fewest(service)), rate.value / max(1.0, call.spec.per_request)
             ejected_share = balancer.ejected_share(count, requests, total_rate=analyses.load.at_least(service))
-            ejections += [(ejected_share, call, wait.value)] if ejected_share >= NOTICEABLE else []
-        if ejections:
-            yield _ejection_finding(balancer, service, analyses, *max(ejections, key=lambda ejection: ejection[0]))
+            if ejected_share >= NOTICEABLE:
+                yield _ejection_finding(balancer, service, analyses, ejected_share, call, wait.value)
     if missing:
         raise Unknown(*missing)
 
@@ -407,4 +400,5 @@ def _ejection_finding(
         assumes=assumed or ("" if is_stated else f"the default timeout for '{network.label}'"),
         traits=default_trait_if(bool(assumed) or not is_stated),
         key=network.name,
+        shares=(f"ejection of {service.name} by {network.name}",),
     )

@@ -20,12 +20,12 @@ _Counts = Mapping["Call", float]
 
 
 def added_writes(
-    before: RepeatedWrites, old_subjects: Sequence[Element], after: RepeatedWrites, subjects: Sequence[Element]
+    before: RepeatedWrites, old_subjects: Sequence[Element], after: RepeatedWrites, subject: Element
 ) -> list[Call]:
     """Return a write to each target that gains one, unless it only takes over the share that other targets lose."""
     # Known harm is also compared alone, because removing a milder write doesn't make up for it.
     selections = (RepeatedWrites.harmful_of, RepeatedWrites.serious_of)
-    added = (write for select in selections for write in _added_among(select, before, old_subjects, after, subjects))
+    added = (write for select in selections for write in _added_among(select, before, old_subjects, after, subject))
     return _one_per_target(added)
 
 
@@ -34,14 +34,14 @@ def _added_among(
     before: RepeatedWrites,
     old_subjects: Sequence[Element],
     after: RepeatedWrites,
-    subjects: Sequence[Element],
+    subject: Element,
 ) -> list[Call]:
-    harmful = list(dict.fromkeys(call for subject in subjects for call in select(after, subject)))
+    harmful = select(after, subject)
     old_harmful = list(dict.fromkeys(call for old in old_subjects for call in select(before, old)))
     if _are_unchanged(old_harmful, harmful):
         return []
     old_counts = _counts(before, old_subjects)
-    all_counts = _counts(after, subjects)
+    all_counts = _counts(after, [subject])
     counts = {write: all_counts[write] for write in harmful}
     added = []
     gained = lost = 0.0

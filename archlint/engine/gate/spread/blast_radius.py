@@ -66,19 +66,9 @@ class BlastRadius:
 
     def subject_of(self, finding: ReportedFinding) -> Element | None:
         """Return the component, call, publish or consumer that a finding is about, or None if it is not linked."""
-        return self._element_at(finding.subject)
-
-    def _element_at(self, place: tuple[str, str]) -> Element | None:
-        name, route = place
+        name, route = finding.subject
         system = self._analyses.systems.get(name)
         return None if system is None else self._elements_of(system).get(route)
-
-    def repeated_by(self, finding: ReportedFinding) -> list[Element]:
-        """Return what a duplicate finding repeats: the calls that a proxy's finding lists, or else its subject."""
-        subject = self.subject_of(finding)
-        if not isinstance(subject, Component):
-            return [] if subject is None else [subject]
-        return list(filter(None, map(self._element_at, finding.related_calls))) or [subject]
 
     def outage_of(self, finding: ReportedFinding) -> ReportedOutage | None:
         subject = self.subject_of(finding)
