@@ -160,9 +160,9 @@
     - ["tier: critical", warning, a deploy starts the new instance before stopping the old one]
     - ["singleton: true", warning, During a deploy]
     - ["deploy: blue-green", warning, the timer fires while both instances run]
-    - ["deploy: recreate", nothing]
-    - ["deploy: {max_surge: 0}", nothing]
-    - ["singleton: false", nothing]
+    - ["deploy: recreate", asks, idempotency]
+    - ["deploy: {max_surge: 0}", asks, idempotency]
+    - ["singleton: false", asks, idempotency]
 
 - name: saved IDs behind a topic stop a repeated call
   check: PRM070
@@ -320,7 +320,7 @@
     externals: {bank: {}}
   verdicts:
     - [sqlite, warning, each instance]
-    - [postgresql, nothing]
+    - [postgresql, asks, idempotency]
 
 - name: a lock of a region leaves one runner in each
   check: PRM070
@@ -331,7 +331,7 @@
     externals: {bank: {}}
   verdicts:
     - [us-a, warning, each region]
-    - [eu-b, nothing]
+    - [eu-b, asks, idempotency]
 
 - name: a write that is lost with its lock must be done again
   check: PRM070
