@@ -62,7 +62,7 @@ class NewlyAffected:
 
     def _writes(self, finding: ReportedFinding, older: Sequence[ReportedFinding]) -> list[Affected]:
         subject = self._after.subject_of(finding)
-        if subject is None or Trait.IRREVERSIBLE not in finding.traits:
+        if subject is None or {Trait.IRREVERSIBLE, Trait.DUPLICATE_WRITE}.isdisjoint(finding.traits):
             return []
         from archlint.engine.gate.spread.added_writes import added_writes
 
