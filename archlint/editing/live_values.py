@@ -10,6 +10,7 @@ from archlint.editing.merging import Merged, merge
 from archlint.editing.values import Edited, edited
 from archlint.importers.drafting.data import Finished
 from archlint.importers.drafting.writing import body
+from archlint.manifest.field_paths import key_route
 from archlint.manifest.layering import index_of_item, naming_field
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.problems import Path
@@ -43,7 +44,7 @@ def merged_under(manifest: Loaded, joined: Document, draft: Finished) -> Merged:
     joined_document = read(body(Finished(joined.data or {})).encode(), joined.name)
     added = dict(changes(joined_document.data, read(merge(joined_document, draft, {}).text.encode(), joined.name).data))
     edit = edited_under(manifest, joined, added)
-    left_out = [".".join(map(str, path)) for path in edit.left_out]
+    left_out = [key_route(*path) for path in edit.left_out]
     return Merged(edit.manifest.document.text, len(added) - len(left_out), left_out)
 
 

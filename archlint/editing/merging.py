@@ -14,6 +14,7 @@ from archlint.editing.insertion import Insertions
 from archlint.importers.drafting.data import Finished
 from archlint.importers.drafting.origins import origins_by_holder
 from archlint.manifest.defaults import merge_defaults
+from archlint.manifest.field_paths import key_route
 from archlint.manifest.loading import Loaded, load
 from archlint.manifest.names import normal
 from archlint.manifest.origins import ORIGINS, holders
@@ -150,7 +151,7 @@ class _Merging:
         if self.insertions.field(target, name, value, source[:-1]):
             self._note_origins(value, source, (*target, name))
         else:
-            self.left_out.append(".".join(map(str, (*target, name))))
+            self.left_out.append(key_route(*target, name))
 
     def _note_origins(self, value: Any, source: Path, target: Path) -> None:
         """Record the origins of the figures in an added value, under their paths in the manifest."""
@@ -189,7 +190,7 @@ class _Merging:
                 self._note_origins(item, (*source, index), (*target, next_index))
                 next_index += 1
             else:
-                self.left_out.append(".".join(map(str, (*target, item[name_key]))))
+                self.left_out.append(key_route(*target, str(item[name_key])))
 
     def _twin_index(self, name: Any, name_key: str, stated: list[Any]) -> int | None:
         """Return the index of the stated item with this name, or None."""

@@ -9,16 +9,15 @@ limits and stated loads that cannot be believed. Last, the calls after a batch c
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterator, Set
+from collections.abc import Callable, Hashable, Iterator, Set
 from typing import TYPE_CHECKING
 
 from archlint.analysis.load.rates.demand import RATE_LIMIT, DemandedLoad, HiddenLoad, LoadProtections, has_partitions
 from archlint.analysis.load.rates.known_load import KnownLoad, assumed_load, calls_with_two_rates, partly_known
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import (
-    FindingKey,
     added_by_reading,
-    finding_key,
+    finding_key_for,
     merge_findings,
     only_in_harsher_reading,
     with_assumption,
@@ -128,8 +127,11 @@ def _add_findings_of_assumed_load(
         return outcomes
     rerun = run(grows_with_load, analyses.under(assumed), _reads_load_of(busier))
     new_findings = only_in_harsher_reading(outcomes, rerun)
+    finding_key = finding_key_for(rerun.raised)
     thresholds = (
-        dict(_overload_thresholds(new_findings, analyses, assumed, run)) if new_findings and with_thresholds else {}
+        dict(_overload_thresholds(new_findings, finding_key, analyses, assumed, run))
+        if new_findings and with_thresholds
+        else {}
     )
     warnings = [_name_load_assumptions(raised, assumed, thresholds.get(finding_key(raised))) for raised in new_findings]
     return with_harsher_reading(outcomes, rerun, warnings)
@@ -167,8 +169,8 @@ def _as_lower_bound(raised: Raised) -> Raised:
 
 
 def _overload_thresholds(
-    findings: list[Raised], analyses: Analyses, assumed: KnownLoad, run: Run
-) -> Iterator[tuple[FindingKey, float]]:
+    findings: list[Raised], finding_key: Callable[[Raised], Hashable], analyses: Analyses, assumed: KnownLoad, run: Run
+) -> Iterator[tuple[Hashable, float]]:
     """Yield each finding's key with the fraction of the assumed messages at which demand equals the limit.
 
     Leave out findings whose demand is not linear in these messages.
@@ -176,7 +178,7 @@ def _overload_thresholds(
     codes = {raised.check.code for raised in findings}
     subjects = {raised.subject for raised in findings}
 
-    def exposures(fraction: float) -> dict[FindingKey, float]:
+    def exposures(fraction: float) -> dict[Hashable, float]:
         """Run the checks with this fraction of the assumed shares, and return each finding's exposure."""
         shares = {publish: share * fraction for publish, share in assumed.shares.items()}
         load = KnownLoad(analyses.systems, shares, assumed.forwards, splits_evenly=True)

@@ -13,25 +13,39 @@ same rule: it sets `Finding.assumes` where only one of them breaks.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Callable, Hashable, Sequence
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.engine.running.outcomes import Outcomes, Raised
+from archlint.engine.running.subsumption import place_of
 from archlint.engine.running.worse import Effect, Size, is_worse
 from archlint.plugin import ERROR, INFO, WARNING, Clear, Element, Finding, Severity, stated
 from archlint.records import replace
 from archlint.system.elements import Path
 
-FindingKey = tuple[str, Element, str]
+
+def finding_key_for(*runs: Sequence[Raised]) -> Callable[[Raised], Hashable]:
+    """Return a key function that finds the same finding in each of these runs."""
+    repeated = {risk for run in runs for risk, count in Counter(map(_risk_of, run)).items() if count > 1}
+
+    def finding_key(raised: Raised) -> Hashable:
+        risk = _risk_of(raised)
+        # A subject's only finding may move to another field with more load. Several differ by their places.
+        if risk not in repeated:
+            return risk
+        return risk, place_of(raised.finding.at), raised.finding.field, *map(place_of, raised.finding.concerns)
+
+    return finding_key
 
 
-def finding_key(raised: Raised) -> FindingKey:
-    """Return the key that finds the same finding in another run: code, subject and the finding's key."""
+def _risk_of(raised: Raised) -> tuple[str, Element, str]:
     return raised.check.code, raised.subject, raised.finding.key
 
 
 def only_in_harsher_reading(mild: Outcomes, harsh: Outcomes) -> list[Raised]:
     """Return the findings of the harsher reading that the milder one does not have, or has as smaller risks."""
+    finding_key = finding_key_for(mild.raised, harsh.raised)
     # A warning that something is nearly full must not hide that it may be overloaded.
     overloaded = {finding_key(raised) for raised in harsh.raised if _is_over_limit(raised)}
     standing = [raised for raised in mild.raised if _is_over_limit(raised) or finding_key(raised) not in overloaded]
@@ -71,11 +85,12 @@ def added_by_reading(candidates: Sequence[Raised], known: Sequence[Raised], at_m
 
     findings = [raised for raised in candidates if not raised.finding.question]
     before = sorted((raised for raised in known if not raised.finding.question), key=_size)
-    return Effect(findings, lambda: before, is_more_harmful, finding_key).new_or_worse()
+    return Effect(findings, lambda: before, is_more_harmful, finding_key_for(candidates, known)).new_or_worse()
 
 
 def merge_findings(outcomes: Outcomes, new: list[Raised], rerun: Outcomes) -> Outcomes:
     """Return the outcomes with the new findings, whose subjects now count as evaluated, and the rerun's faults."""
+    finding_key = finding_key_for(outcomes.raised, rerun.raised)
     replaced = set(map(finding_key, new))
     earlier = {finding_key(raised): raised for raised in outcomes.raised} if new else {}
     new = [_with_clears_for_both(raised, earlier.get(finding_key(raised))) for raised in new]
@@ -133,6 +148,7 @@ def _size_remedies_for_higher_load(outcomes: Outcomes, rerun: list[Raised]) -> O
 
     A remedy or a value of `clears` for the known load alone would leave a warning.
     """
+    finding_key = finding_key_for(outcomes.raised, rerun)
     by_key = {finding_key(raised): raised.finding for raised in rerun}
 
     def with_higher_remedy(raised: Raised) -> Raised:

@@ -208,6 +208,7 @@ def _hot_partition_finding(overload: HotPartition, severity: Severity, analyses:
         also_assumes=_key_assumption(overload.key),
         source=_limit_citation(lane),
         remedy=fixes.for_hot_partition(overload, analyses),
+        concerns=() if lane.consume is None else (overload.component, lane.consume),
     )
 
 

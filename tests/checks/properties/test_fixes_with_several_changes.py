@@ -118,7 +118,7 @@ services:
   prices: {calls: [{to: rebates}]}
   rebates: {calls: [{to: checkout}, {to: prices}]}
 """
-    assert follow("LAW126", text).endswith("also set `async: true` on the call from 'rebates' to 'checkout'.")
+    assert follow("LAW126", text).endswith("also set `async: true` on the call from 'rebates' to 'prices'.")
 
 
 def test_a_faster_catch_up_comes_with_a_repair_within_the_lag() -> None:

@@ -119,6 +119,9 @@ services:
   billing: {consumes: [{from: bus/orders, group: billing, instances: 20, per_instance: FIRST}]}
   search: {consumes: [{from: bus/orders, group: search, instances: 20, per_instance: SECOND}]}
 """
+UNMEASURED_PUBLISHER = """\
+  app: {load: {peak: 1k/s}, operations: {buy: {}, browse: {}}, publishes: [{to: bus/orders}]}
+"""
 WRITERS = """
 datastores: {ledger: {owner: pay}}
 services:
@@ -202,6 +205,7 @@ CASES = {
         "LAW080", two_indexes("shards: 20\n    capacity: {writes: 30k/s, reads: 1k/s}"), "0.1%", "50%", "20%"
     ),
     "consumer of a hot key": Faults("LAW080", CONSUMERS, "1k/s", "100/s", "200/s"),
+    "consumer under an assumed load": Faults("LAW080", CONSUMERS + UNMEASURED_PUBLISHER, "1k/s", "100/s", "400/s"),
     "writing team": Faults("LAW051", WRITERS, "read", "write", "write"),
     "cycle": Faults("LAW126", CYCLES, "async: true", "async: false", "async: false"),
     "cycle of teams": Faults("LAW052", CYCLES, "async: true", "async: false", "async: false"),
