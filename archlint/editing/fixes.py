@@ -10,6 +10,7 @@ from archlint.editing.edits import Edit, with_edits
 from archlint.editing.ignore_moves import with_ignores_kept
 from archlint.editing.pasting import Recording, record_answers, without_printed_comments
 from archlint.editing.typo_fixes import proofread, without_typos
+from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import Question, Report, ReportedFinding
 from archlint.engine.linting import check_sources
@@ -67,7 +68,12 @@ class Fixer:
         """Those of the manifests without their pasted answers."""
         self._registry = registry
         self._settings_of = settings_finder(self.request, registry)
-        self._last_run: tuple[list[Source], Report] | None = None
+        # An edit can also move the finding of a check that the command line leaves out.
+        unfiltered = replace(self.request, select=(), ignore=(), extend_select=request.extend_select + request.select)
+        self._unfiltered_settings_of = self._settings_of
+        if request.select or request.ignore:
+            self._unfiltered_settings_of = settings_finder(unfiltered, registry)
+        self._last_run: tuple[list[Source], SettingsOf, Report] | None = None
 
     def record_answers(self) -> dict[Source, Recording]:
         """Move the pasted answers into place, and return the recording of each manifest that has any."""
@@ -76,7 +82,7 @@ class Fixer:
             return {}
         # Typos and skipped lines make a manifest invalid, so the ignores are compared without either.
         unanswered = [recordings[source].unanswered if source in recordings else source for source in self.sources]
-        old_report = self._check(without_typos(unanswered, self.request))
+        old_report = self._check_unfiltered(without_typos(unanswered, self.request))
         self.questions = old_report.questions
         for source, recording in recordings.items():
             recordings[source] = without_printed_comments(recording, self.questions, self.request)
@@ -93,11 +99,12 @@ class Fixer:
         """Correct typos, and remove copied values and unused ignores, so that a second call changes nothing."""
         self.sources = without_typos(self.sources, self.request)
         for _ in range(_MAX_ROUNDS):
-            report = self._check(self.sources)
+            report = self._check(self.sources, self._settings_of)
             misplaced = list(_misplaced_ignores(report))
             if fixes := list(fixes_of_copies(self.sources, self.request, report)):
+                old_report = self._check_unfiltered(self.sources)
                 self._remove("copied values", fixes)
-                self.sources = self._keep_ignores(report, self.sources)
+                self.sources = self._keep_ignores(old_report, self.sources)
             elif fixes := list(fixes_of_ignores(report, [unused for unused, _ in misplaced])):
                 self._remove("unused ignores", fixes)
             else:
@@ -110,17 +117,20 @@ class Fixer:
         self.sources = edited
 
     def _keep_ignores(self, old_report: Report, edited: Sequence[Source]) -> list[Source]:
-        sources, notes = with_ignores_kept(old_report, edited, self._check)
+        sources, notes = with_ignores_kept(old_report, edited, self._check_unfiltered)
         self.notes += notes
         return sources
 
-    def _check(self, sources: Sequence[Source]) -> Report:
+    def _check_unfiltered(self, sources: Sequence[Source]) -> Report:
+        return self._check(sources, self._unfiltered_settings_of)
+
+    def _check(self, sources: Sequence[Source], settings_of: SettingsOf) -> Report:
         """Check the own manifests among the other systems: an ignore may be for the load that these send."""
-        if self._last_run is None or self._last_run[0] != list(sources):
+        if self._last_run is None or self._last_run[:2] != (list(sources), settings_of):
             others = self.request.others
-            report = check_sources([*sources, *others.copies], self.request, self._settings_of, self._registry)
-            self._last_run = list(sources), without_findings_in_copies(report, others)
-        return self._last_run[1]
+            report = check_sources([*sources, *others.copies], self.request, settings_of, self._registry)
+            self._last_run = list(sources), settings_of, without_findings_in_copies(report, others)
+        return self._last_run[2]
 
 
 def fixes_of_answers(documents: Iterable[Document], request: Request) -> Iterator[Fix]:

@@ -139,8 +139,8 @@ def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
         return
     timeout = call.spec.timeout
     by_client, by_job = isinstance(call.caller, Client), isinstance(call.caller, Job)
+    yield from _fallback_timeout_findings(call, analyses)
     if call.has_timeout:
-        yield from _fallback_timeout_findings(call, analyses)
         return
     if by_client and timeout is None:
         raise NotApplicable

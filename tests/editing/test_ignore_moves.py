@@ -147,3 +147,15 @@ def test_an_ignore_in_a_deployment_file_is_copied_and_a_removed_copy_is_printed(
     assert copy in capsys.readouterr().err
     assert Path("compose.yaml").read_text() == compose
     assert fixed(after) == after
+
+
+@pytest.mark.parametrize("options", [("--select", "LAW"), ("--ignore", "PRM070")])
+def test_an_ignore_follows_the_finding_of_a_check_that_is_left_out(options):
+    assert fixed(HEAD + BLOCK + ANSWER, *options) == HEAD + MOVED
+
+
+def test_a_number_that_must_be_text_stays_as_typed_until_it_is_quoted(capsys):
+    text = HEAD + BLOCK + "services.web.api: {version: 1.10}\n"
+    assert fixed(text) == text
+    assert "in quotes" in capsys.readouterr().out
+    assert "    api: {version: '1.10'}\n" in fixed(text.replace("1.10", "'1.10'"))

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from archlint.manifest.fast_path.plans import plan_at
+from archlint.manifest.fast_path.specs import can_read
 from archlint.manifest.field_paths import FieldPathError, format_route, parse_route
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.overrides import REMOVE, OverrideError, parse_value, path_to_set
@@ -238,8 +239,18 @@ def _words(value: object) -> Iterator[str]:
 
 def _reject_invalid(manifest: Document) -> None:
     if problems := validate(manifest)[1]:
+        if _needs_quotes(problems[0].path, manifest):
+            # The problem's message would print `1.10` as 1.1.
+            reason = f"`{format_route(problems[0].path, manifest.data)}` must be text, but YAML reads it as a number"
+            raise RejectionError(reason, "Put the value in quotes, and run `archlint check --fix`.")
         # The problem's own hint has a line to write in place, which would be wrong at the end of the file.
         raise RejectionError(problems[0].message, path=problems[0].path)
+
+
+def _needs_quotes(path: Path, manifest: Document) -> bool:
+    value = value_at(manifest.data, path)
+    plan = plan_at(path)
+    return isinstance(value, float) and bool(plan) and can_read(plan, str(value)) and not can_read(plan, value)
 
 
 def _reject_shared(path: Path, manifest: Document) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from typing import Literal
 
 from archlint.analysis.analyses import Analyses
@@ -41,7 +41,7 @@ from archlint.checks.limits.partitions.overloads import (
     TooFewValues,
 )
 from archlint.checks.limits.partitions.serial_keys import hot_row, sticky_partition
-from archlint.plugin import Component, Consume, Topic, Unknown, need
+from archlint.plugin import Component, Topic, Unknown, need
 from archlint.records import replace
 
 FAIR = 2.0
@@ -97,7 +97,7 @@ def _overloads_of_partitions(component: Component, analyses: Analyses) -> Iterat
         is_replaced = key != write_key and write_key is not None and bool(write_key.assumes)
         if overload and (not is_replaced or _is_of_reads(overload)):
             yield overload
-            yield from _overloads_of_other_consumers(overload, analyses)
+            yield from _other_overloads(overload, analyses, has_reads=key == read_key)
     for key in cooler_write_keys(component):
         if key in keys or key.is_least:
             continue
@@ -112,20 +112,24 @@ def _overloads_of_partitions(component: Component, analyses: Analyses) -> Iterat
         raise Unknown("partition_key.name")
 
 
-def _overloads_of_other_consumers(worst: Overload, analyses: Analyses) -> Iterator[HotPartition]:
-    """Yield an overload for each other consumer that is too slow for the same key."""
+def _other_overloads(worst: Overload, analyses: Analyses, *, has_reads: bool) -> Iterator[HotPartition]:
+    """Yield the same key's overload of each other consumer, or of a datastore's reads next to its writes."""
     if not isinstance(worst, HotPartition):
         return
-    topic = worst.component
-    lanes_by_consume: dict[Consume, list[Lane]] = {}
-    for lane in _stated_lanes(topic, analyses)[0]:
-        if lane.consume is not None and lane.consume is not worst.lane.consume:
-            lanes_by_consume.setdefault(lane.consume, []).append(lane)
-    rise = analyses.surges.highest(topic)
-    for lanes in lanes_by_consume.values():
-        overload = _full_partition(worst.key, topic, lanes, rise, analyses.load)
+    component = worst.component
+    groups: dict[Hashable, list[Lane]] = {}
+    for lane in _stated_lanes(component, analyses)[0]:
+        if _is_separate(lane, worst.lane) and (has_reads or lane.access != "reads"):
+            groups.setdefault(lane.consume or lane.access, []).append(lane)
+    rise = analyses.surges.highest(component)
+    for lanes in groups.values():
+        overload = _full_partition(worst.key, component, lanes, rise, analyses.load)
         if overload and not overload.fits:
             yield replace(overload, fullest=_fullest_unit(overload, lanes, rise))
+
+
+def _is_separate(lane: Lane, other: Lane) -> bool:
+    return lane.consume is not other.consume or {lane.access, other.access} == {"reads", "writes"}
 
 
 def _stated_lanes(component: Component, analyses: Analyses) -> tuple[Sequence[Lane], Sequence[str]]:

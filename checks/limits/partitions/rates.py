@@ -83,10 +83,7 @@ def _throughput_lane(topic: Topic, analyses: Analyses) -> Lane:
 
 
 def passed_rates(component: Component, analyses: Analyses) -> Iterator[PassedLimit]:
-    """Yield the rate limits that the peak exceeds, one for each cause.
-
-    If there are none, yield the limits exceeded in a surge.
-    """
+    """Yield the rate limits that the peak or a surge exceeds: one for each cause, separately for reads and writes."""
     comparison = analyses.measures.compare_rates(component)
     if comparison is None:
         raise NotApplicable
@@ -103,10 +100,16 @@ def passed_rates(component: Component, analyses: Analyses) -> Iterator[PassedLim
         raise NotApplicable
     if lacks_name_of_key(component):
         missing.add("partition_key.name")
-    if at_peak := _limits_exceeded_at_peak(component, comparison):
-        yield from at_peak
-    else:
-        yield from _limits_exceeded_in_surge(component, compared, analyses)
+    exceeded = [breach for breach in comparison.breaches if breach.level != "near" and _is_rate_of_a_part(breach)]
+    at_peak = _by_fault(exceeded)
+    for (cause, _), breaches in at_peak.items():
+        # The fix has to make room for both reads and writes.
+        same_cause = [breach for breach in exceeded if _cause_key(breach) == cause]
+        passed = (passed_limit(breach, *same_cause, may_be_split=is_split_somehow(component)) for breach in breaches)
+        yield max(passed, key=_severity_key)
+    for fault, breaches in _by_fault(compared).items():
+        if fault not in at_peak:
+            yield from _limits_exceeded_in_surge(component, breaches, analyses)
     if missing:
         raise Unknown(*sorted(missing))
 
@@ -136,17 +139,12 @@ def _is_rate_of_a_part(breach: Breach) -> bool:
     return breach.bound.limit.measure in _MEASURES or breach.bound.limit.id in BOUGHT
 
 
-def _limits_exceeded_at_peak(component: Component, comparison: Comparison) -> list[PassedLimit]:
-    """Return the worst rate limit that the peak exceeds, for each cause."""
-    by_cause: dict[str, list[Breach]] = {}
-    for breach in comparison.breaches:
-        if breach.level != "near" and _is_rate_of_a_part(breach):
-            by_cause.setdefault(_cause_key(breach), []).append(breach)
-    may_be_split = is_split_somehow(component)
-    return [
-        max((passed_limit(breach, *breaches, may_be_split=may_be_split) for breach in breaches), key=_severity_key)
-        for breaches in by_cause.values()
-    ]
+def _by_fault(breaches: list[Breach]) -> dict[tuple[str, bool], list[Breach]]:
+    """Return the breaches by their cause, and by whether they limit reads."""
+    groups: dict[tuple[str, bool], list[Breach]] = {}
+    for breach in breaches:
+        groups.setdefault((_cause_key(breach), breach.access == "reads"), []).append(breach)
+    return groups
 
 
 def _cause_key(breach: Breach) -> str:

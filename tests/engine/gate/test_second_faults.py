@@ -73,6 +73,16 @@ datastores:
 """
 
 
+def reads_and_writes(store: str) -> str:
+    return f"""
+datastores:
+  orders:
+    {store}
+    load: {{writes: FIRST, reads: SECOND}}
+    partition_key: {{name: tenant, hottest: 50%}}
+"""
+
+
 def two_operations(service: str, rest: str) -> str:
     return f"""
 {rest}
@@ -184,6 +194,17 @@ services:
   prices: {zones: [eu-a]}
   stock: {zones: [eu-a]}
 """
+FALLBACK = f"""
+{FLOW}
+externals: {{maps: {{}}, atlas: {{}}}}
+services:
+  web:
+    calls:
+      - to: maps
+        timeout: FIRST
+        fallback: {{use: alternate, to: atlas, timeout: SECOND}}
+"""
+SHARDS = "shards: 20\n    capacity: {writes: 30k/s, reads: 30k/s}"
 LAMBDA = "technology: lambda\n    settings: {Timeout: 10}"
 OPTIONAL = ("required: false", "required: true", "required: true")
 CASES = {
@@ -201,11 +222,12 @@ CASES = {
     "lower tier": Faults("LAW129", two_callers("tier: best-effort"), *OPTIONAL),
     "message size": Faults("LIM195", PUBLISHERS, "1KiB", "900KiB", "400KiB"),
     "index over a limit": Faults("LIM170", two_indexes("technology: dynamodb"), "0.1%", "50%", "20%"),
-    "index over capacity": Faults(
-        "LAW080", two_indexes("shards: 20\n    capacity: {writes: 30k/s, reads: 1k/s}"), "0.1%", "50%", "20%"
-    ),
+    "index over capacity": Faults("LAW080", two_indexes(SHARDS), "0.1%", "50%", "20%"),
     "consumer of a hot key": Faults("LAW080", CONSUMERS, "1k/s", "100/s", "200/s"),
     "consumer under an assumed load": Faults("LAW080", CONSUMERS + UNMEASURED_PUBLISHER, "1k/s", "100/s", "400/s"),
+    "reads over a limit": Faults("LIM170", reads_and_writes("technology: dynamodb"), "10/s", "50k/s", "20k/s"),
+    "reads over capacity": Faults("LAW080", reads_and_writes(SHARDS), "10/s", "20k/s", "10k/s"),
+    "fallback": Faults("PRM092", FALLBACK, "1s", "none", "none"),
     "writing team": Faults("LAW051", WRITERS, "read", "write", "write"),
     "cycle": Faults("LAW126", CYCLES, "async: true", "async: false", "async: false"),
     "cycle of teams": Faults("LAW052", CYCLES, "async: true", "async: false", "async: false"),
