@@ -43,6 +43,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.records import replace
 
 
 def _may_take_over(component: Component) -> bool:
@@ -130,11 +131,11 @@ def failure_state_overload(component: Component, analyses: Analyses) -> Iterator
     if not takeovers:
         need(component, analyses.load.requests(component))
         raise NotApplicable
-    if takeovers[0].overloads:
-        yield _overload_finding(
-            component, takeovers[0], f"'{component.label}' can't absorb the load of '{takeovers[0].lost.label}'"
-        )
-    elif not analyses.load.solution.handled[component].total.complete:
+    overloading = [takeover for takeover in takeovers if takeover.overloads]
+    for takeover in overloading:
+        summary = f"'{component.label}' can't absorb the load of '{takeover.lost.label}'"
+        yield replace(_overload_finding(component, takeover, summary), concerns=(component, takeover.lost))
+    if not overloading and not analyses.load.solution.handled[component].total.complete:
         need(component, analyses.load.requests(component))
 
 

@@ -50,6 +50,9 @@ from archlint.plugin import (
 from archlint.records import replace
 from archlint.system.naming import name_element, name_targets
 
+_MOST_SLOW_CALLS = 10
+"""Each flow is searched for this many, so that the work stays linear in a large system."""
+
 IN_PARALLEL = "Run independent calls in parallel (give them the same `stage` number)"
 
 
@@ -336,10 +339,24 @@ def flow_latency_over_budget(component: Component, analyses: Analyses) -> Iterat
         if isinstance(verdict, Finding):
             reported.add(promiser)
             yield verdict
+            yield from _other_slow_call_findings(promiser, limit, analyses)
         elif verdict is not None:
             missing.append(verdict)
     if missing:
         raise Unknown(*missing)
+
+
+def _other_slow_call_findings(promiser: Flow | Component, limit: LatencyLimit, analyses: Analyses) -> Iterator[Finding]:
+    """Yield a finding for each call besides the slowest that exceeds the limit on its own."""
+    bounds = analyses.latencies.bounds(promiser, limit.q, limit.seconds)
+    slowest = bounds.slowest_call
+    if slowest is None or not exceeds(bounds.largest_part, limit.seconds):
+        return
+    for step in bounds.path.longest(("alone", limit.q), lambda step: step.part.least(limit.q), _MOST_SLOW_CALLS):
+        seconds = step.part.least(limit.q)
+        # A call that is slower than the slowest is too rare to affect this percentile.
+        if step.call is not slowest and exceeds(seconds, limit.seconds) and seconds <= bounds.largest_part:
+            yield _over_budget_finding(promiser, limit, seconds, bounds.most_at_entry, step.call)
 
 
 def _judge_latency_promise(promiser: Flow | Component, limit: LatencyLimit, analyses: Analyses) -> Finding | str | None:

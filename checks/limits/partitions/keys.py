@@ -91,6 +91,12 @@ def _overloads_of_partitions(component: Component, analyses: Analyses) -> Iterat
     read_key = hot_key(component, of_writes=False)
     keys = dict.fromkeys((write_key, read_key or write_key))
     known_keys = [key for key in keys if key is not None and not key.is_least]
+    for key in cooler_write_keys(component):
+        if key in keys or key.is_least:
+            continue
+        with unless_undecided():  # the hottest key asks for the same limits
+            if overload := overload_by_key(key, component, analyses, has_reads=False):
+                yield overload
     for key in known_keys:
         overload = overload_by_key(key, component, analyses, has_reads=key == read_key)
         # A share that replaces the stated one has already been compared with all but the reads.
@@ -98,12 +104,6 @@ def _overloads_of_partitions(component: Component, analyses: Analyses) -> Iterat
         if overload and (not is_replaced or _is_of_reads(overload)):
             yield overload
             yield from _other_overloads(overload, analyses, has_reads=key == read_key)
-    for key in cooler_write_keys(component):
-        if key in keys or key.is_least:
-            continue
-        with unless_undecided():  # the hottest key has already asked for the same limits
-            if overload := overload_by_key(key, component, analyses, has_reads=False):
-                yield overload
     if len(known_keys) < len(keys):
         if (overload := _flooded_shards(component, analyses) or _overload_by_few_keys(component, analyses)) is None:
             raise Unknown("partition_key.hottest")

@@ -56,7 +56,7 @@ def kafka_rf_over_brokers(broker: Broker, analyses: Analyses) -> Iterator[Findin
 
     What it finds: a replication factor above the `nodes` count of a Kafka, Amazon MSK or Redpanda cluster. It checks
     each topic, and the settings `default.replication.factor`, `offsets.topic.replication.factor` and
-    `transaction.state.log.replication.factor`. Each cluster gets one finding. MAN031 checks the cluster's own
+    `transaction.state.log.replication.factor`. Reports merge a cluster's findings. MAN031 checks the cluster's own
     `replication.factor` field.
 
     Why it matters: a broker holds at most one replica of each partition, so the topic can't be created. If this affects
@@ -98,8 +98,9 @@ def kafka_rf_over_brokers(broker: Broker, analyses: Analyses) -> Iterator[Findin
         raise Unknown("topics.*.replication_factor")
     nodes = need(broker, greatest(broker))
     too_high = [factor for factor in factors if factor.value > nodes]
-    if too_high:
-        yield _too_few_brokers_finding(broker, nodes, too_high)
+    too_high.sort(key=lambda factor: -int(factor.value))
+    for factor in too_high:
+        yield _too_few_brokers_finding(broker, nodes, factor, int(too_high[0].value))
     if any(copies(topic, analyses.measures) is None for topic in broker.topics.values()):
         raise Unknown("topics.*.replication_factor")
 
@@ -122,28 +123,25 @@ def _key_of(configured: SettingValue) -> str:
     return configured.field.removeprefix("settings").strip('.[]"')
 
 
-def _too_few_brokers_finding(broker: Broker, nodes: int, too_high: list[SettingValue]) -> Finding:
-    highest = max(too_high, key=lambda factor: int(factor.value))
-    needs = f"'{highest.at.label}' needs" if isinstance(highest.at, Topic) else f"`{_key_of(highest)}` requires"
+def _too_few_brokers_finding(broker: Broker, nodes: int, factor: SettingValue, enough: int) -> Finding:
+    needs = f"'{factor.at.label}' needs" if isinstance(factor.at, Topic) else f"`{_key_of(factor)}` requires"
     brokers = show(nodes, "broker" if nodes == 1 else "brokers")
 
     return Finding(
         at=broker,
         field="nodes",
         message=(
-            f"{needs} {show(highest.value, 'replicas')} of each partition, "
+            f"{needs} {show(factor.value, 'replicas')} of each partition, "
             f"but '{broker.label}' has only {brokers}, so the topic "
             "can't be created"
         ),
-        summary=f"'{broker.label}' has only {brokers} for {show(highest.value, 'replicas')}",
-        exposure=highest.value / nodes if nodes else None,
-        evidence=(Evidence("copies", highest.value), Evidence("brokers", nodes)),
+        summary=f"'{broker.label}' has only {brokers} for {show(factor.value, 'replicas')}",
+        exposure=factor.value / nodes if nodes else None,
+        evidence=(Evidence("copies", factor.value), Evidence("brokers", nodes)),
         formula="each replica of a partition needs its own broker",
-        clears=(Clear("nodes", highest.value, str(highest.value), ERROR),),
-        remedy="Raise `nodes` to " + edit_instances(broker, "nodes", int(highest.value)) + ".",
-        related=tuple(
-            Related(factor.at, f"requires {show(factor.value, 'replicas')}", factor.field) for factor in too_high
-        ),
+        clears=(Clear("nodes", enough, str(enough), ERROR),),
+        remedy="Raise `nodes` to " + edit_instances(broker, "nodes", enough) + ".",
+        related=(Related(factor.at, f"requires {show(factor.value, 'replicas')}", factor.field),),
     )
 
 

@@ -68,8 +68,8 @@ datastores:
     partition_key: {{name: id, hottest: 0.01%}}
     indexes:
       keys:
-        - {{name: status, hottest: FIRST}}
-        - {{name: tenant, hottest: SECOND}}
+        - {{name: status, FIRST}}
+        - {{name: tenant, SECOND}}
 """
 
 
@@ -205,6 +205,28 @@ services:
         fallback: {{use: alternate, to: atlas, timeout: SECOND}}
 """
 SHARDS = "shards: 20\n    capacity: {writes: 30k/s, reads: 30k/s}"
+TOPICS = """
+brokers:
+  bus: {technology: kafka, nodes: 3, topics: {paid: {replication_factor: FIRST}, sent: {replication_factor: SECOND}}}
+"""
+SLOW_STEPS = """
+flows: {buy: {entry: web, slo: {latency_p99: 300ms}}}
+services:
+  web: {calls: [{to: cart}]}
+  cart: {calls: [{to: prices}, {to: stock}]}
+  prices: {latency: {p99: FIRST}}
+  stock: {latency: {p99: SECOND}}
+"""
+TAKEOVERS = """
+services:
+  web: {load: {peak: FIRST}, calls: [{to: search, fallback: {use: alternate, to: catalog}}]}
+  app: {load: {peak: SECOND}, calls: [{to: offers, fallback: {use: alternate, to: catalog}}]}
+  search: {}
+  offers: {}
+  catalog: {replicas: 2, capacity: {per_replica: 100/s}}
+"""
+HOT = ("hottest: 0.1%", "hottest: 50%", "hottest: 20%")
+RISING = ("hottest: 0%, grows: none", "hottest: 0%, grows: each-write", "hottest: 0%, grows: each-write")
 LAMBDA = "technology: lambda\n    settings: {Timeout: 10}"
 OPTIONAL = ("required: false", "required: true", "required: true")
 CASES = {
@@ -221,13 +243,18 @@ CASES = {
     "control plane": Faults("LAW128", two_callers("plane: control"), *OPTIONAL),
     "lower tier": Faults("LAW129", two_callers("tier: best-effort"), *OPTIONAL),
     "message size": Faults("LIM195", PUBLISHERS, "1KiB", "900KiB", "400KiB"),
-    "index over a limit": Faults("LIM170", two_indexes("technology: dynamodb"), "0.1%", "50%", "20%"),
-    "index over capacity": Faults("LAW080", two_indexes(SHARDS), "0.1%", "50%", "20%"),
+    "index over a limit": Faults("LIM170", two_indexes("technology: dynamodb"), *HOT),
+    "index over capacity": Faults("LAW080", two_indexes(SHARDS), *HOT),
     "consumer of a hot key": Faults("LAW080", CONSUMERS, "1k/s", "100/s", "200/s"),
     "consumer under an assumed load": Faults("LAW080", CONSUMERS + UNMEASURED_PUBLISHER, "1k/s", "100/s", "400/s"),
     "reads over a limit": Faults("LIM170", reads_and_writes("technology: dynamodb"), "10/s", "50k/s", "20k/s"),
     "reads over capacity": Faults("LAW080", reads_and_writes(SHARDS), "10/s", "20k/s", "10k/s"),
     "fallback": Faults("PRM092", FALLBACK, "1s", "none", "none"),
+    "rising index": Faults("LAW080", two_indexes("technology: spanner\n    nodes: 4"), *RISING),
+    "rising index over advice": Faults("LIM004", two_indexes("technology: firestore"), *RISING),
+    "replication factor": Faults("LIM101", TOPICS, "3", "5", "4"),
+    "slow step": Faults("LAW063", SLOW_STEPS, "10ms", "900ms", "500ms"),
+    "takeover": Faults("LAW137", TAKEOVERS, "10/s", "900/s", "500/s"),
     "writing team": Faults("LAW051", WRITERS, "read", "write", "write"),
     "cycle": Faults("LAW126", CYCLES, "async: true", "async: false", "async: false"),
     "cycle of teams": Faults("LAW052", CYCLES, "async: true", "async: false", "async: false"),

@@ -30,7 +30,7 @@ from archlint.analysis.load.partitions.hot_keys import (
     cooler_write_keys,
     follows,
     hottest_entry_reads,
-    hottest_rising_key,
+    rising_keys,
 )
 from archlint.analysis.load.partitions.key_data import largest_shard
 from archlint.analysis.replication.counts import copies_of
@@ -229,9 +229,9 @@ def key_read_rate(subject: Subject) -> Found:
 
 def sequential_write_rate(subject: Subject) -> Found:
     """Yield the writes a second that go to the end of one range, because a key of the store or of an index rises."""
-    busiest = Busiest("range", hottest_rising_key(subject.component))
-    for rate in _rates_of_key(write_rate(subject), busiest, "writes"):
-        yield rate if isinstance(rate, Unknown) else rate._replace(field="load.writes", means="writes_to_range")
+    for key in rising_keys(subject.component):
+        for rate in _rates_of_key(write_rate(subject), Busiest("range", key), "writes"):
+            yield rate if isinstance(rate, Unknown) else rate._replace(field="load.writes", means="writes_to_range")
 
 
 def _rates_of_unit(subject: Subject, unit: Unit, access: Access) -> Found:

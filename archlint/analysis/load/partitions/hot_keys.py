@@ -81,11 +81,11 @@ def hot_value_of_writes(store: Component) -> HotKey | None:
     return _with_skew_of_topics(value_with_most_writes(key), key, store)
 
 
-def hottest_rising_key(store: Component) -> HotKey | None:
-    """Return the key that sends the most writes to the end of one range, or None if no key in order rises."""
+def rising_keys(store: Component) -> list[HotKey]:
+    """Return the keys that send their writes to the end of one range, the hottest first."""
     rising = [key for key in keys_of(store).values() if key.rises and key.is_in_order]
     hot = (_hot_keys(store, of_writes=True)[key.field] for key in rising)
-    return max(filter(None, hot), key=lambda key: key.share, default=None)
+    return sorted(filter(None, hot), key=lambda key: -key.share)
 
 
 def hottest_entry_reads(cache: Component, reads: float | None) -> float | None:
