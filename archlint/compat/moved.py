@@ -582,6 +582,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "is_unchecked": "archlint.analysis.evidence.is_unchecked",
         "replicates_itself": "archlint.analysis.replication.members.replicates_itself",
     },
+    "archlint.analysis.operations.probes": {"slow_answers": "archlint.compat.unused.slow_answers"},
     "archlint.analysis.operations.rollout_targets": {
         "used_by": "archlint.compat.requests.used_by",
         "nearest_of": "archlint.compat.requests.nearest_of",
@@ -740,6 +741,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "OF_ONE_PARTITION": "archlint.checks.limits.partitions.rates.OF_ONE_PARTITION",
         "OF_ONE_QUEUE": "archlint.checks.limits.partitions.rates.OF_ONE_QUEUE",
     },
+    "archlint.checks.planes": {"NAMED": "archlint.compat.unused.NAMED"},
     "archlint.checks.pools": {"POOL_SIZE": "archlint.analysis.limits.connections.POOL_SIZE"},
     "archlint.checks.postgres_counters": {
         "FORCED": "archlint.analysis.limits.counters.FORCED",
@@ -780,6 +782,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "HEADROOM": "archlint.checks.laws.load.pool_exhaustion.HEADROOM",
         "pool_below_littles_law": "archlint.checks.laws.load.pool_exhaustion.pool_below_littles_law",
     },
+    "archlint.checks.tiers": {"NAMED": "archlint.compat.unused.NAMED"},
     "archlint.checks.timeouts": {
         "LONG_LIVED": "archlint.checks.primitives.timeouts.LONG_LIVED",
         "no_timeout": "archlint.checks.primitives.timeouts.no_timeout",

@@ -22,6 +22,7 @@ from archlint.analysis.load.instances import greatest, scale
 from archlint.analysis.load.partition_keys import hottest_share_of
 from archlint.analysis.load.partitions.hot_keys import SPLIT
 from archlint.analysis.load.plausibility import states_order
+from archlint.analysis.operations.probes import Slow, is_as_slow_as_requests, probes_of, slow_probe
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.analysis.requests.paths import Entry
 from archlint.analysis.technology import _built_in_catalogue
@@ -54,6 +55,7 @@ def of_pool(call: Call) -> tuple[int, tuple[str, ...]]:
     return pool.deploying, pool.missing
 
 
+NAMED = 3
 STEP = 1.02
 
 
@@ -178,3 +180,11 @@ def is_split(spec: object) -> bool:
 def lifted(bound: Bound) -> str:
     """Return the advice to set the limit's key to the value that removes the limit."""
     return f"set `{bound.limit.key}: {bound.limit.lifted_by}`"
+
+
+def slow_answers(component: Component, *, scheduled: bool) -> Known[Slow] | Unknown | None:
+    """Return how the first liveness probe that is as slow as a request times out, or None."""
+    for probe in probes_of(component, "liveness"):
+        if is_as_slow_as_requests(component, probe):
+            return slow_probe(component, probe, scheduled=scheduled)
+    return None

@@ -16,8 +16,7 @@ from archlint.manifest.loading import Loaded
 from archlint.manifest.names import normal
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Path, Place
-from archlint.manifest.text.spans import NAMING
-from archlint.manifest.text.tree import ABSENT, value_at
+from archlint.manifest.text.tree import ABSENT, NAMING, value_at
 from archlint.production.parts import Origin
 from archlint.records import dataclass
 from archlint.system.elements import NONE, Component, System, stated

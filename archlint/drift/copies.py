@@ -19,8 +19,7 @@ from archlint.manifest.origins import ORIGINS, FigureOrigin, imported_from, impo
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
-from archlint.manifest.text.spans import NAMING
-from archlint.manifest.text.tree import ABSENT, value_at
+from archlint.manifest.text.tree import ABSENT, NAMING, value_at
 from archlint.system.fields import is_twin, shown
 
 _OTHER_NAME_OF_COUNT = {"replicas": "nodes", "nodes": "replicas"}

@@ -23,7 +23,7 @@ from archlint.manifest.text.comments import Comment, all_comments, commented_lin
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.short_forms import COMPONENTS
-from archlint.manifest.text.spans import NAMING
+from archlint.manifest.text.tree import NAMING
 
 _IDENTIFYING = (*NAMING, "kind", "entry")
 _NEVER_IN_USE = "ignore[MAN010]"

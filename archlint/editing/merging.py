@@ -21,8 +21,7 @@ from archlint.manifest.origins import ORIGINS, holders
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document, read
-from archlint.manifest.text.spans import NAMING
-from archlint.manifest.text.tree import ABSENT, value_at
+from archlint.manifest.text.tree import ABSENT, NAMING, value_at
 from archlint.production.parts import Origin
 from archlint.records import dataclass, field
 

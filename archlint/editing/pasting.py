@@ -24,9 +24,9 @@ from archlint.manifest.text.tree import leaves
 from archlint.records import dataclass, replace
 
 _COMMENTS_BELOW = re.compile(rf"(?:(?:\r\n|\r|\n)[{SPACES}]*#[^\r\n]*)+")
-_IGNORES_ABOVE = re.compile(rf"(?<![^\r\n])(?:[{SPACES}]*+# *{MARK}[^\r\n]*+[\r\n]++)++[{SPACES}]*+")
+_IGNORES_ABOVE = re.compile(rf"(?<![^\r\n])(?>(?:[{SPACES}]*+# *{MARK}[^\r\n]*+[\r\n]++)+)[{SPACES}]*+")
 _LINE_BREAK = re.compile(r"\A(?:\r\n|\r|\n)")
-_ONLY_COMMENTS = re.compile(r"\A(?:\s*+#[^\r\n]*+)++\s*+\Z")
+_ONLY_COMMENTS = re.compile(r"\A(?>(?:\s*+#[^\r\n]*+)+)\s*+\Z")
 
 
 @dataclass(frozen=True, slots=True)

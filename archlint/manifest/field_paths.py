@@ -15,7 +15,7 @@ from functools import lru_cache
 from typing import Any
 
 from archlint.manifest.text.problems import Path
-from archlint.manifest.text.spans import NAMING
+from archlint.manifest.text.tree import NAMING
 from archlint.records import dataclass
 
 ELEMENT_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")

@@ -17,8 +17,7 @@ from archlint.manifest.names import normal
 from archlint.manifest.origins import ORIGINS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.short_forms import COMPONENTS
-from archlint.manifest.text.spans import NAMING
-from archlint.manifest.text.tree import ABSENT, value_at
+from archlint.manifest.text.tree import ABSENT, NAMING, value_at
 from archlint.records import replace
 
 _PROBES_KEY = "health_check"

@@ -8,8 +8,7 @@ from typing import Any
 
 from archlint.manifest.names import normal
 from archlint.manifest.text.problems import Path
-from archlint.manifest.text.spans import NAMING
-from archlint.manifest.text.tree import ABSENT, value_at
+from archlint.manifest.text.tree import ABSENT, NAMING, value_at
 from archlint.manifest.units import Ranged
 from archlint.records import dataclass
 from archlint.system.elements import NONE, Component, stated

@@ -227,7 +227,7 @@ def escapes_request_limit(send: Send) -> bool:
 
 def request_limit_on(send: Send) -> float:
     """Return the `request_limit` of the sender, or infinity if only its background jobs make the call or publish."""
-    if send.made_for and escapes_request_limit(send) and not may_be_for(send, None):
+    if escapes_request_limit(send) and not may_be_for(send, None):
         return math.inf
     return request_limit(send.owner)
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import combinations
+from itertools import combinations, islice
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.memo import once
@@ -116,6 +116,11 @@ def _waits_by_target(waited: Iterable[tuple[Call, float]]) -> list[list[tuple[Ca
     return sorted(by_target.values(), key=_total_wait, reverse=True)
 
 
+@once  # each caller of a service asks for the same calls
+def _if_each_is_slow(calls: tuple[Call, ...], waits: tuple[float, ...]) -> list[SlowTargets]:
+    return list(map(_slow_targets_of, _waits_by_target(zip(calls, waits, strict=True))))
+
+
 def _total_wait(waited: Iterable[tuple[Call, float]]) -> float:
     return in_sequence(dict(waited))
 
@@ -181,8 +186,7 @@ class Work:
         if worst is None:
             return
         yield worst
-        for waited in _waits_by_target(zip(self.calls, self.waits, strict=True))[1:]:
-            slow = _slow_targets_of(waited)
+        for slow in islice(_if_each_is_slow(self.calls, self.waits), 1, None):
             if not exceeds(slow.seconds, limit):
                 return
             # The caller's own timeout has already capped the worst case.

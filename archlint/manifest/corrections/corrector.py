@@ -29,8 +29,7 @@ from archlint.manifest.corrections.values import Guess, as_name, guess
 from archlint.manifest.defaults import merge_defaults
 from archlint.manifest.text.problems import Correction, Path, Problem
 from archlint.manifest.text.reader import Document
-from archlint.manifest.text.spans import NAMING
-from archlint.manifest.text.tree import ABSENT, value_at
+from archlint.manifest.text.tree import ABSENT, NAMING, value_at
 from archlint.manifest.text.writing import flow
 from archlint.records import dataclass, replace
 

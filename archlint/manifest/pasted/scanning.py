@@ -30,13 +30,13 @@ _PROSE = re.compile(
     |(?:-\ )?[A-Z][a-z]+:\ \S+\ \S                            # a label and its sentence
     |-\ (?:\*\*|\w+\ [\w'`])                                  # a bullet
     |\S+:\ `                                                  # no YAML value starts with a backtick
-    |[a-z][^:#]*\ [^:#]*[.?](?:\ |$)                          # the end of a sentence
+    |[a-z][^:#\ ]*+\ [^:#]*[.?](?:\ |$)                       # the end of a sentence
     """,
     re.VERBOSE,
 )
 _PROSE_AT_MARGIN = re.compile(r"[A-Z`*$>(]|<[^<]|\[[A-Z]+\] |- \w|[\w-]+: [^\s\[{]+ \S+ \S|.*(?:archlint|\.\.\.)")
 """A heading, a verdict, markup, a note, a command or a hook's status."""
-_QUOTED_OR_COMMENT = re.compile(r"""(?<!\w)"(?:[^"\\]|\\.)*+"|(?<!\w)'(?:[^']|'')*+'|(?<!\S)#[^\r\n]*""")
+_QUOTED_OR_COMMENT = re.compile(r"""(?<![\w\\])"(?>(?:[^"\\]|\\.)*)"|(?<![\w'])'(?>(?:[^']|'')*)'|(?<!\S)#[^\r\n]*""")
 _TEXT_INDENT = 2
 """The column of a report's sentences."""
 

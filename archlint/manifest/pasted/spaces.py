@@ -9,7 +9,7 @@ SPECIAL_SPACES = "\xa0\u202f\u205f\u3000" + "".join(map(chr, range(0x2000, 0x200
 SPACES = " \t" + SPECIAL_SPACES
 
 _SPACE_OR_OWN_TEXT = re.compile(
-    rf"""(?P<own>(?<!\w)"(?:[^"\\]|\\.)*+"|(?<!\w)'[^']*+'|(?<![^\s{SPACES}])#[^\r\n]*)|[{SPECIAL_SPACES}]"""
+    rf"""(?P<own>(?<![\w\\])"(?>(?:[^"\\]|\\.)*)"|(?<!\w)'[^']*+'|(?<![^\s{SPACES}])#[^\r\n]*)|[{SPECIAL_SPACES}]"""
 )
 
 

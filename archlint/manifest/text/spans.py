@@ -14,11 +14,9 @@ from itertools import accumulate
 from operator import itemgetter
 
 from archlint.manifest.text.problems import On, Path, Place
+from archlint.manifest.text.tree import NAMING
 from archlint.records import NamedTuple, dataclass, field
 from archlint.speedups.yaml_import import LOADER, yaml
-
-NAMING = ("to", "from", "on", "name", "do", "action", "check")
-"""The fields that name an item of a list. The first that is stated decides."""
 
 OPEN = 2**31
 """The extent of a collection whose end has not been read."""

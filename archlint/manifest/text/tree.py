@@ -7,6 +7,9 @@ from typing import Any
 
 from archlint.manifest.text.problems import Path
 
+NAMING = ("to", "from", "on", "name", "do", "action", "check")
+"""The fields that name an item of a list. The first that is stated decides."""
+
 ABSENT: Any = object()
 """Marks a value that is not in a tree. None cannot, because it may be a value."""
 

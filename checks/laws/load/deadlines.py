@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator
+from itertools import islice
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_down
@@ -56,6 +57,10 @@ from archlint.system.naming import name_targets
 
 RARE_SHARE = 0.01
 """The share of requests up to which the wasted work of an optional call is information."""
+_MOST_PAIRS = 100
+_FEWEST_OVERRUNS = 5
+"""Each pair of an outer and an inner call can have a finding. These bounds keep a hub's findings linear."""
+
 MAX_NAMED = 5
 """How many calls a finding lists."""
 
@@ -232,7 +237,8 @@ def timeout_inversion(waiter: Call | Flow, analyses: Analyses) -> Iterator[Findi
     """A service keeps working after its caller has timed out.
 
     What it finds: A service whose downstream calls (the inner timeouts) can take longer than its caller waits (the
-    outer timeout). Each dependency that is enough for a warning by itself gets its own finding.
+    outer timeout). Each dependency that is enough for a warning by itself gets its own finding, up to 100 per service
+    or five per caller, whichever is more.
 
     - One call can take attempts x timeout, plus the backoff between attempts.
     - Calls are sequential unless they share a `stage`, and `per_request` repeats them. Their times are added up, along
@@ -305,7 +311,7 @@ def timeout_inversion(waiter: Call | Flow, analyses: Analyses) -> Iterator[Findi
     outer_timeout, missing = try_limit(call), list[str]()
     for callee in callees:
         works = analyses.slow_work.of(callee, call)
-        overruns = [] if isinstance(outer_timeout, Unknown) else _overruns_of(works, outer_timeout.value)
+        overruns = [] if isinstance(outer_timeout, Unknown) else _overruns_of(callee, works, outer_timeout.value)
         if not overruns or isinstance(outer_timeout, Unknown):
             missing += [f"services.*.calls.*.{field}" for work in works for field in work.missing]
         else:
@@ -313,10 +319,11 @@ def timeout_inversion(waiter: Call | Flow, analyses: Analyses) -> Iterator[Findi
     need(call, outer_timeout, *([Unknown(*missing)] if missing else []))
 
 
-def _overruns_of(works: Iterable[Work], outer_timeout: float) -> list[TooLong]:
-    """Return all overruns, starting with those that need the fewest slow targets, and among them the longest."""
-    overruns = (overrun for work in works for overrun in work.each_over(outer_timeout))
-    return sorted(overruns, key=lambda overrun: (len(overrun.slow.calls), -overrun.seconds))
+def _overruns_of(callee: Caller, works: Iterable[Work], outer_timeout: float) -> list[TooLong]:
+    """Return the overruns, starting with those that need the fewest slow targets, and among them the longest."""
+    most = max(_FEWEST_OVERRUNS, _MOST_PAIRS // max(1, len(callee.incoming_calls)))
+    overruns = (overrun for work in works for overrun in islice(work.each_over(outer_timeout), most))
+    return sorted(overruns, key=lambda overrun: (len(overrun.slow.calls), -overrun.seconds))[:most]
 
 
 def _callee_findings(
@@ -324,8 +331,9 @@ def _callee_findings(
 ) -> Iterator[Finding]:
     """Yield a finding for the worst overrun, and for each other inner call that deserves a warning or an error."""
     reported: set[Call] = set()
-    for candidate in overruns:
-        overrun = _without_long_retries(call, outer_timeout, candidate, analyses)
+    worst = _without_long_retries(call, outer_timeout, overruns[0], analyses)
+    others = (overrun for overrun in overruns[1:] if not _is_from_long_retries(call, overrun, analyses))
+    for overrun in (worst, *others):
         if overrun is None or overrun.slow.calls[0] in reported:
             continue
         if not reported or _severity_of_inversion(call, outer_timeout, overrun, analyses) >= WARNING:
@@ -333,12 +341,16 @@ def _callee_findings(
             yield from _inversion_findings(call, outer_timeout, overrun, analyses)
 
 
+def _is_from_long_retries(call: Call, overrun: TooLong, analyses: Analyses) -> bool:
+    if len(overrun.slow.calls) > 1 or retries_timeouts(call):
+        return False
+    return _retries_outlast_deadline(overrun.slow.calls[0], overrun.seconds, analyses)
+
+
 def _without_long_retries(call: Call, outer_timeout: float, overrun: TooLong, analyses: Analyses) -> TooLong | None:
     """Return the overrun of the calls that PRM082 does not report, or None if these end in time."""
-    while len(overrun.slow.calls) == 1 and not retries_timeouts(call):
+    while _is_from_long_retries(call, overrun, analyses):
         slowest = overrun.slow.calls[0]
-        if not _retries_outlast_deadline(slowest, overrun.seconds, analyses):
-            break
         others = [other for other in overrun.calls if other is not slowest and other in slowest.caller.calls]
         remaining = analyses.slow_work.with_calls(others, limit_on_call(slowest)).over(outer_timeout)
         if remaining is None:

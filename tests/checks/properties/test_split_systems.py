@@ -20,7 +20,7 @@ from archlint.manifest.field_paths import item_name
 from archlint.manifest.loading import load
 from archlint.manifest.matching import Node, components_of
 from archlint.manifest.text.reader import read
-from archlint.manifest.text.spans import NAMING
+from archlint.manifest.text.tree import NAMING
 from archlint.production.parts import Origin
 from archlint.records import replace
 from archlint.testing import TODAY

@@ -41,6 +41,7 @@ FROM_THE_RUN = {
     (Report, "unread_systems"): "is added after caching",
     (Report, "accepted"): "is added after caching",
     (Report, "exclude_step"): "is added after caching",
+    (Report, "ignore_uses"): "only `--fix` reads it, from runs that bypass the cache",
     (Report, "origin_audit"): "is added after caching",
 }
 

@@ -10,8 +10,7 @@ from archlint.engine.gate.loading.values import long_form
 from archlint.files.discovery import Source
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.reader import read
-from archlint.manifest.text.spans import NAMING
-from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
+from archlint.manifest.text.tree import ABSENT, NAMING, TreeCopy, value_at
 from archlint.records import dataclass
 
 if TYPE_CHECKING:

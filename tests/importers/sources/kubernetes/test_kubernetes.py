@@ -14,7 +14,7 @@ from archlint.engine.session import Request, run
 from archlint.importers.importing import Asked, Imported, import_sources
 from archlint.importers.sources.kubernetes.cron import interval
 from archlint.manifest.loading import load
-from archlint.plugin import WARNING
+from archlint.plugin import INFO, WARNING
 from archlint.production.quantities import quantity
 
 FIXTURES = Path(__file__).parents[4] / "fixtures" / "imports" / "kubernetes"
@@ -581,7 +581,7 @@ def test_a_job_that_starts_again_gets_no_finding_without_a_known_write(
 
 
 @pytest.mark.parametrize(
-    ("limit", "severities"), [("", [WARNING]), ("backoffLimit: 0, ", []), ("backoffLimit: '${RETRIES}', ", [])]
+    ("limit", "severities"), [("", [WARNING]), ("backoffLimit: 0, ", [INFO]), ("backoffLimit: '${RETRIES}', ", [INFO])]
 )
 def test_the_default_backoff_limit_repeats_a_known_write(tmp_path: Path, limit: str, severities: list[object]) -> None:
     pod = "{restartPolicy: Never, containers: [{name: pay, image: example.com/pay}]}"
@@ -591,4 +591,5 @@ def test_the_default_backoff_limit_repeats_a_known_write(tmp_path: Path, limit: 
     text = json.dumps({**data, "externals": {"bank": {}}})
     report = run(Request(today=datetime.date(2026, 11, 1), paths=("-",), stdin=text.encode(), select=("PRM070",)))
     assert [finding.severity for finding in report.findings] == severities
-    assert all("the Kubernetes default" in finding.full_message for finding in report.findings)
+    # Without the default's retries, only a second start of the job repeats the write.
+    assert ("the Kubernetes default" in report.findings[0].full_message) == (not limit)

@@ -4,7 +4,7 @@
   <testcase classname="clean" name="no findings" file="clean.archlint.yaml" time="0"/>
  </testsuite>
  <testsuite name="größe 1/a,b:c.archlint.yaml" tests="1" failures="1" errors="0" skipped="0" time="0">
-  <testcase classname="größe 1/a,b:c" name="ACM002[too-slow] services.checkout.replicas" file="größe 1/a,b:c.archlint.yaml" line="1" time="0"><failure type="info" message="a | b &lt;b&gt;`c|d`&lt;/b&gt; &amp; &quot;e&quot; @team *f* 100% a,b:c\n\x1b\ufffe [g](1)">größe 1/a,b:c.archlint.yaml:1:1: a | b &lt;b&gt;`c|d`&lt;/b&gt; &amp; &quot;e&quot; @team *f* 100% a,b:c\n\x1b\ufffe [g](1)</failure></testcase>
+  <testcase classname="größe 1/a,b:c" name="ACM002[too-slow] services.checkout.replicas" file="größe 1/a,b:c.archlint.yaml" line="1" time="0"><failure type="info" message="a | b &lt;b&gt;`c|d`&lt;/b&gt; &amp; &quot;e&quot; @team *f* 100% a,b:c \x1b\ufffe [g](1)">größe 1/a,b:c.archlint.yaml:1:1: a | b &lt;b&gt;`c|d`&lt;/b&gt; &amp; &quot;e&quot; @team *f* 100% a,b:c \x1b\ufffe [g](1)</failure></testcase>
  </testsuite>
  <testsuite name="deploy/shop.archlint.yaml" tests="3" failures="3" errors="0" skipped="0" time="0">
   <testcase classname="deploy/shop" name="ABC001[too-few-slots] services.checkout.replicas" file="deploy/shop.archlint.yaml" line="5" time="0"><failure type="error" message="checkout needs 1,000 slots at peak, its 12 replicas hold 768">deploy/shop.archlint.yaml:5:5: checkout needs 1,000 slots at peak, its 12 replicas hold 768
