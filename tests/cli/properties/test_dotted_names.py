@@ -8,6 +8,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+from archlint.cli.editing.lsp import _request_for
+from archlint.editing.project import Project
 from archlint.manifest.field_paths import key_route
 from archlint.manifest.text.reader import read
 from archlint.report import FORMATS
@@ -158,3 +160,46 @@ def test_fix_records_the_same_answers(run):
         manifests.append(Path(FILE).read_text(encoding="utf-8").replace(suffix, ""))
     assert manifests[0] == manifests[1]
     assert yaml.safe_load(manifests[1])["datastores"]["db"]["backup"] == "none"
+
+
+COMPOSE = """\
+services:
+  kiosk{0}: {{image: example/kiosk, depends_on: [db{0}, cache{0}], deploy: {{replicas: 5}}}}
+  db{0}: {{image: "postgres:15"}}
+  cache{0}: {{image: "redis:7"}}
+"""
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        f"drift {FILE} compose.yaml --against compose",
+        f"drift {FILE} compose.yaml --against compose --format json",
+        "import compose compose.yaml",
+        "design needs.yaml --today 2026-11-15",
+    ],
+)
+def test_each_command_that_reads_other_files_prints_the_same(archlint, command):
+    outputs = []
+    for suffix in SUFFIXES:
+        write(renamed(SHOP, suffix))
+        write({"compose.yaml": COMPOSE.format(suffix), "needs.yaml": f"name: kiosk{suffix}\npeak: 50/s\n"})
+        result = archlint(*command.split())
+        assert f"kiosk{suffix}" in result.out, result.err
+        outputs.append(words_of(result))
+    assert outputs[0] == outputs[1]
+
+
+def test_the_editor_shows_and_renames_the_same():
+    results = []
+    for suffix in SUFFIXES:
+        write(renamed(SHOP, suffix))
+        project = Project(_request_for((str(Path.cwd()),)))
+        file = project.report.findings[0].file
+        symbol = project.name_at(file, project.text(file).index(f"db{suffix}")).symbol
+        hover = [line.replace(suffix, "") for line in project.figures(symbol)]
+        renaming = project.renaming(symbol, "ledger")
+        assert hover
+        assert len(renaming) == 3  # its entry, and two calls
+        results.append((hover, renaming))
+    assert results[0] == results[1]
