@@ -295,33 +295,33 @@ def _longest_trip(request: Request) -> Trip:
     return min(request.trips, key=lambda trip: (-trip.time, trip.call.name))
 
 
+def _late_requests(requests: Iterable[Request]) -> list[Request]:
+    """Return the requests that exceed their time limit, starting with the largest factor."""
+    late = (request for request in requests if exceeds(request.seconds, request.limit))
+    return sorted(late, key=lambda request: -request.exposure)
+
+
 def _late_requests_by_call(requests: Iterable[Request]) -> dict[Call, Request]:
     """Return the worst late request for each call that is the longest of one."""
-    late_requests = (request for request in requests if exceeds(request.seconds, request.limit))
     by_call: dict[Call, Request] = {}
-    for request in sorted(late_requests, key=lambda request: -request.exposure):
+    for request in _late_requests(requests):
         by_call.setdefault(_longest_trip(request).call, request)
     return by_call
-
-
-def _worst_late_request(requests: Iterable[Request]) -> Request | None:
-    """Return the request that exceeds its time limit by the largest factor, or None if all are in time."""
-    late_requests = (request for request in requests if exceeds(request.seconds, request.limit))
-    return max(late_requests, key=lambda request: request.exposure, default=None)
 
 
 def _slow_chain_finding(service: Service, analyses: Analyses) -> Finding | None:
     """Return the finding that round trips along a chain of services take too long, or None."""
     chains, geography = analyses.call_chains, analyses.geography
-    request = _worst_late_request(
+    late_requests = _late_requests(
         chain_request for trips in chains.trips_of(service) for chain_request in requests_of(service, trips, geography)
     )
-    if request is None:
+    if not late_requests:
         return None
+    request = late_requests[0]
     first, *later_trips = chains.longest_chain(max(request.trips, key=lambda trip: trip.time))
     # If a service in the chain has its own finding, that finding names the cause.
     for caller in (trip.call.caller for trip in later_trips):
-        if isinstance(caller, Service) and _worst_late_request(
+        if isinstance(caller, Service) and _late_requests(
             requests_of(caller, trips_of(caller, geography)[0], geography)
         ):
             return None

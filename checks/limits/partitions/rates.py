@@ -102,10 +102,11 @@ def passed_rates(component: Component, analyses: Analyses) -> Iterator[PassedLim
         missing.add("partition_key.name")
     exceeded = [breach for breach in comparison.breaches if breach.level != "near" and _is_rate_of_a_part(breach)]
     at_peak = _by_fault(exceeded)
+    may_be_split = is_split_somehow(component)
     for (cause, _), breaches in at_peak.items():
         # The fix has to make room for both reads and writes.
         same_cause = [breach for breach in exceeded if _cause_key(breach) == cause]
-        passed = (passed_limit(breach, *same_cause, may_be_split=is_split_somehow(component)) for breach in breaches)
+        passed = (passed_limit(breach, *same_cause, may_be_split=may_be_split) for breach in breaches)
         yield max(passed, key=_severity_key)
     for fault, breaches in _by_fault(compared).items():
         if fault not in at_peak:
