@@ -177,7 +177,9 @@ class Severity(enum.IntEnum):
         return self.name.lower()
 
 
-INFO, WARNING, ERROR = Severity.INFO, Severity.WARNING, Severity.ERROR
+INFO = Severity.INFO
+WARNING = Severity.WARNING
+ERROR = Severity.ERROR
 
 
 _DIMENSIONS: dict[str, Dimension] = {

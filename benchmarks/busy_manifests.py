@@ -19,7 +19,9 @@ def busy(services: int, seed: int = 0, *, cycles: bool = False) -> str:
 
 class _Busy:
     def __init__(self, services: int, chance: Random, cycles: bool) -> None:
-        self.chance, self.number, self.cycles = chance, chance.randint, cycles
+        self.chance = chance
+        self.number = chance.randint
+        self.cycles = cycles
         self.tenth = max(1, services // 10)
         self.serving = services - self.tenth
         self.layers = [range(self.serving * n // LAYERS, self.serving * (n + 1) // LAYERS) for n in range(LAYERS)]
@@ -62,14 +64,13 @@ class _Busy:
                 yield f"service-{number}: {{{body}calls: [{calls}]}}"
 
     def size(self) -> str:
-        number, one = self.number, self.one
+        number = self.number
+        one = self.one
         scales = f"{{min: {number(1, 6)}, max: {number(7, 30)}}}"
         following = f"{scales}, autoscaling: {{target: {number(40, 90)}%}}"
-        rate, slots, time = (
-            f"per_replica: {number(40, 300)}/s",
-            f"concurrency: {number(8, 40)}",
-            f"{number(40, 200)}ms",
-        )
+        rate = f"per_replica: {number(40, 300)}/s"
+        slots = f"concurrency: {number(8, 40)}"
+        time = f"{number(40, 200)}ms"
         capacity = one(
             f"{{{rate}{one('', '', ', serial_fraction: 4%', ', usl: {alpha: 0.03, beta: 0.0002}')}}}",
             f"{{{slots}, service_time: {time}}}",
@@ -93,7 +94,8 @@ class _Busy:
         return self.one(*[""] * 6, f"publishes: [{{to: {self.topic()}, {rate}, size: {self.number(1, 20)}kB}}], ")
 
     def calls(self, depth: int) -> Iterator[str]:
-        number, one = self.number, self.one
+        number = self.number
+        one = self.one
         following = self.layers[depth + 1] if depth + 1 < LAYERS else range(0)
         for target in self.chance.sample(following, min(len(following), number(1, 3))):
             how = one(
@@ -125,7 +127,8 @@ class _Busy:
         return f"worker-{n}: {{replicas: {self.number(1, 7)}, {self.zones()}consumes: [{consumes}], calls: [{calls}]}}"
 
     def store(self, n: int) -> str:
-        number, one = self.number, self.one
+        number = self.number
+        one = self.one
         capacity = f"capacity: {{reads: {number(500, 5000)}/s, writes: {number(500, 5000)}/s}}"
         hot = f"partition_key: {{name: tenant, hottest: {number(10, 60)}%}}"
         nodes = f"nodes: {number(3, 6)}, {self.zones()}reads_from: {one('primary', 'replicas', 'any')}"

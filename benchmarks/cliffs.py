@@ -13,7 +13,9 @@ HEAD = (
 
 def cached(services: int, ages: int = 48) -> str:
     """Five layers; each call has a cached answer, with so many different `max_age`."""
-    chance, width, lines = Random(1), max(2, services // 5), []
+    chance = Random(1)
+    width = max(2, services // 5)
+    lines = []
     for at in range(services):
         below = range((at // width + 1) * width, min(services, (at // width + 2) * width))
         calls = [
@@ -40,7 +42,8 @@ def impatient(services: int) -> str:
 
 def tangled(services: int, *, shares: bool = True) -> str:
     """Each calls three of the next twenty, each with another `share`. None states its latency, so all are followed."""
-    chance, lines = Random(1), []
+    chance = Random(1)
+    lines = []
     for at in range(services):
         below = range(at + 1, min(services, at + 21))
         targets = chance.sample(below, min(3, len(below)))
@@ -60,7 +63,8 @@ def priced(services: int) -> str:
 
 def ring_of_copies(systems: int) -> dict[str, str]:
     """Copies of a rich manifest, by name; each calls the next one and one far away."""
-    text, place = (ROOT / "fixtures/systems/parcels.archlint.yaml").read_text("utf-8"), "      - {to: quote-cache,"
+    text = (ROOT / "fixtures/systems/parcels.archlint.yaml").read_text("utf-8")
+    place = "      - {to: quote-cache,"
     assert place in text
     found = {}
     for at in range(systems):

@@ -74,11 +74,15 @@ def service(name, team, tier, chance, p99, peak, per_replica=400):
 
 
 def manifest(number, systems):
-    chance, platforms = Random(number), max(1, systems // 20)
-    team, size = f"team-{number // 3}", chance.randint(8, 25)
-    workers, middle = size // 5, (size - 2) // 3
+    chance = Random(number)
+    platforms = max(1, systems // 20)
+    team = f"team-{number // 3}"
+    size = chance.randint(8, 25)
+    workers = size // 5
+    middle = (size - 2) // 3
     leaves = size - 2 - workers - middle
-    stores, peak = 1 + size // 8, chance.randint(5, 40) * 10
+    stores = 1 + size // 8
+    peak = chance.randint(5, 40) * 10
     lines = ["clients:", "  app:", "    concurrent: 10k"]
     lines += [f"    calls: [{{to: gateway, access: read, rate: {peak}/s, timeout: 5s}}]", "services:"]
 

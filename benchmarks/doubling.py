@@ -163,7 +163,8 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as folder:
         for kind in options.kinds or KINDS:
             found = measure(kind, options.rounds, Path(folder))
-            (small, large), (before, after) = found.size, found.time
+            (small, large) = found.size
+            (before, after) = found.time
             verdict = "" if found.ratio <= MOST else f" **over {MOST:g}**"
             sizes = f"{small / 1000:.0f} kB, {large / 1000:.0f} kB"
             print(f"| {kind} | {sizes} | {before:.2f} | {after:.2f} | {found.ratio:.2f}{verdict} |", flush=True)

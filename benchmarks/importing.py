@@ -146,7 +146,8 @@ def objects(count: int) -> list[str]:
 
 
 def write_files(folder: Path, count: int) -> list[Path]:
-    made, paths = objects(count), []
+    made = objects(count)
+    paths = []
     for at in range(0, len(made), _A_FILE):
         path = folder / f"objects-{at:06}.yaml"
         path.write_text("---\n".join(made[at : at + _A_FILE]), encoding="utf-8")

@@ -127,7 +127,8 @@ def write_schema(bin_folder: Path, folder: Path) -> Path:
 
 
 def cold_cases(bin_folder: Path, services: int, file: Path, schema: Path) -> list[Case]:
-    python, archlint = str(bin_folder / "python"), str(bin_folder / "archlint")
+    python = str(bin_folder / "python")
+    archlint = str(bin_folder / "archlint")
     yamllint = (str(bin_folder / "yamllint"), "-d", "relaxed", str(file))
     checked = (str(bin_folder / "check-jsonschema"), "--schemafile", str(schema), str(file))
     return [
@@ -139,7 +140,8 @@ def cold_cases(bin_folder: Path, services: int, file: Path, schema: Path) -> lis
 
 
 def scale_cases(bin_folder: Path, services: int, file: Path) -> list[Case]:
-    python, archlint = str(bin_folder / "python"), str(bin_folder / "archlint")
+    python = str(bin_folder / "python")
+    archlint = str(bin_folder / "archlint")
     return [
         Case(SCAN_ONLY, services, (python, "-c", SCAN, str(file)), 0),
         Case(ARCHLINT, services, (archlint, "check", str(file), "--today", TODAY), 1),

@@ -107,7 +107,8 @@ def entries(services: int) -> str:
 
 def cached(services: int) -> str:
     """As `flows`, with a cached answer for a tenth of the calls."""
-    random, (first, *rest) = Random(services), flows(services).split("timeout: 100ms")
+    random = Random(services)
+    (first, *rest) = flows(services).split("timeout: 100ms")
     ages = (random.choice(("1m", "10m", "1h")) if random.random() < 0.1 else None for _ in rest)
     fallbacks = ("" if age is None else f", fallback: {{use: cached, max_age: {age}}}" for age in ages)
     return first + "".join(f"timeout: 100ms{fallback}{text}" for fallback, text in zip(fallbacks, rest, strict=True))
@@ -123,7 +124,8 @@ def missed(services: int) -> str:
 
 def twins(services: int) -> str:
     """Two trees of a tenth each; all others need one of the two, and a tenth are entries: pairs by the thousand."""
-    size, either = services // 10, f"timeout: 1s, fallback: {{use: alternate, to: {name(services // 10)}}}"
+    size = services // 10
+    either = f"timeout: 1s, fallback: {{use: alternate, to: {name(services // 10)}}}"
     trees = [service(i, PLACED, *_children(i, at, at + size)) for at in (0, size) for i in range(at, at + size)]
     fronts = [service(i, PLACED, call(name(0), either)) for i in range(2 * size, services)]
     return sections(services=[*trees, *fronts], flows=[flow(i, i) for i in range(2 * size, 3 * size)])
@@ -187,7 +189,8 @@ def _with_fallback(number: int, target: str, other: str) -> str:
 
 def shares(services: int) -> str:
     """Each calls three later ones for a part of its requests: very many ways lead to each; a flow for every fifty."""
-    random, body = Random(services), f"{PLACED}, capacity: {{per_replica: 200/s}}"
+    random = Random(services)
+    body = f"{PLACED}, capacity: {{per_replica: 200/s}}"
 
     def calls(number: int) -> list[str]:
         ahead = range(number + 1, min(services, number + REACH_OF_ONE))

@@ -51,9 +51,11 @@ def write_teams(place: Path) -> Path:
     """Write the folders `linked` and `unlinked` with the copies, and return the repository of the own system."""
     for number in range(COPIES):
         if number < LINKED:
-            folder, text = "linked", manifest(number, LINKED)
+            folder = "linked"
+            text = manifest(number, LINKED)
         else:  # a second company, whose systems call each other
-            folder, text = "unlinked", re.sub(r"\bsys-(?=\d)", "far-", manifest(number - LINKED, COPIES - LINKED))
+            folder = "unlinked"
+            text = re.sub(r"\bsys-(?=\d)", "far-", manifest(number - LINKED, COPIES - LINKED))
         (place / folder).mkdir(exist_ok=True)
         (place / folder / f"{number}.archlint.yaml").write_text(text, "utf-8")
     own = place / "shop"

@@ -39,7 +39,8 @@ def check(folder: Path, *options: str, cores: int = 1) -> Measured:
 
     command = [sys.executable, "-m", "archlint", "check", "--today", str(TODAY), "--exit-zero", *options]
     environment = {**os.environ, "XDG_CACHE_HOME": str(folder.parent / "cache"), "ARCHLINT_NO_CACHE": ""}
-    used, begun = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]), time.perf_counter()
+    used = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+    begun = time.perf_counter()
     done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, check=True, preexec_fn=pin)
     clock = time.perf_counter() - begun
     return Measured(sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - used, clock, done.stdout)
@@ -56,14 +57,16 @@ def events(files: list[Path]) -> float:
 def rows(systems: int, folder: Path) -> list[tuple[str, float, float, float | None]]:
     """What was run, its seconds, the seconds that it is compared with, and the aim."""
     files = write_company(systems, folder)
-    cold, unchanged = check(folder).processor, check(folder).processor
+    cold = check(folder).processor
+    unchanged = check(folder).processor
     changes = []
     for file in (files[systems * (2 * at + 1) // (2 * EDITS)] for at in range(EDITS)):
         file.write_text(
             file.read_text("utf-8").replace("entry: gateway, peak: ", "entry: gateway, peak: 9", 1), "utf-8"
         )
         changes.append(check(folder))
-    one, two = check(folder, "--no-cache"), check(folder, "--no-cache", cores=2)
+    one = check(folder, "--no-cache")
+    two = check(folder, "--no-cache", cores=2)
     if not changes[-1].output == one.output == two.output:
         sys.exit("the reports from the cache, of one core and of two differ")
     seconds = [change.processor for change in changes]

@@ -42,15 +42,18 @@ def rows(root: Path, part: int) -> Iterator[Row]:
     def reading(files: list[Path]) -> float:
         return min(events(files) for _ in range(3))
 
-    systems, services = 300 // part, 10_000 // part
+    systems = 300 // part
+    services = 10_000 // part
     files = write_company(systems, root / "company")
     yield f"company of {systems}, against events", cold(root / "company"), reading(files), 11
     base = reading(written(root / "large", {"large": manifest(services)}))
     yield f"{services:,} services, text, against events", cold(root / "large"), base, 10
     yield f"{services:,} services, json, against events", cold(root / "large", "--format", "json"), base, 12
-    many, one = checked("ages", cached(200 // part)), checked("age", cached(200 // part, ages=1))
+    many = checked("ages", cached(200 // part))
+    one = checked("age", cached(200 // part, ages=1))
     yield "cached answers with 48 `max_age`, against one", many, one, 3.5
-    many, one = checked("shares", tangled(500 // part)), checked("all", tangled(500 // part, shares=False))
+    many = checked("shares", tangled(500 // part))
+    one = checked("all", tangled(500 // part, shares=False))
     yield "tangled calls with shares, against none", many, one, None
     small, large = written(root / "cost", {"small": priced(300 // part), "large": priced(3_000 // part)})
     yield f"`cost` of {3_000 // part:,} services, against a tenth", seconds(large, "cost"), seconds(small, "cost"), 11
@@ -67,7 +70,8 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--tenth", action="store_true", help="a tenth of each size: does it run at all?")
     parser.add_argument("--check", action="store_true", help="fail where an aim is missed")
-    arguments, missed = parser.parse_args(), False
+    arguments = parser.parse_args()
+    missed = False
     print("| run | seconds | ratio | aim |\n|---|--:|--:|--:|")
     with tempfile.TemporaryDirectory() as temporary:
         for name, taken, base, aim in rows(Path(temporary), 10 if arguments.tenth else 1):

@@ -113,7 +113,8 @@ def app(request: WSGIEnvironment, respond: StartResponse) -> Iterable[bytes]:
     if request["PATH_INFO"] == "/metrics":
         respond("200 OK", [("Content-Type", "text/plain; version=0.0.4")])
         return [f"{name}_seconds_count {len(t)}\n{name}_seconds_sum {sum(t)}\n".encode() for name, t in _times.items()]
-    began, status = time.monotonic(), "200 OK"
+    began = time.monotonic()
+    status = "200 OK"
     _note("start")
     try:
         for step, *arguments in SETTINGS["routes"][request["PATH_INFO"][1:]]:

@@ -54,7 +54,8 @@ STATES = {
 }
 EXPERIMENTS = PREDICTIONS | {name: fix.as_experiment() for name, fix in (CHANGES | STATES).items()}
 
-RECORD, PAGE = ROOT / "lab" / "measured.json", ROOT / "lab" / "README.md"
+RECORD = ROOT / "lab" / "measured.json"
+PAGE = ROOT / "lab" / "README.md"
 VERSIONS = ROOT / "lab" / "versions.json"
 APPLIED = ROOT / "lab" / "applied.json"
 

@@ -237,7 +237,8 @@ class Servers:
 
     def mariadb(self, name: str) -> int:
         """With a binary log. Its data and its socket are in the folder `name`."""
-        port, data = free_port(), self.folder / name
+        port = free_port()
+        data = self.folder / name
         options = ["--no-defaults", f"--datadir={data}", "--innodb-log-file-size=4M"]
         create = [program("mariadb-install-db"), *options, "--skip-test-db", "--auth-root-authentication-method=normal"]
         if self.start(create, user=self.user).process.wait():
@@ -261,7 +262,8 @@ class Servers:
 
     def pgbouncer(self, *settings: str, executable: str = "pgbouncer") -> int:
         """Before a new PostgreSQL. `warehouse` is a second name of the database, and so has a pool of its own."""
-        database, port = self.postgres(), free_port()
+        database = self.postgres()
+        port = free_port()
         (self.folder / "users.txt").write_text(f'"shop" "{self._password}"\n')
         names = [f"{name} = host={HOST} port={database} dbname=shop" for name in ("shop", "warehouse")]
         lines = ["[databases]", *names, "[pgbouncer]", f"listen_addr = {HOST}"]
@@ -271,7 +273,8 @@ class Servers:
 
     def rabbitmq(self, http_port: int, plugin: str = "prometheus") -> int:
         """Start RabbitMQ with a plugin on `http_port`, and return its AMQP port. Erlang's ports are on loopback too."""
-        port, names = free_port(), free_port()
+        port = free_port()
+        names = free_port()
         self.start([program("epmd"), "-address", HOST, "-port", str(names)], names)
         lines = [f"listeners.tcp.1 = {HOST}:{port}", f"{plugin}.tcp.ip = {HOST}", f"{plugin}.tcp.port = {http_port}"]
         lines += ["cluster_name = lab", "collect_statistics_interval = 1000"]

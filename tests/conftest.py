@@ -52,7 +52,8 @@ def pytest_configure() -> None:
 
 def read_once(read, folders):
     """Each run lists the libraries and archlint's own files. No test changes these; other folders are read again."""
-    lasting, kept = set(folders), cache(lambda folder: tuple(read(folder)))
+    lasting = set(folders)
+    kept = cache(lambda folder: tuple(read(folder)))
     return lambda folder: kept(folder) if folder in lasting else read(folder)
 
 

@@ -134,7 +134,8 @@ def attacks(pattern: re.Pattern[Any]) -> set[tuple[str, str]]:
     texts = set()
     for prefix, body in repetitions(list(tree), []):
         for liked in LIKED:
-            start, pump = sample(prefix, liked), sample(body, liked, 1)
+            start = sample(prefix, liked)
+            pump = sample(body, liked, 1)
             texts |= {(start, pump), ("", pump), ("", start + pump), ("", start)}
     return {(start, pump) for start, pump in texts if pump}
 

@@ -90,7 +90,8 @@ def test_wrong_arguments_are_refused(made: Any, args: tuple[int, ...], values: d
 
 @pytest.mark.parametrize("few", range(30))
 def test_each_instance_has_a_list_of_its_own(few: int) -> None:
-    first, second = Log(), Log(most=1)
+    first = Log()
+    second = Log(most=1)
     first.lines.append("a")
     first.most = 5
     assert (first.lines, second.lines, first.most, second.most) == (["a"], [], 5, 1)
@@ -215,7 +216,8 @@ def test_annotations_need_not_be_text() -> None:
         "class Box:\n    width: int\n    SIDES: ClassVar[int] = 6\n    height: int = 2\n"
         "class Pair(records.NamedTuple):\n    left: int\n    right: int = 2\n"
     )
-    box, pair = names["Box"], names["Pair"]
+    box = names["Box"]
+    pair = names["Pair"]
     assert (dataclasses.asdict(box(1)), box.SIDES) == ({"width": 1, "height": 2}, 6)
     assert pair(1)._asdict() == {"left": 1, "right": 2}
 

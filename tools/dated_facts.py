@@ -173,7 +173,8 @@ def write(name: str, date: str, heading: str, rows: Iterable[Row]) -> None:
 
 
 def main(endoflife: Source, pluto: Source, bitnami: Source) -> None:
-    date, oldest = endoflife.commit("%cs"), oldest_cluster(endoflife)
+    date = endoflife.commit("%cs")
+    oldest = oldest_cluster(endoflife)
     heading = f"""
         Source: https://github.com/endoflife-date/endoflife.date at {endoflife.commit()}, products/ (MIT licence).
         `end` is the last day of standard support. After `last` the provider no longer runs the version, or refuses updates.

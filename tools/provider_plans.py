@@ -46,7 +46,8 @@ def _fields(message: bytes) -> dict[int, list[Any]]:
 
 
 def _field(number: int, data: bytes) -> bytes:
-    length, size = len(data), bytearray()
+    length = len(data)
+    size = bytearray()
     while length >= 0x80:
         size.append(length & 0x7F | 0x80)
         length >>= 7
@@ -58,7 +59,8 @@ def _value(number: int, values: Values | None) -> bytes:
 
 
 def _block(message: bytes) -> dict[str, Attribute]:
-    fields, found = _fields(message), {}
+    fields = _fields(message)
+    found = {}
     for own in map(_fields, fields[2]):
         found[own[1][0].decode()] = Attribute(json.loads(own[2][0]), any(own[4]), any(own[4] + own[5]), any(own[6]))
     for own in map(_fields, fields[3]):
@@ -85,7 +87,8 @@ class Provider:
     """Some values crash the program. It is then started again."""
 
     def __init__(self, program: Path) -> None:
-        self._program, self._aws = program, HTTPServer(("127.0.0.1", 0), _NothingThere)
+        self._program = program
+        self._aws = HTTPServer(("127.0.0.1", 0), _NothingThere)
         Thread(target=self._aws.serve_forever, daemon=True).start()
         self._start()
 

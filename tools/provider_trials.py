@@ -62,7 +62,9 @@ class Trials:
     """Changes of one resource that has only its required attributes."""
 
     def __init__(self, plan: Plan, type: str, block: Mapping[str, Attribute]) -> None:
-        self._plan, self._type, self._block = plan, type, block
+        self._plan = plan
+        self._type = type
+        self._block = block
         required = {name: own.sample(0) for name, own in self._block.items() if own.is_required}
         self._usual = _USUAL.get(type, {})
         self._stated = whole(self._block, required | {name: pair[0] for name, pair in self._usual.items()})
@@ -95,7 +97,8 @@ class Trials:
 
     def _replaces(self, name: str, old: Any, new: Any) -> bool:
         try:
-            state, change = self._created(name, old) | {"id": "a"}, self._change(name, new)
+            state = self._created(name, old) | {"id": "a"}
+            change = self._change(name, new)
             return name in self._plan(self._type, state, state | change, self._stated | change)[1]
         except ValueError as error:
             self.refused[name] = str(error)

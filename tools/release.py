@@ -92,7 +92,8 @@ def build(root: Path, out: Path, tag: str | None) -> list[Path]:
         check_tagged_commit(root, tag)
     with tempfile.TemporaryDirectory() as temporary:
         work = Path(temporary)
-        sources, built = work / "sources", work / "built"
+        sources = work / "sources"
+        built = work / "built"
         runpy.run_path(str(root / "tools" / "wheel.py"))["copy_sources"](root, sources)
         _run(sys.executable, "-m", "build", "--outdir", built, sources, cwd=work)
         packages = sorted(built.iterdir())

@@ -51,7 +51,8 @@ def of_provider(repository: Path, types: list[str]) -> Iterator[tuple[str, Attri
     def git(*words: str) -> str:
         return subprocess.run(["git", "-C", str(repository), *words], capture_output=True, text=True).stdout
 
-    files, commit = git("ls-tree", "-r", "--name-only", "HEAD").split("\n"), git("rev-parse", "--short=10", "HEAD")
+    files = git("ls-tree", "-r", "--name-only", "HEAD").split("\n")
+    commit = git("rev-parse", "--short=10", "HEAD")
     by_name = {Path(path).name: path for path in files if not path.startswith("vendor/")}
     for type in types:
         provider, _, rest = type.partition("_")
@@ -79,7 +80,9 @@ def of_program(program: Path, types: list[str]) -> Iterator[tuple[str, Attribute
 def forced(source: str) -> Attributes:
     """The attributes of the schemas in a file of Go that have `ForceNew`, with the names of their blocks."""
     found: Attributes = {}
-    names, texts, end = [""], [""], 0
+    names = [""]
+    texts = [""]
+    end = 0
     for token in _TOKEN.finditer(source):
         texts[-1] += source[end : token.start()]
         end = token.end()
@@ -88,7 +91,8 @@ def forced(source: str) -> Attributes:
             names.append(opens[1] if opens else "")
             texts.append("")
         elif token[0] == "}":
-            path, text = [name for name in names if name], texts.pop()
+            path = [name for name in names if name]
+            text = texts.pop()
             if names.pop() and (how := _how(text, is_nested=len(path) > 1)):
                 found[".".join(path)] = how
             found |= {".".join([*path, own[1]]): "loose" for own in _OF_AZURE.finditer(text)}

@@ -149,7 +149,8 @@ def _cell(text: str) -> str:
 
 def _symptoms(folder: Path, registry: Registry) -> str:
     """Write a page for each text that logs have when a limit is reached. The index also has what problems look like."""
-    catalogue, errors = Catalogue(), dict[str, dict[str, tuple[str, str]]]()
+    catalogue = Catalogue()
+    errors = dict[str, dict[str, tuple[str, str]]]()
     for slug in catalogue.slugs():
         for limit in catalogue.limits(slug):
             if limit.error:
@@ -158,7 +159,8 @@ def _symptoms(folder: Path, registry: Registry) -> str:
     folder.mkdir()
     rows = []
     for name, limits in sorted(errors.items()):
-        error, slugs = min(text for _, text in limits.values()), dict.fromkeys(slug for slug, _ in limits.values())
+        error = min(text for _, text in limits.values())
+        slugs = dict.fromkeys(slug for slug, _ in limits.values())
         (folder / f"{name}.md").write_text("\n\n".join(_symptom(error, limits, catalogue, registry)), encoding="utf-8")
         rows.append(f"| [{code_of(error).replace('|', '/')}](symptoms/{name}.md) | {', '.join(slugs)} |")
     lines = [

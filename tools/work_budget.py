@@ -81,7 +81,8 @@ class Work:
 def count_work(run: Run, source: Path = ROOT) -> Work:
     """Return the work of the run in a new process. `source` is the folder that has the package `archlint`."""
     with tempfile.TemporaryDirectory() as scratch:
-        repository, counts = Path(scratch, "repository"), Path(scratch, "counts.json")
+        repository = Path(scratch, "repository")
+        counts = Path(scratch, "counts.json")
         environment = _plain_environment(scratch) | {"PYTHONPATH": str(source)}
         _make_repository(run, repository, environment)
         command = [sys.executable, "-P", str(ROOT / "tools" / "counted_run.py"), str(counts), *run.command.split()]

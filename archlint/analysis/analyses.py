@@ -98,7 +98,8 @@ class Analyses:
             analyses = self
             if len(systems) < len(self.systems):
                 analyses = Analyses(systems, self.knowledge, self.today, self.drafted)
-                analyses.geography, analyses.availability = self.geography, self.availability
+                analyses.geography = self.geography
+                analyses.availability = self.availability
             by_system.update(dict.fromkeys(systems.values(), analyses))
         return by_system
 

@@ -161,7 +161,8 @@ def _blocking_budget(budget: Any, least: Known[int] | Unknown) -> Blocked | Unkn
     if budget.max_unavailable is not None:
         field = "scheduling.disruption_budget.max_unavailable"
         return Blocked(field, count, count) if budget.max_unavailable == 0 else None
-    field, share = "scheduling.disruption_budget.min_available", budget.min_available
+    field = "scheduling.disruption_budget.min_available"
+    share = budget.min_available
     if share is None:
         return Unknown(field)
     if count is None:

@@ -68,7 +68,8 @@ class Ownership:
 
     def crosses(self, call: Call) -> bool | None:
         """Return whether all targets of the call belong to other teams than the caller; None if a team is unknown."""
-        caller_team, target_teams = self.team(call.caller), {self.team(target) for target in call.targets}
+        caller_team = self.team(call.caller)
+        target_teams = {self.team(target) for target in call.targets}
         return (
             None if caller_team is None or None in target_teams or not target_teams else caller_team not in target_teams
         )

@@ -76,8 +76,10 @@ class Payer:
     __slots__ = ("around", "element", "itself", "kind", "name", "repair", "repair_field", "title", "works")
 
     def __init__(self, analyses: Analyses, fates: SharedFate, part: FalliblePart) -> None:
-        parts, subject = analyses.availability.parts, getattr(part, "of", part)
-        self.name, self.kind = Contribution(part, 0.0).label, _kind(part)
+        parts = analyses.availability.parts
+        subject = getattr(part, "of", part)
+        self.name = Contribution(part, 0.0).label
+        self.kind = _kind(part)
         self.title = f"{part.name} changes" if isinstance(part, Change) else self.name
         self.element = fates.of(subject) if isinstance(subject, Component | Domain) else None
         self.repair = _repair_seconds(analyses, part)
@@ -107,7 +109,8 @@ class Spending:
     """Of the flows of a run."""
 
     def __init__(self, analyses: Analyses, fates: SharedFate) -> None:
-        self._analyses, self._fates = analyses, fates
+        self._analyses = analyses
+        self._fates = fates
         self._payers: dict[FalliblePart, Payer] = {}
 
     def payer(self, part: FalliblePart) -> Payer:
@@ -136,7 +139,8 @@ class Spending:
         weights: dict[Payer, float] = {}
         gains: dict[Payer, float] = {}
         for loss in solved.contributions(10**9):
-            payer, gain = self.payer(loss.part), loss.downtime / YEAR
+            payer = self.payer(loss.part)
+            gain = loss.downtime / YEAR
             weights[payer] = weights.get(payer, 0.0) + math.log1p(gain / now)
             if isinstance(loss.part, Own):
                 gains[payer] = gain
@@ -222,11 +226,13 @@ def spenders(solved: FlowAvailability, paid: Sequence[Paid]) -> Iterator[Spender
 
     A component that states both its own and a measured availability is split into itself and its dependencies.
     """
-    total, now = math.fsum(loss.downtime for loss in paid), solved.at("usual").low
+    total = math.fsum(loss.downtime for loss in paid)
+    now = solved.at("usual").low
     objective = None if solved.budget is None or solved.is_cut else solved.budget.availability
     is_missed = objective is not None and exceeds(1 - now, 1 - objective)
     for payer, downtime, counts, gain in paid:
-        (short, long), works = payer.repair, payer.works
+        (short, long) = payer.repair
+        works = payer.works
         needs = _needed_availability(payer, now, gain, objective) if is_missed and objective is not None else None
         whole = Spender(
             payer.name,
@@ -257,7 +263,8 @@ def _needed_availability(payer: Payer, now: float, gain: float, objective: float
 
 def _own_share(component: Component) -> float | None:
     """Return the share of a component's measured downtime that is its own, or None without both figures."""
-    own, measured = getattr(component.spec, "own", None), measured_availability(component)
+    own = getattr(component.spec, "own", None)
+    measured = measured_availability(component)
     if own is None or own.availability is None or not isinstance(measured, float) or measured >= 1:
         return None
     return min(1.0, (1 - float(own.availability)) / (1 - measured))

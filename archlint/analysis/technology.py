@@ -218,7 +218,8 @@ def server_of(store: Component) -> Component | None:
         return None
     hosts = (host for edge in store.outgoing if edge.kind == "runs_on" for host in edge.targets if host is not store)
     server = next((host for host in hosts if isinstance(host, Datastore | Cache)), None)
-    store_runs, server_runs = running(store), None if server is None else running(server)
+    store_runs = running(store)
+    server_runs = None if server is None else running(server)
     return (
         server
         if store_runs is None or server_runs is None or not set(store_runs.lineage).isdisjoint(server_runs.lineage)
@@ -273,7 +274,8 @@ def tier_in(component: Component, technology: Technology) -> str | None:
     setting such as `sku_name` may name one. A platform that runs both services and jobs names its tiers so, and the
     component's section decides.
     """
-    host, plans = component.host, technology.plans
+    host = component.host
+    plans = technology.plans
     if not plans.names:
         tiers = dict.fromkeys(tier for limit in technology.limits if (tier := limit.condition.tier))
         plans = plans._replace(names=tuple(tiers))

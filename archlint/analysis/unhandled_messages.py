@@ -101,7 +101,8 @@ def _unhandled_by_consume(analyses: Analyses, answers: FailureRates) -> dict[Con
 
 def unhandled_after(analyses: Analyses, answers: FailureRates, consume: Consume) -> Unhandled | None:
     """Return what a loss does to the messages of one consumer; None if it handles them, or its topic is down too."""
-    topic, share = consume.topic, answers.failing_messages(consume)
+    topic = consume.topic
+    share = answers.failing_messages(consume)
     if topic is None or share <= _NEGLIGIBLE or answers.failing(topic) >= 1:
         return None
     is_running = _is_running(consume.consumer, answers)
@@ -169,7 +170,8 @@ def _missing_for_deadline(topic: Topic, end_of_wait: Deadline | None, rate: floa
 
 def _time_kept(analyses: Analyses, dead_letters: Topic, rate: float | None) -> float | None:
     """Return the seconds until the first dead letters are too old or their queue is full; None without a limit."""
-    expiry, length = expiry_of(dead_letters, analyses.measures), length_of(dead_letters)
+    expiry = expiry_of(dead_letters, analyses.measures)
+    length = length_of(dead_letters)
     times = [] if expiry is None else [float(expiry.value)]
     if length is not None and rate:
         times.append(length / rate)
@@ -203,7 +205,8 @@ def _dead_letters_of(consume: Consume, topic: Topic) -> Topic | None:
 
 def end_of_deliveries(analyses: Analyses, consume: Consume, topic: Topic) -> Deadline | None:
     """Return when a message that always fails is given up, or None if it is delivered again while it is kept."""
-    fate, count = _fate_when_given_up(consume, topic), deliveries_of(consume)
+    fate = _fate_when_given_up(consume, topic)
+    count = deliveries_of(consume)
     if count is None and _is_taken_once(analyses, consume, topic):
         return Deadline(0.0, "dead letters" if fate == "dead letters" else "dropped", "deliveries", 1)
     if count is None and (period := default_retry_period(consume.consumer)):
@@ -277,7 +280,8 @@ def _limits_of_waiting(
     if (length := length_of(topic)) is not None:
         yield Deadline(length / rate if rate else None, _fate_when_full(analyses, topic, removed), "length", length)
     elif isinstance(size := topic.spec.max_size, float | int):
-        total, inflow = size * (topic.spec.partitions or 1), TopicInflow(analyses.load, topic).bytes
+        total = size * (topic.spec.partitions or 1)
+        inflow = TopicInflow(analyses.load, topic).bytes
         if behaves(topic, "keeps-partitions"):  # a log keeps the handled messages too, and deletes its oldest
             yield Deadline(total / inflow if inflow else None, "dropped", "size", total)
         else:

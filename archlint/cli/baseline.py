@@ -168,8 +168,10 @@ def _run(context: click.Context, options: dict[str, Any], must_exist: bool = Tru
     if file == STANDARD_INPUT:
         raise UsageError("the baseline must be a file, not a stream; for a file named `-`, use ./-")
     baseline = _read_baseline(file, must_exist)
-    format, output = options.pop("format"), options.pop("output")
-    source, further = options.pop("source"), options.pop("further")
+    format = options.pop("format")
+    output = options.pop("output")
+    source = options.pop("source")
+    further = options.pop("further")
     objective = objective_for(options.pop("objective"), source)
     request = with_sources(_check_request(settings, options), source, further, objective)
     report = _run_checks(request, source)

@@ -121,7 +121,8 @@ class _CatalogLists:
         from archlint.cli.topics import unknown_technology
         from archlint.report.pages.listing import limit_item
 
-        catalogue, name = self._catalogue, self._technology
+        catalogue = self._catalogue
+        name = self._technology
         if name is not None and catalogue.technology(name) is None:
             raise UsageError(unknown_technology(name, catalogue))
         if name is not None and not catalogue.limits(name):

@@ -68,7 +68,8 @@ def host_of(environment: Mapping[str, str]) -> Host | None:
         # The pipeline of a fork runs in the fork, and its request belongs to the target project.
         project = quote(environment.get("CI_MERGE_REQUEST_PROJECT_ID") or environment["CI_PROJECT_ID"], safe="")
         notes = f"{api}/projects/{project}/merge_requests/{number}/notes"
-        author, job = r"(?:project|group)_\d+_bot\w*", _job_id(environment, "CI_JOB_NAME")
+        author = r"(?:project|group)_\d+_bot\w*"
+        job = _job_id(environment, "CI_JOB_NAME")
         return Host(notes, f"{notes}/", {"PRIVATE-TOKEN": token.strip()}, "PUT", f"{api}/user", author, job)
     return None
 
@@ -97,7 +98,8 @@ def keep(host: Host, report: str, folder: str = ".") -> str:
 
     Each job has one comment for each folder that it checks.
     """
-    mark, mark_without_job = _mark(folder, host.job), _mark(folder, "")
+    mark = _mark(folder, host.job)
+    mark_without_job = _mark(folder, "")
     own_comments = list(_own_comments(host))
     # Only at the start: an answer that quotes the comment has the mark too. Version 0.1 named no job.
     old_comment = next(

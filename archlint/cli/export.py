@@ -71,7 +71,8 @@ def command(
     (system,) = workspace.analyses.systems.values()
     checked = replace(request, paths=(source.name,), baseline=settings.baseline(), rules=settings.rules())
     accepted, gaps = _accepted_risks(checked, system.name, output)
-    catalogue, site = workspace.analyses.knowledge, workspace.mistakes.scope.sites[system.name]
+    catalogue = workspace.analyses.knowledge
+    site = workspace.mistakes.scope.sites[system.name]
     of_plugins = settings_of_plugins(load_registry(rules=checked.rules, deferred=True))
     text = export_text(system.document, request.today, catalogue, site, accepted, of_plugins)
     if output is None:

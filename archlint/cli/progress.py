@@ -25,7 +25,8 @@ def progress(activity: str | Callable[[], str]) -> Iterator[None]:
         return
     from threading import Event, Thread
 
-    done, Activity.file = Event(), ""
+    done = Event()
+    Activity.file = ""
     thread = Thread(target=_show_progress, args=(activity, done), daemon=True)
     thread.start()
     try:
@@ -42,7 +43,8 @@ def _reading_line() -> str:
 
     from archlint.report.style import visible
 
-    name, room = visible(Activity.file), max(get_terminal_size().columns - _WIDTH_WITHOUT_PATH, 10)
+    name = visible(Activity.file)
+    room = max(get_terminal_size().columns - _WIDTH_WITHOUT_PATH, 10)
     return name and f"reading {name if len(name) <= room else '...' + name[3 - room :]}"
 
 

@@ -129,7 +129,8 @@ def request_of(context: click.Context) -> Request:
     from archlint.engine.request import Request
     from archlint.files.discovery import READ_AT_MOST
 
-    options, settings = context.params, RunSettings(context)
+    options = context.params
+    settings = RunSettings(context)
     request = Request(
         today=options["today"] or datetime.date.today(),
         paths=options["paths"],

@@ -66,7 +66,8 @@ def put_answer(context: click.Context, kind: str, answer: T, as_text: Callable[[
     """Write the result of an analysis command as JSON, or as text with the same colour and width rules as `check`."""
     from archlint.report.analysis.encoding import as_json
 
-    output, color = context.params["output"], context.params["color"]
+    output = context.params["output"]
+    color = context.params["color"]
     if context.params["format"] == "json":
         put(as_json(kind, answer), output, json=True)
     elif output is None:

@@ -79,7 +79,8 @@ def _with_namesakes(page: Explanation, topic: str) -> Explanation:
     from archlint.report.pages.field_search import field_at
     from archlint.report.pages.synonym_page import field_of_synonym
 
-    field, same_recipe = None if page.kind == "field" else field_at(topic), recipe(topic)
+    field = None if page.kind == "field" else field_at(topic)
+    same_recipe = recipe(topic)
     namesakes = {"as a field": field and field.route, "in a manifest": same_recipe and same_recipe.topic}
     is_synonym = page.kind != "field" and field is None
     if is_synonym and (meant_field := field_of_synonym(topic)):

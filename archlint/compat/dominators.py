@@ -33,7 +33,9 @@ def immediate_dominators(graph: Graph[N], entry: N) -> dict[N, N | None]:
 
 def _depth_first_tree(graph: Graph[N], entry: N) -> tuple[list[N], list[int]]:
     """Return the nodes in depth-first preorder, and the position of each node's parent (0 for the entry)."""
-    order, parent, seen = [entry], [0], {entry}
+    order = [entry]
+    parent = [0]
+    seen = {entry}
     walk = [(0, iter(graph.successors(entry)))]
     while walk:
         position, rest = walk[-1]

@@ -68,7 +68,8 @@ class MMcK:
         blocking = erlang_b(self.servers, self.arrival_rate * self.service_time)
         if blocking == 0:
             return 0.0, 0.0
-        rho, places = self.utilisation, self.places
+        rho = self.utilisation
+        places = self.places
         if rho <= 1:
             total, queue = _geometric_sums(rho, places)
             total += 1 / blocking - 1
@@ -82,7 +83,8 @@ def _geometric_sums(ratio: float, last: int) -> tuple[float, float]:
     """Return the sums of ratio^j and of j x ratio^j, for j from 0 to `last`. The ratio is at most 1."""
     if ratio == 0 or last == 0:
         return 1.0, 0.0
-    fall, terms = -math.log(ratio), float(last + 1)
+    fall = -math.log(ratio)
+    terms = float(last + 1)
     total = math.expm1(-terms * fall) / math.expm1(-fall) if fall else terms
     if fall > NEAR:
         return total, total * max(0.0, 1 / math.expm1(fall) - terms * _inverse_expm1(terms * fall))

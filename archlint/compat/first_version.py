@@ -44,7 +44,9 @@ class End(CounterRange):
     def __new__(cls, store: Datastore, index: int, counter: Any, last: float) -> End:
         rate = None if counter.rate is None else float(counter.rate)
         end = super().__new__(cls, counter.name, float(counter.now), last, rate)
-        end.store, end.index, end.counter = store, index, counter
+        end.store = store
+        end.index = index
+        end.counter = counter
         return end
 
     def finding(self, analyses: Analyses, options: Times) -> Iterator[Finding]:

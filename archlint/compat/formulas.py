@@ -89,9 +89,13 @@ def _divide(concurrency: float, divisor: float) -> float:
 
 def _smallest_sufficient_count(enough: Callable[[int], bool], least: int) -> int:
     """Return the smallest count from `least` on that is enough. A larger count must never be worse."""
-    step, low, high = 1, least - 1, least
+    step = 1
+    low = least - 1
+    high = least
     while not enough(high):
-        low, high, step = high, high + step, step * 2
+        low = high
+        high = high + step
+        step = step * 2
     while high - low > 1:
         middle = (low + high) // 2
         low, high = (low, middle) if enough(middle) else (middle, high)

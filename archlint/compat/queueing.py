@@ -13,7 +13,8 @@ def _empty_probability(queue: MMc) -> float:
     """Return P0, the probability that the system is empty, or 0 if the queue is not stable."""
     if not queue.stable:
         return 0.0
-    load, blocking = queue.offered_load, erlang_b(queue.servers, queue.offered_load)
+    load = queue.offered_load
+    blocking = erlang_b(queue.servers, queue.offered_load)
     if blocking < 1e-17:  # as good as an endless number of servers, where P0 = exp(-a)
         return math.exp(-load)
     full = queue.servers * math.log(load) - math.lgamma(queue.servers + 1)  # log of a^c/c!

@@ -20,7 +20,8 @@ LATENCY = "services.*.latency.p99"
 
 def _stages(self: Path) -> tuple[tuple[Step, ...], ...]:
     """Return the calls of a path as a flat sequence of stages, each a tuple of parallel steps."""
-    flat, seen = list[tuple[Step, ...]](), {id(self.ways)}
+    flat = list[tuple[Step, ...]]()
+    seen = {id(self.ways)}
     waiting = _stages_in_reverse(self.ways)
     while waiting:
         stage = waiting.pop()

@@ -61,7 +61,8 @@ STEP = 1.02
 
 def loss_at(service: Service, load: float, rate_of_one: float) -> ZoneLoss:
     """Return the loss of a zone with the replicas that run at this load. The maximum of replicas must be known."""
-    size, most = scale(service), greatest(service)
+    size = scale(service)
+    most = greatest(service)
     assert isinstance(most, Known)
     count = size.value.at(load, rate_of_one) if isinstance(size, Known) else None
     return ZoneLoss.of(service, load, rate_of_one, count or most.value)
@@ -112,7 +113,8 @@ def single_losses_later(
 def edges_of(entry: Entry, graph: RequestGraph) -> Iterator[Dependency]:
     """Yield every edge on which an entry causes work while nothing fails, the nearest first."""
     start, flow = start_of(entry)
-    seen, waiting = {start}, [start]
+    seen = {start}
+    waiting = [start]
     for component in waiting:
         for edge in graph.out_of(component, flow, entered=component is start):
             if not causes_work(edge):
@@ -153,7 +155,8 @@ def pool_leaves_slots(call: Call, rate: float, slots: float) -> Derived[bool]:
 
     `rate` and `slots` are those of one instance.
     """
-    size, limit = stated(call.spec, "pool.size"), stated(call.spec, "pool.acquire_timeout")
+    size = stated(call.spec, "pool.size")
+    limit = stated(call.spec, "pool.acquire_timeout")
     if not isinstance(size, int) or limit == "none" or (connections := connections_of_one(call, size)) >= slots:
         return Known(False)
     return Unknown("pool.acquire_timeout") if limit is None else Known(bool(connections + rate * limit < slots))

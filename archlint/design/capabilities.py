@@ -98,7 +98,8 @@ def _ordering_gap(plan: Plan, capability: str) -> str | None:
 
 def _quality_gap(plan: Plan, capability: str) -> str | None:
     """Return why the plan misses a capability of latency, scale or fault tolerance, or None in all other cases."""
-    store, load = plan.choice.store, plan.load
+    store = plan.choice.store
+    load = plan.load
     one_writer = store.leader and plan.store.shards == 1
     if capability == "SubMillisecondRead" and plan.read.p99 >= 0.001:
         return f"p99 read latency is {written(plan.read.p99, 'duration')}"

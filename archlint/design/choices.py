@@ -244,7 +244,8 @@ def _allowed_zones(region: str, requirements: Requirements) -> list[str]:
 
 def why_unfit(choice: Choice, load: Workload) -> str | None:
     """Return why a choice cannot be built at any cost, or None if it can."""
-    store, regions = choice.store, len(choice.layout.regions)
+    store = choice.store
+    regions = len(choice.layout.regions)
     if regions > store.regions and not (choice.homed and store.is_postgresql and store is not RDS_CLUSTER):
         return f"supports only {counted(store.regions, 'region')}, not {regions}"
     if store.model == "time-series" and not choice.streamed:
@@ -264,7 +265,8 @@ def why_unfit(choice: Choice, load: Workload) -> str | None:
 
 def _why_provider_cannot(choice: Choice, load: Workload) -> str | None:
     """Return why the provider does not sell this choice, or not at this size, or None if it does."""
-    store, broker = choice.store, choice.broker
+    store = choice.store
+    broker = choice.broker
     if store.sold == "nodes" and store.writes == "majority" and not choice.layout.is_wide and choice.layout.zones < 3:
         return "needs 3 zones for its 3 replicas"
     if store.technology == "cosmos-db" and choice.layout.zones == 2:

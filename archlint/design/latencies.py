@@ -56,7 +56,8 @@ def _quantile_of_equal_delays(calls: int, tail: float) -> float:
     """Return the time that the calls exceed with the probability `tail`, if each has a `Delay(0.5, 1)`."""
     # The closed form of `tail_time` fails for equal means. The sum of k equal delays has an Erlang distribution.
     chances = [math.comb(calls, delayed) / 2**calls for delayed in range(1, calls + 1)]
-    low, high = 0.0, calls + 10.0
+    low = 0.0
+    high = calls + 10.0
     for _ in range(24):
         time = (low + high) / 2
         term = math.exp(-time)
@@ -82,7 +83,8 @@ def tail_time(delays: Sequence[Delay], tail: float) -> float:
         )
         for delay in parts
     ]
-    low, high = 0.0, math.log(len(parts) / tail) * sum(delay.mean for delay in parts)
+    low = 0.0
+    high = math.log(len(parts) / tail) * sum(delay.mean for delay in parts)
     for _ in range(24):
         time = (low + high) / 2
         is_too_short = sum(weight * math.exp(-time / mean) for weight, mean in terms) > tail

@@ -42,13 +42,15 @@ class Offers:
         self._machines: dict[object, tuple[Price, ...]] = {}
         self._prices: dict[object, Price | None] = {}
         self._others = {"aws": self}
-        self.provider, self.cloud = "aws", CLOUDS["aws"]
+        self.provider = "aws"
+        self.cloud = CLOUDS["aws"]
 
     def of(self, provider: str) -> Offers:
         """Return the offers of the named provider."""
         if provider not in self._others:
             other = self._others[provider] = copy.copy(self)
-            other.provider, other.cloud = provider, CLOUDS[provider]
+            other.provider = provider
+            other.cloud = CLOUDS[provider]
         return self._others[provider]
 
     def machines(self, technology: str | None, *names: str) -> tuple[Price, ...]:

@@ -218,7 +218,8 @@ class Planner:
 
     def _size_all_parts(self, choice: Choice) -> Plan:
         """Return the plan of a choice for this planner's load: the size of each part, the latencies and the cost."""
-        load, layout = self._loads[choice.streamed], choice.layout
+        load = self._loads[choice.streamed]
+        layout = choice.layout
         store_choice = Choice(
             layout, choice.store, choice.reads, homed=choice.homed, keys=choice.keys, extra_standby=choice.extra_standby
         )
@@ -264,7 +265,8 @@ class Planner:
 
     def _size_broker(self, choice: Choice, rate: float, partitions: int) -> tuple[StoreSize | None, float]:
         """Return the nodes of the log (None for a queue or no broker), and the broker's USD a month."""
-        broker, bill = choice.broker, self.offers.bill
+        broker = choice.broker
+        bill = self.offers.bill
         if broker is None:
             return None, 0.0
         if broker.is_log:
@@ -275,8 +277,13 @@ class Planner:
 
     def _compute_entry_cost(self, edge: bool, serverless: bool) -> float:
         """Return USD a month for the traffic through the balancer or functions and the CDN, and for object storage."""
-        load, cloud, bill, month = self.load, self.offers.cloud, self.offers.bill, self.load.mean_share * MONTH
-        cdn, objects, pages = cloud.cdn.seller, cloud.objects.seller, (load.reads + load.pages) * month * edge
+        load = self.load
+        cloud = self.offers.cloud
+        bill = self.offers.bill
+        month = self.load.mean_share * MONTH
+        cdn = cloud.cdn.seller
+        objects = cloud.objects.seller
+        pages = (load.reads + load.pages) * month * edge
         if serverless:
             traffic = sum(
                 bill(product.seller, "requests", load.peak * month)
@@ -292,7 +299,8 @@ class Planner:
 
     def _compute_transfer_cost(self, layout: Layout) -> float:
         """Return the least USD a month for transfer: each write to every other region, each record once to any zone."""
-        load, price = self.load, self.offers.price
+        load = self.load
+        price = self.offers.price
         between_regions = load.store_writes * (len(layout.regions) - 1) * price(None, "to-region")
         between_zones = 0.0 if layout.is_wide else load.peak * (1 - 1 / layout.zones) * self.offers.between_zones
         return (between_regions + between_zones) * load.mean_share * load.record * MONTH
@@ -358,7 +366,9 @@ class Planner:
 
         `waiting` is the mean seconds that a request holds a connection of the busiest pool.
         """
-        load, limit, step = self.load, self.asked.latency_p99 or math.inf, len(layout.places)
+        load = self.load
+        limit = self.asked.latency_p99 or math.inf
+        step = len(layout.places)
         waits = [math.fsum(external.p99 for external in self.asked.waited), 0.0, 0.0]
 
         def latency(size: Size, count: int, tail: float = 0.01, wait_share: float = 1.0) -> float:
@@ -382,23 +392,28 @@ class Planner:
         sizes = [size for size in sizes if size.each * waiting <= MAX_WAITING_REQUESTS] or [
             min(sizes, key=lambda size: size.each)
         ]
-        best, usd = sizes[0], 10 * sizes[-1].usd
+        best = sizes[0]
+        usd = 10 * sizes[-1].usd
         # More instances than the load needs make the queue shorter.
         if latency(best, best.fewest) > limit >= latency(best, 10**9):
             for size in sizes:
                 if (larger := fast_enough_size(size, usd)) is not None:
-                    best, usd = larger, larger.usd - 0.01
+                    best = larger
+                    usd = larger.usd - 0.01
         return best, latency(best, best.fewest, 0.5, 0.25), latency(best, best.fewest)
 
     def _store_latencies(self, choice: Choice, size: StoreSize) -> tuple[Latency, Latency]:
         """Return the latency of a write and of a read of the store, as the farthest region sees them."""
-        store, (home, *others) = choice.store, choice.layout.regions
+        store = choice.store
+        (home, *others) = choice.layout.regions
         replication = "none" if size.copies == 1 else "sync" if store.leader else "quorum"
-        write, read = self.offers.latency(store.technology, replication), self.offers.latency(store.technology)
+        write = self.offers.latency(store.technology, replication)
+        read = self.offers.latency(store.technology)
         if not others or choice.homed or store.writes == "anywhere":
             return write, read
         trips = sorted(self.offers.round_trip(home, other) for other in others)
-        to_leader, to_copy = trips[-1], 0.0 if choice.lags else trips[0]
+        to_leader = trips[-1]
+        to_copy = 0.0 if choice.lags else trips[0]
         return write.farther(to_leader + to_copy), read if choice.from_replicas else read.farther(to_leader)
 
     def _staff_work(self, choice: Choice, size: StoreSize) -> Iterator[tuple[str, float]]:

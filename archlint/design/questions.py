@@ -85,7 +85,8 @@ def questions_of(plan: Plan) -> Iterator[str]:
     yield from map(question_of, open_assumptions(plan))
     yield from questions_on_kinds(plan.asked, plan.load)
     load = plan.load
-    added, growth = load.writes * load.mean_share * load.record * MONTH, load.data * (load.grown - 1) / GROWTH_MONTHS
+    added = load.writes * load.mean_share * load.record * MONTH
+    growth = load.data * (load.grown - 1) / GROWTH_MONTHS
     if added > max(3 * growth, load.data / 4):
         yield (
             f"data: are records overwritten or expired? Assumed yes. Otherwise, writes add {written(added, 'bytes')} "

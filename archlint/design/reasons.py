@@ -71,7 +71,8 @@ def _place_parts(plan: Plan) -> Iterator[DesignChoice]:
 
 def _entry_parts(plan: Plan) -> Iterator[DesignChoice]:
     """Yield the descriptions of the plan's edge, surge handling, balancer, service and gateway."""
-    load, cloud = plan.load, plan.cloud
+    load = plan.load
+    cloud = plan.cloud
     if load.pages:
         yield DesignChoice(
             "edge", cloud.cdn.name, f"serves {written(load.pages, 'rate')} at {describe_edge_hits(load)}"
@@ -109,7 +110,9 @@ def describe_edge_hits(load: Workload) -> str:
 
 def _data_parts(plan: Plan) -> Iterator[DesignChoice]:
     """Yield the descriptions of the plan's store, pooler, cache, search index, files and cold data."""
-    load, cloud, options = plan.load, plan.cloud, dict(plan.choice.named())
+    load = plan.load
+    cloud = plan.cloud
+    options = dict(plan.choice.named())
     small = "; your code can handle joins on up to 1GB of data" * (not load.by_key and load.data <= MAX_SCANNED_BYTES)
     units = f"{provisioned_units(plan.choice, load):,} request units per second in each region"
     if (partitions := cosmos_partitions(load)) > 10:
@@ -160,7 +163,8 @@ def _data_parts(plan: Plan) -> Iterator[DesignChoice]:
 
 def _messaging_parts(plan: Plan) -> Iterator[DesignChoice]:
     """Yield the descriptions of the plan's queue, log, worker and retrier."""
-    load, externals = plan.load, plan.asked.externals
+    load = plan.load
+    externals = plan.asked.externals
     if plan.choice.broker is not None:
         reason = (
             f"buffers datastore writes at {written(load.writes, 'rate')}" if load.streamed else _describe_outbox(plan)
@@ -211,8 +215,10 @@ def _describe_machines(size: Size) -> str:
 
 def _describe_store_load(plan: Plan) -> str:
     """Return a text that says how busy the store is, or a single shard would be, and how much data it holds."""
-    demand, shards = demand_of(plan.choice, plan.load), plan.store.shards
-    busy, data = plan.store.busy(demand), written(demand.data, "bytes")
+    demand = demand_of(plan.choice, plan.load)
+    shards = plan.store.shards
+    busy = plan.store.busy(demand)
+    data = written(demand.data, "bytes")
     if shards > 1 and not plan.choice.homed:
         return f"a single shard would be at {busy * shards:,.0%} utilisation with {data} of data"
     return f"up to {max(0.01, busy):.0%} utilisation with {data} of data"
@@ -240,7 +246,8 @@ def unpriced_of(plan: Plan) -> Iterator[str]:
 
 def obligations_of(plan: Plan) -> Iterator[str]:
     """Yield an instruction for each thing that the owners must build or test, because only the real system shows it."""
-    load, store = plan.load, plan.choice.store
+    load = plan.load
+    store = plan.choice.store
     yield f"Load test at {written((load.peak + load.pages) * max(1.0, plan.asked.surge or 1.0), 'rate')}."
     if len(plan.layout.places) > 1 and not (plan.choice.serverless and store.is_table):
         yield f"Simulate a {plan.layout.group} outage, and confirm recovery within {written(plan.rto, 'duration')}."

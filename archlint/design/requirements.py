@@ -226,7 +226,8 @@ _RESERVED_NAMES = frozenset((
 
 def _requirements(stated: dict[str, Any], file: str) -> Requirements:
     """Return the Requirements of parsed values, with the name and the provider filled in."""
-    writes, peak = stated.pop("writes", None), stated.get("peak")
+    writes = stated.pop("writes", None)
+    peak = stated.get("peak")
     # Next to `reads`, `peak` means the writes. If only `writes` and `peak` are stated, the rest of the peak are reads.
     if writes is not None:
         stated["peak"] = writes

@@ -200,7 +200,8 @@ def _answer_with_design(
     search: Search, best: ScoredPlan, report: Report, alternatives: int, request: Request
 ) -> Design:
     """Return the answer for the chosen design, with its verdicts, costs, assumptions and alternatives."""
-    plan, analyses = best.plan, search.scorer.analyses(best.plan)
+    plan = best.plan
+    analyses = search.scorer.analyses(best.plan)
     sections = manifest_of(plan)
     bill = bill_of(analyses.costs.of(*analyses.systems.values()), ())
     weakest = bottleneck(analyses, request)
@@ -299,7 +300,8 @@ def _rests_on_default(finding: ReportedFinding) -> bool:
 
 def _proposal(candidate: ScoredPlan) -> Proposal:
     """Return the summary of a design for the answer: its parts, cost, availability and latency."""
-    plan, figures = candidate.plan, candidate.figures
+    plan = candidate.plan
+    figures = candidate.figures
     return Proposal(
         tuple(parts_of(plan)), figures.usd, plan.people, figures.expected, figures.p99, figures.weight, figures.at_slas
     )

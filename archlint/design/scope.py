@@ -17,7 +17,8 @@ from archlint.phrases import listed_names
 
 def primitives_of(plan: Plan) -> list[str]:
     """Return the catalogue names of the primitives that the plan uses, such as `replication`."""
-    store, size = plan.choice.store, plan.store
+    store = plan.choice.store
+    size = plan.store
     used = {
         "partitioning": size.shards > 1 or not store.leader,
         "replication": size.copies > 1,
@@ -87,7 +88,8 @@ def why_impossible(requirements: Requirements, load: Workload, offers: Offers) -
     """Return why no design of any kind can meet the requirements, or None if that is not certain."""
     if (requirements.objective or 0.0) >= 1:
         return "Every system fails sometimes, so a 100% SLO is impossible."
-    regions, limit = tuple(dict.fromkeys(map(region_of, requirements.regions))), requirements.latency_p99
+    regions = tuple(dict.fromkeys(map(region_of, requirements.regions)))
+    limit = requirements.latency_p99
     trip = max((offers.round_trip(*ends) for ends in itertools.combinations(regions, 2)), default=0.0)
     # A read and a write together take as long as one message between them (Lipton and Sandberg, 1988).
     if (

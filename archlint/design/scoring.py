@@ -312,7 +312,8 @@ def _assumed_ratio(plan: Plan, availability: float, objective: float) -> float:
 
 def misses_from_analysis(plan: Plan, figures: DesignScore) -> Iterator[Miss]:
     """Yield the misses of the objective and the budget that the analysed figures of a plan show."""
-    objective, budget = objective_of(plan.asked), plan.asked.budget
+    objective = objective_of(plan.asked)
+    budget = plan.asked.budget
     if objective is not None and exceeds(1 - figures.availability, 1 - objective):
         basis = "based on SLAs" if figures.availability < figures.expected else "expected"
         yield Miss(

@@ -172,7 +172,8 @@ def size_with_leader(
 
     `rates` are the writes and the reads a second of one node. `max_bytes` is the data limit of a node.
     """
-    writes, reads = rates[0], rates[1] * serving
+    writes = rates[0]
+    reads = rates[1] * serving
     busy = (demand.writes / writes + demand.reads / reads) / min(MAX_BUSY, target_utilisation(sustained_vcpu(machine)))
     by_data = demand.data * max(demand.hot / (machine.memory or math.inf), DISK_HEADROOM / max_bytes)
     shards = ceil_to_multiple(max(demand.shards, demand.shards_for(busy), by_data))
@@ -190,7 +191,8 @@ def sizes_without_leader(
     total_bytes = demand.data * spread.least
     for machine in machines:
         vcpu = machine.vcpu or 1
-        writes, reads = rates[0] * vcpu, rates[1] * vcpu
+        writes = rates[0] * vcpu
+        reads = rates[1] * vcpu
         busy = (demand.writes / writes + demand.reads / reads) / min(MAX_BUSY, target_utilisation(vcpu))
         busy = spread.least * demand.shards_for(busy / spread.least)  # a key is on `least` nodes
         by_data = max(

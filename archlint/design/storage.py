@@ -79,10 +79,12 @@ def ordered_nodes(choice: Choice, size: StoreSize) -> int:
 
 def provisioned_units(choice: Choice, load: Workload) -> int:
     """Return the request units a second of Cosmos DB to provision in each region."""
-    demand, regions = demand_of(choice, load), len(choice.layout.regions)
+    demand = demand_of(choice, load)
+    regions = len(choice.layout.regions)
     # Each region takes all writes, and its share of the reads with one region lost.
     reads = demand.reads / max(1, regions - 1)
-    write, read = request_units(1, 0, load.record), request_units(0, 1, load.record)
+    write = request_units(1, 0, load.record)
+    read = request_units(0, 1, load.record)
     mean = demand.writes * write + reads * read
     # Each partition is throttled alone, so leave room for four standard deviations of its load in a second.
     partitions = cosmos_partitions(load)
@@ -106,7 +108,8 @@ def load_for_store(load: Workload) -> Workload:
 @lru_cache(maxsize=2048)
 def size_store(choice: Choice, load: Workload, offers: Offers) -> tuple[StoreSize, float]:
     """Return the store size that is cheapest including staff, and the least USD a month that its provider bills."""
-    store, demand = choice.store, demand_of(choice, load)
+    store = choice.store
+    demand = demand_of(choice, load)
     if store.is_table:
         return _size_table(choice, demand, load), _usage_cost(choice, load, offers)
     if store.sold == "nodes":
@@ -139,16 +142,20 @@ def _size_table(choice: Choice, demand: Demand, load: Workload) -> StoreSize:
 
 def _size_managed_nodes(choice: Choice, demand: Demand, offers: Offers) -> StoreSize:
     """Return the size of a store that is sold by nodes: Spanner or Bigtable."""
-    store, layout = choice.store, choice.layout
-    rates, uses_majority = offers.rates(store.technology), store.writes == "majority"
+    store = choice.store
+    layout = choice.layout
+    rates = offers.rates(store.technology)
+    uses_majority = store.writes == "majority"
     if uses_majority:
         # A node of Spanner has its copies in one region. Over several regions it is paid three times or more.
-        sets, serving = max(3, len(layout.regions)) if layout.is_wide else 1, 1
+        sets = max(3, len(layout.regions)) if layout.is_wide else 1
+        serving = 1
     else:
         # Bigtable has a cluster in each of two zones, or in each region, and each cluster takes all writes.
         sets = len(layout.regions) if layout.is_wide else min(2, layout.zones)
         serving = max(1, sets - 1)
-    writes, reads = rates.writes or 1.0, (rates.reads or 1.0) * serving
+    writes = rates.writes or 1.0
+    reads = (rates.reads or 1.0) * serving
     bytes_per_node = offers.least(store.technology, "storage_per_node") or MAX_NODE_BYTES
     busy = 0.45 if uses_majority and layout.is_wide else 0.65  # what Google advises for Spanner
     nodes_per_set = ceil_to_multiple(
@@ -182,7 +189,8 @@ def store_staff(store: Store, size: StoreSize, load: Workload) -> float:
 
 def _usage_cost(choice: Choice, load: Workload, offers: Offers) -> float:
     """Return USD a month for the store's charges by use: requests, data, storage and request units."""
-    regions, month = len(choice.layout.regions), load.mean_share * MONTH
+    regions = len(choice.layout.regions)
+    month = load.mean_share * MONTH
     writes = month * load.store_writes
     reads = month * load.store_reads * (1 - HIT_RATIO if choice.cached else 1.0)
     used = {"writes": regions * writes, "reads": reads, "requests": reads + writes, "data_in": writes * load.record}
@@ -195,7 +203,8 @@ def _usage_cost(choice: Choice, load: Workload, offers: Offers) -> float:
 
 def _sizes_with_leader(choice: Choice, demand: Demand, load: Workload, offers: Offers) -> Iterator[StoreSize]:
     """Yield the possible sizes of a store whose shards have a leader, for each machine and number of copies."""
-    store, layout = choice.store, choice.layout
+    store = choice.store
+    layout = choice.layout
     listed = offers.machines(store.technology if store.managed else None, *store.machines)
     machines = [machine.under((store.priced_as,)) for machine in listed]
     min_copies = 1 if may_run_on_one_node(store, layout, load) and not choice.extra_standby else load.copies
@@ -221,7 +230,9 @@ def _sizes_with_leader(choice: Choice, demand: Demand, load: Workload, offers: O
 
 def _copy_options(choice: Choice, min_copies: int) -> Iterator[tuple[int, int]]:
     """Yield each possible number of nodes in a shard, with how many answer reads when a zone or region is lost."""
-    store, layout, regions = choice.store, choice.layout, len(choice.layout.regions)
+    store = choice.store
+    layout = choice.layout
+    regions = len(choice.layout.regions)
     min_copies = (
         3
         if store is RDS_CLUSTER
@@ -245,11 +256,13 @@ def _copy_options(choice: Choice, min_copies: int) -> Iterator[tuple[int, int]]:
 
 def _sizes_without_leader(choice: Choice, demand: Demand, load: Workload, offers: Offers) -> Iterator[StoreSize]:
     """Return the possible sizes of a store of equal nodes, one for each machine with at least 4 vCPUs."""
-    store, layout = choice.store, choice.layout
+    store = choice.store
+    layout = choice.layout
     sets = 1 if store.writes == "majority" else len(layout.regions)
     rates = offers.rates(store.technology)
     if store.model == "time-series":
-        writes, reads = (rates.bytes or 1.0) / load.record, rates.reads or 1.0
+        writes = (rates.bytes or 1.0) / load.record
+        reads = rates.reads or 1.0
     elif store.writes == "majority":
         writes = reads = STATEMENTS / load.transaction
     else:
@@ -302,7 +315,8 @@ def size_index(layout: Layout, load: Workload, offers: Offers) -> StoreSize:
     copies = (2 * load.faults + 1) * len(layout.regions)
     writes = (offers.rates("opensearch").writes or 1.0) * min(1.0, 300 / load.record) / copies
     demand = Demand(load.writes * load.most, load.searches * load.most, load.indexed * load.grown, 3 * HOT_SHARE)
-    machines, disk = offers.machines(None, *offers.cloud.search.machines), offers.disk("search")
+    machines = offers.machines(None, *offers.cloud.search.machines)
+    disk = offers.disk("search")
     sizes = sizes_without_leader(
         demand, (writes, 1 / load.search), machines, Spread(layout.groups, len(layout.places), copies)
     )

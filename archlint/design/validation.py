@@ -158,7 +158,8 @@ Row = tuple[str, str, str, tuple[str, ...]]
 
 def _constraint_rows(plan: Plan, figures: DesignScore, analyses: Analyses, first: Bottleneck | None) -> Iterator[Row]:
     """Yield each stated constraint with its required value, the design's figure, and the assumptions behind it."""
-    requirements, layout = plan.asked, plan.layout
+    requirements = plan.asked
+    layout = plan.layout
     yield from _load_rows(plan, *_weakest_part(plan, analyses, first))
     loss = f"in a {layout.group} outage"
     for name, figure, assumes in (
@@ -216,7 +217,8 @@ def _weakest_part(plan: Plan, analyses: Analyses, first: Bottleneck | None) -> t
 
 def _load_rows(plan: Plan, factor: float, weakest: str) -> Iterator[Row]:
     """Yield the constraint rows for load and data. The `weakest` part serves `factor` times the peak."""
-    requirements, load = plan.asked, plan.load
+    requirements = plan.asked
+    load = plan.load
     assumes = (*MEASUREMENTS, "queries_per_request", "reads", "pages", "max_age")
     factor = max(two_digits(factor), min(factor, load.surge))
     if requirements.peak:

@@ -275,12 +275,11 @@ def workload_of(requirements: Requirements, offers: Offers) -> Workload:
     row = 1000.0 if record > MAX_RECORD_BYTES else record
     warm_data = or_assume("data", USUAL_DATA, "10GB") - (requirements.cold or 0.0)
     if record > MAX_RECORD_BYTES:
-        data, files = max(row, warm_data * row / record), (record, warm_data, writes, reads)
+        data = max(row, warm_data * row / record)
+        files = (record, warm_data, writes, reads)
     else:
-        data, files = (
-            max(row, warm_data - (requirements.files or 0.0)),
-            _file_figures(requirements, writes, reads, or_assume),
-        )
+        data = max(row, warm_data - (requirements.files or 0.0))
+        files = _file_figures(requirements, writes, reads, or_assume)
     searches = min(
         reads, or_assume("searches", reads, "all reads") if "search" in words else requirements.searches or 0.0
     )

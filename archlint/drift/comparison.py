@@ -66,7 +66,9 @@ def _linked_system(loaded: Loaded) -> System:
 
 class _Comparison:
     def __init__(self, manifest: System, draft: System, finished: Finished, names: Mapping[str, str]) -> None:
-        self._manifest, self._draft, self._finished = manifest, draft, finished
+        self._manifest = manifest
+        self._draft = draft
+        self._finished = finished
         drafted_by_name = {normal(name): component for name, component in draft.components.items()}
         self._drafted_components: dict[str, Component] = {}
         for name in manifest.components:
@@ -131,7 +133,8 @@ class _Comparison:
 
     def topics(self) -> Iterator[Drift]:
         """Yield the topics that only one side publishes or consumes, where both name topics of that broker."""
-        stated_topics, drafted_topics = _topics(self._manifest), _topics(self._draft)
+        stated_topics = _topics(self._manifest)
+        drafted_topics = _topics(self._draft)
         for (source, broker, verb), stated_paths in stated_topics.items():
             twins = self._drafted_components.get(source), self._drafted_components.get(broker)
             drafted_paths = (

@@ -129,5 +129,6 @@ def _drift(
     values: tuple[str | None, str | None] = (None, None),
 ) -> Drift:
     """Return a drift between `path` in the manifest and `source` in the draft."""
-    route, place = format_route(path, manifest.data), manifest.spans.nearest(path)[1]
+    route = format_route(path, manifest.data)
+    place = manifest.spans.nearest(path)[1]
     return Drift(kind, route, without_credentials(message), str(path[1]), place, draft.origin(source), *values)

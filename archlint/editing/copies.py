@@ -62,7 +62,9 @@ def _comments_of_people(document: Document) -> list[Comment]:
 
 class _CopyFinder:
     def __init__(self, document: Document, layers: Layers, kept_lines: Collection[int]) -> None:
-        self._document, self._layers, self._kept_lines = document, layers, kept_lines
+        self._document = document
+        self._layers = layers
+        self._kept_lines = kept_lines
         self._data = document.data or {}
         self._same = {copy.written: copy.by for copy in layers.copies if copy.is_same}
         around_links = {path[:end] for path in layers.declared_links for end in range(2, len(path) + 1)}
@@ -87,7 +89,8 @@ class _CopyFinder:
         def is_removed(path: Path) -> bool:
             return any(path[:length] in removed for length in range(1, len(path) + 1))
 
-        removed, origins_path = set(removed_paths), (*holder, ORIGINS)
+        removed = set(removed_paths)
+        origins_path = (*holder, ORIGINS)
         if is_removed(holder) or not self._places.owns(origins_path):
             return []
         figures = {route: figures_at(route, fields) for route in fields[ORIGINS]}

@@ -164,10 +164,12 @@ def _title(correction: Correction, old: str, new: str) -> str:
 
 def fixes_of_copies(sources: Iterable[Source], request: Request, report: Report) -> Iterator[Fix]:
     """Yield one fix for each live manifest that has copied values. It removes them all."""
-    live, drafts = list(filter(is_live, sources)), Drafts()
+    live = list(filter(is_live, sources))
+    drafts = Drafts()
     load_sources(live, request, drafts)
     for source in (source for source in live if source.name in drafts.of):
-        written, joined = read(source.content, source.name), drafts.of[source.name].document
+        written = read(source.content, source.name)
+        joined = drafts.of[source.name].document
         assert joined.layers is not None
         ignored = [finding for finding in report.with_subsumed if finding.suppressed]
         in_use = {manifest_line(joined, depth, finding) or 0 for finding in ignored for depth in (2, None)}

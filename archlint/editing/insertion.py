@@ -48,7 +48,9 @@ class Insertions:
     """Collects the fields and items to add to one document. `text` returns the document with all of them."""
 
     def __init__(self, document: Document, finished: Finished) -> None:
-        self._document, self._spans, self._finished = document, document.spans, finished
+        self._document = document
+        self._spans = document.spans
+        self._finished = finished
         self._text = document.text
         self._pieces: list[tuple[int, int, str]] = []  # where, how deep, what
         self._braces: dict[int, _Braces] = {}
@@ -254,7 +256,8 @@ class Insertions:
 
     def _pieces_for_braces(self, braces: _Braces) -> list[tuple[int, int, str]]:
         """Return the pieces to insert for all that is added to one collection in braces, with their commas."""
-        close, texts = braces.end - 1, [text for text, _, _ in braces.added]
+        close = braces.end - 1
+        texts = [text for text, _, _ in braces.added]
         if braces.last is None:
             return [(close, braces.depth, ", ".join(texts))]
         has_comma = "," in _COMMENTED.sub("", self._text[braces.last : close])

@@ -74,5 +74,6 @@ def _put_by_joined_path(tree: Any, joined: Any, path: Path, value: object) -> Pa
             tree[step] = value
         elif value_at(tree, (step,)) in (ABSENT, None):
             tree[step] = [] if isinstance(path[depth], int) else naming_field(joined_value)
-        tree, written = tree[step], (*written, step)
+        tree = tree[step]
+        written = (*written, step)
     return written

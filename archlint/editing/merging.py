@@ -115,7 +115,8 @@ class _Merging:
     """Walks the draft and the manifest together, and collects what to insert where."""
 
     def __init__(self, document: Document, finished: Finished, names: Mapping[str, str]) -> None:
-        self._document, self._names = document, names
+        self._document = document
+        self._names = names
         self._filled = merge_defaults(document.data or {})
         self.insertions = Insertions(document, finished)
         self.left_out: list[str] = []

@@ -98,7 +98,8 @@ class _Finder:
                 if (symbol := Symbol(self._system, kind, word[0])) in self._defined:
                     yield Occurrence(symbol, self._document.name, start + word.start(), start + word.end())
             return
-        system, parts = self._system, text.split("/")
+        system = self._system
+        parts = text.split("/")
         is_local = Symbol(system, kind, text) in self._defined
         if len(parts) > 1 and not is_local and (len(parts) > 2 or Symbol(system, kind, parts[0]) not in self._defined):
             system = parts.pop(0)

@@ -13,7 +13,8 @@ class Positions:
     """Converts positions in one text."""
 
     def __init__(self, text: str, codec: PositionCodec) -> None:
-        self._text, self._codec = text, codec
+        self._text = text
+        self._codec = codec
         self._lines = Lines(text)
         self._last = self._lines.position(len(text))[0]
 
@@ -21,7 +22,8 @@ class Positions:
         """Return the character index of an LSP position."""
         if position.line >= self._last:
             return len(self._text)
-        index, units = self._lines.begin(position.line + 1), 0
+        index = self._lines.begin(position.line + 1)
+        units = 0
         while units < position.character and self._text[index : index + 1] not in ("", "\r", "\n"):
             units += self._codec.client_num_units(self._text[index])
             index += 1

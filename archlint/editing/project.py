@@ -92,7 +92,9 @@ class Project:
     @cached_property
     def fixes(self) -> list[Fix]:
         """Return all automatic fixes: of pasted answers, typos, copied values and unused ignores."""
-        sources, request, report = self._sources.values(), self._request, self.report
+        sources = self._sources.values()
+        request = self._request
+        report = self.report
         return [
             *fixes_of_answers(map(_parse_cached, sources), request),
             *fixes_of_typos(sources, request),

@@ -178,7 +178,8 @@ def _shown_by_sources(text: str, report: Report, configured: frozenset[str]) -> 
     unchanged = {finding.fingerprint: finding.severity for finding in report.findings if finding.code not in codes}
     if not codes:
         return unchanged
-    request, registry = Request(today=report.today, select=codes), load_registry(deferred=True)
+    request = Request(today=report.today, select=codes)
+    registry = load_registry(deferred=True)
     document = read(text.encode(), "draft")
     drafted = {path: path for path, _ in Node.of(document.data).walk()}
     draft = load_document(replace(document, layers=Layers(drafted, configured=configured)))

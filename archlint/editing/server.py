@@ -207,7 +207,8 @@ def _completion(ls: Server, params: types.CompletionParams) -> list[types.Comple
     except UsageError:
         return []
     start, names = ls.project.completions(file, index)
-    typed, kind = ls.positions(file).range(start, index), types.CompletionItemKind.Reference
+    typed = ls.positions(file).range(start, index)
+    kind = types.CompletionItemKind.Reference
     return [types.CompletionItem(name, kind=kind, text_edit=types.TextEdit(typed, name)) for name in names]
 
 

@@ -109,7 +109,8 @@ class SystemChecker:
             )
         if self._is_affected is not None:
             outcomes = _drop_info_findings(outcomes, settings.severities)
-        objectives, requests = self._analyses.objectives, self._analyses.requests
+        objectives = self._analyses.objectives
+        requests = self._analyses.requests
         raised = [
             replace(
                 entry,
@@ -252,7 +253,8 @@ def _tied_systems(all_raised: Iterable[Raised], checks: Iterable[Check]) -> Iter
     # Whether a finding on a dependency replaces one of a whole system depends on all that its callers need.
     system_check_codes = {check.code for check in checks if check.subject == "System"}
     for raised in all_raised:
-        finding, subject_system = raised.finding, raised.subject.system
+        finding = raised.finding
+        subject_system = raised.subject.system
         elements = (finding.at, *finding.concerns, *((finding.caused_by.at,) if finding.caused_by else ()))
         if raised.subject.component is not None and not system_check_codes.isdisjoint(raised.check.subsumes):
             elements += tuple(with_callers([raised.subject.component]))
@@ -264,7 +266,8 @@ def _hide_unselected_rules(outcomes: Outcomes, left_out: Collection[tuple[str, s
     # They are hidden and not dropped, so that an ignore or a baseline entry for them is not reported as stale.
     if not left_out:
         return outcomes
-    shown, hidden = list[Raised](), list[Raised]()
+    shown = list[Raised]()
+    hidden = list[Raised]()
     for raised in outcomes.raised:
         (hidden if (raised.check.code, raised.finding.rule) in left_out else shown).append(raised)
     return replace(outcomes, raised=shown, subsumed=hidden)

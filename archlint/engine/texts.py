@@ -117,7 +117,8 @@ def join_with_files(manifest: Loaded, request: Request) -> tuple[Loaded, Joined 
 
     Raises UsageError if the files give no whole system.
     """
-    drafts, document = Drafts(), manifest.document
+    drafts = Drafts()
+    document = manifest.document
     if not reads_files(document.data):
         return manifest, None
     joined = _load_source(Source(document.name, document.text.encode()), request, drafts)

@@ -84,7 +84,8 @@ def why_outside(path: str, root: str, tree: Tree = DISK) -> str | None:
 
 def refuse_link_out(path: str | os.PathLike[str], tree: Tree = DISK) -> None:
     """Raise UsageError if a link on the way to a path that the user named leads out of its repository."""
-    cwd, named_path = os.getcwd(), os.fspath(path)
+    cwd = os.getcwd()
+    named_path = os.fspath(path)
     drive, rest = os.path.splitdrive(os.path.join(cwd, named_path))
     folder = drive + os.sep
     for part in rest.split(os.sep):  # one by one: `link/..` is the folder around what the link leads to

@@ -142,7 +142,8 @@ def _manifests_below(folder: Path, exclusion: Exclusion | None, note: NoteCallba
         for name, is_folder in entries.items():
             if _is_skipped_folder(name) if is_folder else not is_manifest(name):
                 continue
-            path, location = os.path.join(spelled, name), os.path.join(absolute, name)
+            path = os.path.join(spelled, name)
+            location = os.path.join(absolute, name)
             if exclusion is not None and exclusion.leaves_out(location, is_folder):
                 continue
             if is_folder:

@@ -113,7 +113,8 @@ class Store:
                 with suppress(OSError):  # another run removed it
                     if _ENTRY_NAME.fullmatch(entry.name):
                         entries.append((entry.stat().st_mtime, entry.stat().st_size + _BLOCK_BYTES, entry.path))
-        free_bytes, oldest = MOST_BYTES, time.time() - MAX_AGE_SECONDS
+        free_bytes = MOST_BYTES
+        oldest = time.time() - MAX_AGE_SECONDS
         for modified, size, path in sorted(entries, reverse=True):
             free_bytes -= size
             if free_bytes < 0 or modified < oldest:

@@ -318,7 +318,8 @@ def repository_around(folder: Path) -> Repository:
         raise
     except _GitError as error:
         raise UsageError(f"{folder} is not in a git working tree: {error}") from error
-    real, index = os.path.realpath(os.fsdecode(root.removesuffix(b"\n"))), os.environ.get("GIT_INDEX_FILE", "")
+    real = os.path.realpath(os.fsdecode(root.removesuffix(b"\n")))
+    index = os.environ.get("GIT_INDEX_FILE", "")
     is_in_commit = real == os.path.realpath(os.curdir) and os.path.isfile(index)
     return Repository(Path(real), os.path.abspath(index) if is_in_commit else "")
 
@@ -391,6 +392,7 @@ def _split_batch_output(batch: bytes, blobs: Iterable[Blob]) -> Iterator[bytes]:
         header = batch[offset:end].decode("ascii", "replace").split(" ")
         if header[1:2] != ["blob"]:
             raise UsageError(f"the git object for {blob.path} is missing; fetch the repository again")
-        start, size = end + 1, int(header[2])
+        start = end + 1
+        size = int(header[2])
         yield batch[start : start + size]
         offset = start + size + 1

@@ -39,7 +39,8 @@ class Listings:
     """A cache of folder listings. Each folder is listed once, so a search and its record see the same names."""
 
     def __init__(self, tree: Tree) -> None:
-        self.entries, self.is_folder = cache(tree.entries), cache(tree.is_folder)
+        self.entries = cache(tree.entries)
+        self.is_folder = cache(tree.is_folder)
         self._tree = tree
         self._text_links: dict[str, bool] = {}
         self._buckets: dict[str, dict[str, list[str]]] = {}

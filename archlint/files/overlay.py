@@ -38,7 +38,8 @@ class Overlay(Tree):
     """The disk with `nodes` laid over it. Their keys are absolute paths whose folders are not links."""
 
     def __init__(self, nodes: Mapping[str, Node], label: str = "") -> None:
-        self.nodes, self.label = nodes, label
+        self.nodes = nodes
+        self.label = label
         self._nodes_by_folder: dict[str, dict[str, Node]] = {}
         for path, node in nodes.items():
             folder, name = os.path.split(path)

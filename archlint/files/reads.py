@@ -27,7 +27,8 @@ class Recording(Tree):
     """
 
     def __init__(self, tree: Tree) -> None:
-        self.tree, self.label = tree, tree.label
+        self.tree = tree
+        self.label = tree.label
         self.answers: dict[Read, Any] = {}
         self.listings: Listings = tree.listings if isinstance(tree, Recording) else Listings(tree)
         """Not noted: whoever lists a folder there notes with `answer` the names that count."""
@@ -37,7 +38,8 @@ class Recording(Tree):
 
     def holds_for(self, tree: Tree) -> bool:
         """Return whether `tree` gives the same answer to every recorded read."""
-        other, reads = Recording(tree), filter(_may_differ((tree, self.tree)), self.answers)
+        other = Recording(tree)
+        reads = filter(_may_differ((tree, self.tree)), self.answers)
         return self.is_repeatable and all(other.answer(read) == self.answers[read] for read in reads)
 
     def real(self, path: str) -> str:

@@ -58,7 +58,9 @@ class Revision:
     """
 
     def __init__(self, revision: str, commit: str, newer: Newer, merged: Sequence[str] | None = ()) -> None:
-        self.revision, self.commit, self.newer = revision, commit, newer
+        self.revision = revision
+        self.commit = commit
+        self.newer = newer
         self.label = f"{revision}:"
         self._merged = merged
         self._checkout = newer.checkout
@@ -133,7 +135,8 @@ class Revision:
     @cached_property
     def moved_submodules(self) -> list[str]:
         """Return the absolute paths of the submodules whose commit has changed and that are not checked out."""
-        old, new = self._submodules, self.newer.submodules
+        old = self._submodules
+        new = self.newer.submodules
         moved = (path for path in sorted(old | new) if old.get(path) != new.get(path))
         return [self._checkout.location(path) for path in moved if not self._checkout.is_checked_out(path)]
 
@@ -149,7 +152,8 @@ class Revision:
 
     def _differs(self, path: str) -> bool:
         """Return whether the file or link at this path differs between the two sides."""
-        old, new = self.tree, self.now
+        old = self.tree
+        new = self.now
         has_link = old.real(path) != new.real(path) or old.is_link(path)  # it may lead out of the repository
         if old.is_file(path) and new.is_file(path) and not has_link:
             try:

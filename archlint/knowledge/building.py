@@ -234,7 +234,8 @@ def _validate_limit(record: Record, limit: Limit) -> None:
     """Raise CatalogueError if a limit's id, unit, value or source does not fit its kind or measure."""
     if not LIMIT_ID.fullmatch(limit.id):
         record.fail(f"`{limit.id}` must be lower-case words joined by `_`", "id")
-    unit, bounds = UNITS[limit.unit], limit.bounds
+    unit = UNITS[limit.unit]
+    bounds = limit.bounds
     if bounds is not None and bounds.dimension != unit.dimension:
         record.fail(f"unit `{unit.name}` is invalid for `{bounds.name}`; expected {bounds.dimension}", "unit")
     if limit.key_unit is not None and UNITS[limit.key_unit].dimension != unit.dimension:

@@ -122,7 +122,8 @@ def _meets_bound(bound: str, line: tuple[tuple[int, ...], tuple[int, ...]]) -> b
     match = _BOUND.fullmatch(bound)
     if match is None:
         raise ValueError(f"invalid version constraint `{bound}`")
-    operator, (first, after) = match[1] or "==", line
+    operator = match[1] or "=="
+    (first, after) = line
     bound_line = _release_line(match[2])
     if bound_line is None:
         raise ValueError(f"missing version in `{bound}`")

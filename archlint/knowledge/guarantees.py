@@ -132,7 +132,8 @@ def matches(value: object, pattern: str) -> bool:
     return _comparable(value) == _comparable(pattern)
 
 
-_YES, _NO = frozenset({"yes", "on", "true", "enabled", "1"}), frozenset({"no", "off", "false", "disabled", "0"})
+_YES = frozenset({"yes", "on", "true", "enabled", "1"})
+_NO = frozenset({"no", "off", "false", "disabled", "0"})
 
 
 def _comparable(value: object) -> str:

@@ -139,7 +139,8 @@ def _supplied_prefix(stated: object, default: object, rest: Path) -> Path:
             return ()
         if part not in stated:
             return rest[: depth + _existing_depth(default, rest[depth:])] if part in default else ()
-        stated, default = stated[part], default.get(str(part))
+        stated = stated[part]
+        default = default.get(str(part))
     return ()
 
 

@@ -299,7 +299,8 @@ def _parse_bracket(text: str, opened: int) -> tuple[FieldPathStep, int]:
         match = _NAME.match(text, position)
         if match is None:
             raise FieldPathError("expected a name after `[`; quote names with special characters", position + 1)
-        name, position = match[0], match.end()
+        name = match[0]
+        position = match.end()
         if _DIGITS.fullmatch(name):
             step = FieldPathStep(index=_parse_index(name, opened + 2), bracketed=True)
             return step, _skip_closing_bracket(text, position)
@@ -384,7 +385,8 @@ def _after_route_in_words(parts: Sequence[FieldPathStep]) -> str:
 
 def _missing_part_error(parts: Sequence[FieldPathStep], index: int, data: Any, top: str) -> FieldPathError:
     """Return the error that the part at an index does not exist in `data`, with a similar name if there is one."""
-    part, where = parts[index], _route_in_words(parts[:index], top)
+    part = parts[index]
+    where = _route_in_words(parts[:index], top)
     if isinstance(data, list):
         names = [name for item in data if (name := item_name(item)) is not None]
         if not part.bracketed:

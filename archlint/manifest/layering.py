@@ -143,7 +143,8 @@ class _Merge:
         """Return the joined tree: all sections of the manifest and of the draft, merged."""
         data = {}
         for key in dict.fromkeys((*stated, *draft.value)):
-            stated_section, drafted = stated.get(key, {}), draft.value.get(key, Node({}, (key,)))
+            stated_section = stated.get(key, {})
+            drafted = draft.value.get(key, Node({}, (key,)))
             if key in COMPONENTS:
                 data[key] = self._merge_components(key, stated_section, drafted.value)
             elif key == "flows":
@@ -223,7 +224,8 @@ class _Merge:
         """Record each field of a stated flow that repeats the drafted flow as a copy."""
         self.shared.add(path)
         for key in (key for key in stated if stated[key] == drafted.get(key)):
-            field_path, value = (*path, key), _as_yaml_text(stated[key])
+            field_path = (*path, key)
+            value = _as_yaml_text(stated[key])
             self.copies.append(Copy(field_path, field_path, field_path, value, value, True))
 
     def _take_from_draft(self, drafted: Node, path: Path) -> Any:
@@ -272,7 +274,8 @@ class _Merge:
     def _merge_items(self, stated: list[Any], drafted: Node, path: Path, written: list[Path]) -> list[Any]:
         """Return the stated items, each merged with its drafted twin, and then the other drafted items."""
         self.drafted[path] = drafted.source
-        joined, unmatched = [], list(drafted.value)
+        joined = []
+        unmatched = list(drafted.value)
         # A drafted call counts for each stated call to its target: files do not tell reads from writes.
         for index, item in enumerate(stated):
             twins = [node for node in drafted.value if _is_twin(item, node.plain())]

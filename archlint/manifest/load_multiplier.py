@@ -28,7 +28,8 @@ class LoadMultiplier:
     @contextmanager
     def at(self, multiple: float) -> Iterator[None]:
         """Set the multiple for the duration of a `with` block."""
-        previous, self.multiple = self.multiple, multiple
+        previous = self.multiple
+        self.multiple = multiple
         try:
             yield
         finally:

@@ -31,7 +31,8 @@ class Node:
     __slots__ = ("source", "value")
 
     def __init__(self, value: Any, source: Path) -> None:
-        self.value, self.source = value, source
+        self.value = value
+        self.source = source
 
     @classmethod
     def of(cls, value: Any, source: Path = ()) -> Node:
@@ -197,7 +198,8 @@ class Matching:
 
     def _drop_misread(self) -> None:
         """Remove the drafted fields that the manifest lists under `misread`, and record entries that match nothing."""
-        topics, removed = self._drafted_topics(), set[Node]()
+        topics = self._drafted_topics()
+        removed = set[Node]()
         for section, name, fields in components_of(self._stated):
             drafted = self.tree.at((section, name)) if name in self.names.values() else Node({}, ())
             for index, route in enumerate(fields.get(MISREAD, ())):

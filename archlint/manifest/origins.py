@@ -233,7 +233,8 @@ def without_figures(document: Document, paths: list[Path]) -> Document | None:
         for path in sorted(set(paths), key=_path_sort_key, reverse=True):
             with suppress(KeyError, IndexError):
                 tree.remove(path)
-        document, data = replace(document, data=tree.data), tree.data
+        document = replace(document, data=tree.data)
+        data = tree.data
         problems = validate(document)[1]
         if not problems:
             return document

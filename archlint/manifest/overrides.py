@@ -219,7 +219,8 @@ def _paths_to_set(data: dict[str, Any], assignment: Assignment) -> list[Path]:
     if (flow := _whole_flow(assignment.route)) and not data.get("flows"):
         return [flow]
     prefix_length = max((index for index, part in enumerate(assignment.route) if part.any), default=-1) + 1
-    prefix, rest = assignment.route[:prefix_length], assignment.route[prefix_length:]
+    prefix = assignment.route[:prefix_length]
+    rest = assignment.route[prefix_length:]
     return [_extend_path(path, rest, data) for path in resolve_all(prefix, data)]
 
 

@@ -31,7 +31,8 @@ class Arm:
     @property
     def items(self) -> Any:
         """Return the type of the items of a list or of a mapping of names; None for any other type."""
-        origin, inner = get_origin(self.type), get_args(self.type)
+        origin = get_origin(self.type)
+        inner = get_args(self.type)
         return inner[-1] if origin is dict else inner[0] if origin is list else None
 
     @property

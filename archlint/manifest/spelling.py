@@ -83,7 +83,8 @@ def _is_within_typos(word: str, other: str, typos: int) -> bool:
     )
     if prefix_length is None:
         return True
-    word, other = word[prefix_length:], other[prefix_length:]
+    word = word[prefix_length:]
+    other = other[prefix_length:]
     rests = [(word[1:], other), (word, other[1:]), (word[1:], other[1:])]
     if word[:2] == other[1::-1]:
         rests.append((word[2:], other[2:]))
@@ -109,7 +110,8 @@ def _respelt_end(text: str, dimension: Dimension) -> str:
     figure = _FIGURE.fullmatch(text)
     if figure is None:
         return text
-    grammar, unit = GRAMMARS[dimension], figure[2].replace(" per ", "/").replace(" ", "")
+    grammar = GRAMMARS[dimension]
+    unit = figure[2].replace(" per ", "/").replace(" ", "")
     scales = [("", unit)]
     if grammar.scaled and unit[:1] in ("k", "K", "M", "G"):
         scales.append((unit[0].replace("K", "k"), unit[1:]))

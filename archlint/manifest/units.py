@@ -82,7 +82,8 @@ class Ranged(float):
 
     def __new__(cls, low: float, high: float, worst: Worst = "high") -> Ranged:
         ranged = super().__new__(cls, high if worst == "high" else low)
-        ranged.low, ranged.high = low, high
+        ranged.low = low
+        ranged.high = high
         return ranged
 
     def __getnewargs__(self) -> tuple[float, float, Worst]:  # type: ignore[override]
@@ -211,7 +212,8 @@ def _split_number_and_unit(part: str, text: str, dimension: Dimension) -> tuple[
     match = _NUMBER_AND_UNIT.fullmatch(part.strip())
     if match is None:
         raise _unreadable_error(text, GRAMMARS[dimension])
-    number, unit = match[1], match[2].rstrip()
+    number = match[1]
+    unit = match[2].rstrip()
     if dimension == "amount":
         noun_match = _COUNTED_NOUN.fullmatch(part.strip().removeprefix(number))
         if noun_match and noun_match[2] not in NOT_THINGS:

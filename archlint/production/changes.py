@@ -53,7 +53,8 @@ class Revisions:
     """
 
     def __init__(self, before: Production, after: Production) -> None:
-        self.before, self.after = before, after
+        self.before = before
+        self.after = after
         self._scopes = _moved_scopes(before, after)
 
     @cached_property
@@ -118,12 +119,14 @@ class Revisions:
         """
         if change.before is None or change.after is None:
             return False
-        old, new = change.before.target, change.after.target
+        old = change.before.target
+        new = change.after.target
         if old.is_apart_from(new) and (
             old.cluster in self._clusters_by_revision[1] or new.cluster in self._clusters_by_revision[0]
         ):
             return True
-        left, entered = {*old.roots} - {*new.roots}, {*new.roots} - {*old.roots}
+        left = {*old.roots} - {*new.roots}
+        entered = {*new.roots} - {*old.roots}
         return _is_set_aside_only_by(left, self.after, self.before) or _is_set_aside_only_by(
             entered, self.before, self.after
         )
@@ -434,7 +437,8 @@ def _moved_scopes(before: Production, after: Production) -> dict[tuple[str, str]
 
     A scope that vanishes has moved to the new scope that has the most of its addresses, if that is at least half.
     """
-    old, new = _addresses_by_scope(before), _addresses_by_scope(after)
+    old = _addresses_by_scope(before)
+    new = _addresses_by_scope(after)
     moved: dict[tuple[str, str], str] = {}
     for (format, scope), addresses in old.items():
         shared = {other[1]: len(addresses & new_addresses) for other, new_addresses in new.items() if other not in old}

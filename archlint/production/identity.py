@@ -57,7 +57,8 @@ class Address:
 
     def holds(self, other: Address) -> bool:
         """Return whether `other` is this address or lies inside it. A step without a key means all instances."""
-        steps, other_steps = self.steps, other.steps
+        steps = self.steps
+        other_steps = other.steps
         if (self.format, self.scope) != (other.format, other.scope) or len(steps) > len(other_steps):
             return False
         return all(step in (inner, (inner[0], None)) for step, inner in zip(steps, other_steps, strict=False))
@@ -127,7 +128,9 @@ class Move:
         if self.new is None or not self.old.holds(address):
             return address
         depth = len(self.old.steps)
-        old_key, new_key, key = self.old.steps[-1][1], self.new.steps[-1][1], address.steps[depth - 1][1]
+        old_key = self.old.steps[-1][1]
+        new_key = self.new.steps[-1][1]
+        key = address.steps[depth - 1][1]
         # If neither side names an instance, all instances move and keep their keys.
         if old_key is None and new_key is None:
             new_key = key

@@ -161,7 +161,8 @@ def is_object(document: Part) -> bool:
     value = document.value
     if not isinstance(value, dict):
         return False
-    version, kind = value.get("apiVersion"), value.get("kind")
+    version = value.get("apiVersion")
+    kind = value.get("kind")
     return (
         isinstance(version, _TEXT)
         and isinstance(kind, _TEXT)

@@ -43,7 +43,8 @@ class SourceError(Exception):
 
     def __init__(self, file: str, message: str, place: Place | None = None) -> None:
         super().__init__(message)
-        self.file, self.place = file, place
+        self.file = file
+        self.place = place
 
     @property
     def cause(self) -> str:
@@ -64,7 +65,9 @@ class SourceFile(ABC):
     """One file under the name that reports use. `path` is None for standard input."""
 
     def __init__(self, name: str, text: str, path: str | None = None) -> None:
-        self.name, self.text, self.path = name, text, path
+        self.name = name
+        self.text = text
+        self.path = path
 
     def read_with(self, reader: Callable[[SourceFile], T]) -> T:
         """Return `reader(self)`, computed only once for each reader. The caller must not change the result."""
@@ -166,7 +169,9 @@ class Fields(dict[str, Any]):
 
     def put(self, key: str, part: Part) -> None:
         """Set an entry to a part from any file. The entry keeps the part's position."""
-        self[key], self.keys_at[key], self.values_at[key] = part.value, part._span, part._value_span
+        self[key] = part.value
+        self.keys_at[key] = part._span
+        self.values_at[key] = part._value_span
         if self.files is None:
             self.files = {}
         self.files[key] = part.file
@@ -179,14 +184,17 @@ class Fields(dict[str, Any]):
         """Return a shallow copy whose entries keep their positions in any file. `file` is the file of the mapping."""
         copy = Fields()
         copy.update(self)
-        copy.keys_at, copy.values_at = dict(self.keys_at), dict(self.values_at)
+        copy.keys_at = dict(self.keys_at)
+        copy.values_at = dict(self.values_at)
         copy.files = dict.fromkeys(self, file) | (self.files or {})
         copy.is_open = self.is_open
         return copy
 
     def entries(self, file: SourceFile) -> list[Entry]:
         """Return the key, value, file and spans of each entry. `file` is the file of the mapping."""
-        files, keys, values = self.files or {}, self.keys_at, self.values_at
+        files = self.files or {}
+        keys = self.keys_at
+        values = self.values_at
         return [(key, value, files.get(key, file), keys[key], values[key]) for key, value in self.items()]
 
 
@@ -230,8 +238,11 @@ class Part:
     __slots__ = ("_span", "_value_span", "file", "name", "value")
 
     def __init__(self, file: SourceFile, value: Any, span: Span, value_span: Span, name: str | int = "") -> None:
-        self.file, self.value, self.name = file, value, name
-        self._span, self._value_span = span, value_span
+        self.file = file
+        self.value = value
+        self.name = name
+        self._span = span
+        self._value_span = value_span
 
     def __bool__(self) -> bool:
         """Return whether the value is present. An unknown value is present."""

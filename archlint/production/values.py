@@ -66,7 +66,8 @@ class Value:
     __slots__ = ("known", "part")
 
     def __init__(self, part: Part, known: Identities) -> None:
-        self.part, self.known = part, known
+        self.part = part
+        self.known = known
 
     def __bool__(self) -> bool:
         """Return whether the property is set, even if to an unknown value."""
@@ -200,7 +201,8 @@ class Value:
 
     def _spans(self) -> tuple[tuple[int, int], tuple[int, int]]:
         """Return the character spans of the key and of the value."""
-        origin, value_origin = self.part.origin, self.part.value_origin
+        origin = self.part.origin
+        value_origin = self.part.value_origin
         return (origin.start, origin.end), (value_origin.start, value_origin.end)
 
 

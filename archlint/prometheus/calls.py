@@ -30,7 +30,10 @@ class CallFigures:
     """Measures the outgoing calls of services. `served` is the traffic of components and flows, including retries."""
 
     def __init__(self, matching: Matching, served: Mapping[Element, Traffic], edges: Edges) -> None:
-        self._matching, self._history, self._served, self._edges = matching, matching.history, served, edges
+        self._matching = matching
+        self._history = matching.history
+        self._served = served
+        self._edges = edges
 
     def of_caller(self, caller: Service) -> Iterator[Figure]:
         """Yield the pool size, hold time and frequency of each call of a service. Raises AmbiguousError."""
@@ -56,7 +59,8 @@ class CallFigures:
 
         `counted` and `failed` are the queries for the rates of all tries and of the failed tries.
         """
-        history, requests = self._history, self._requests_that_make(call)
+        history = self._history
+        requests = self._requests_that_make(call)
         hourly = history.hourly(counted) if requests else {}
         first, last = min(hourly, default=0), max(hourly, default=0)  # its metric may be younger than the caller's
         request_count = sum(
@@ -68,7 +72,8 @@ class CallFigures:
         calls = sum(hourly.values())
         if calls < 1 or request_count < 1:
             return
-        failure_share, attempts = history.total(failed) / calls if failed else 0, attempts_of(call)
+        failure_share = history.total(failed) / calls if failed else 0
+        attempts = attempts_of(call)
         tries = tries_per_request(failure_share, attempts or 1)
         if attempts is None and calls > request_count:  # written as `per_request`, retries would count twice
             tries = calls / max(request_count, calls * (1 - failure_share))
@@ -118,7 +123,8 @@ class CallFigures:
         # A single pool belongs to the only store, whatever its name.
         if len(names) == 1 and len({stated(call.spec, "pool.name") or call.name for call in pooled}) == 1:
             return dict.fromkeys(pooled, all_pools)
-        pools, unmatched = {}, dict.fromkeys(names)
+        pools = {}
+        unmatched = dict.fromkeys(names)
         for call in calls:
             matching_names = [name for name in names if _is_pool_of(name, call)]
             if len(matching_names) == 1:
@@ -145,7 +151,9 @@ class CallFigures:
 
     def _hold_time(self, call: Call, pool: _Pool) -> Figure | None:
         """Return the figure `pool.hold`: the mean time that a call holds a connection, or None without data."""
-        history, uses, spent = self._history, self._hold_rate_query(pool, "count"), self._hold_rate_query(pool, "sum")
+        history = self._history
+        uses = self._hold_rate_query(pool, "count")
+        spent = self._hold_rate_query(pool, "sum")
         count = history.total(uses)
         if count < 1 or not history.total(spent):
             return None
@@ -170,11 +178,13 @@ class CallFigures:
 def _calls_per_request(call: Call, ratio: float, calls: float, basis: Basis) -> Figure:
     """Return the measured calls per request as a figure for either `per_request` or `share`."""
     # Only the product of `share` and `per_request` can be measured. It goes to the field that the manifest leaves open.
-    share, per_request = call.spec.share or 1, call.spec.per_request or 1
+    share = call.spec.share or 1
+    per_request = call.spec.per_request or 1
     is_made_by_all = per_request > 1 and share == 1 and ratio >= 1
     if ratio > per_request * SCRAPE_TOLERANCE or is_made_by_all:
         return quantity(call, "per_request", ratio / share, "amount", basis, calls)
-    share, spread = min(1, ratio / per_request), spread_of(calls)
+    share = min(1, ratio / per_request)
+    spread = spread_of(calls)
     value = "100%" if share * SCRAPE_TOLERANCE >= 1 else f"{decimal(100 * share, 3)}%"
     return Figure(call, "share", value, share / (1 + spread), share * (1 + spread), basis)
 

@@ -127,7 +127,8 @@ class Client:
         self._secrets = [secret for secret in (authorization, password) if secret]
         self._timeout = access.timeout
         self._deadline = time.monotonic() + TIMEOUTS_IN_TOTAL * access.timeout
-        self._parallel_queries, self._extras = PARALLEL_QUERIES, _FULL_RESPONSE_PARAMETERS
+        self._parallel_queries = PARALLEL_QUERIES
+        self._extras = _FULL_RESPONSE_PARAMETERS
         self._takes_extras: set[str] = set()
         self._aligns_ranges: bool | None = None
         self.asked = 0
@@ -227,13 +228,12 @@ class Client:
 
     def _request_with_retries(self, path: str, form: dict[str, str]) -> _Response:
         """Send a request and return the last response. Retry after a 429, a gateway error or a broken connection."""
-        url, encoded = f"{self._base}/api/v1/{path}", urlencode(form)
+        url = f"{self._base}/api/v1/{path}"
+        encoded = urlencode(form)
         address, body = (url, encoded.encode()) if "query" in form else (f"{url}?{encoded}", None)
-        request, rate_limit_pauses, gateway_pauses = (
-            Request(address, body, self._headers),
-            iter(PAUSES),
-            iter(GATEWAY_PAUSES),
-        )
+        request = Request(address, body, self._headers)
+        rate_limit_pauses = iter(PAUSES)
+        gateway_pauses = iter(GATEWAY_PAUSES)
         while True:
             try:
                 response = self._send_with_timeout(request)
@@ -326,7 +326,8 @@ class Client:
 
     def _error_for_response(self, response: _Response, content: Mapping[str, object]) -> ServerError:
         """Return the error for a failed response, with advice that fits its status code."""
-        status, is_html = response.status, response.body.removeprefix(b"\xef\xbb\xbf").lstrip()[:1] == b"<"
+        status = response.status
+        is_html = response.body.removeprefix(b"\xef\xbb\xbf").lstrip()[:1] == b"<"
         text = "" if is_html else self._redacted(content.get("error") or response.body[:4096].decode(errors="replace"))
         summary = f"{status}{f' ({text})' if text else ' with HTML' if is_html else ''}"
         if 300 <= status < 400:
@@ -405,7 +406,8 @@ def _classic_buckets(histograms: Iterable[tuple[float, Any]]) -> Iterator[tuple[
         counts, total = {}, 0.0
         # Each native bucket is [rule, low, high, count].
         for low, high, count in sorted(tuple(map(float, bucket[1:])) for bucket in histogram.get("buckets", ())):
-            counts[low], counts[high] = total, total + count
+            counts[low] = total
+            counts[high] = total + count
             total += count
         for bound, count in (counts | {math.inf: total}).items():
             yield {"le": str(bound)}, {round(timestamp): count}

@@ -31,7 +31,8 @@ def draft_observed(draft: Draft, matching: Matching) -> None:
         scraped |= instances
     brokers: dict[str, list[str]] = {}
     for program in matching.exporters():
-        exporter, name = program.exporter, program.name.removesuffix("-exporter").removesuffix("-metrics")
+        exporter = program.exporter
+        name = program.name.removesuffix("-exporter").removesuffix("-metrics")
         name = graph.add(name, _MEASURED, exporter.section, exporter.technology)
         if exporter.queues:
             brokers[name] = queues_of(exporter, program.matchers, matching)
@@ -66,12 +67,14 @@ def _add_other_services(graph: Graph, matching: Matching) -> None:
 
 def _add_calls(graph: Graph, convention: Convention, matching: Matching) -> None:
     """Add the calls that callers count in this convention to the graph, with their callers and targets."""
-    callers, callees = matching.naming_labels(convention.caller), matching.naming_labels(convention.service)
+    callers = matching.naming_labels(convention.caller)
+    callees = matching.naming_labels(convention.service)
     is_store = "database-client" in convention.used_for
     for row in sorted(
         matching.history.rows(matching.all_of(convention, convention.caller), matching.naming), key=sorted
     ):
-        caller, host = name_in(row, callers), name_in(row, callees)
+        caller = name_in(row, callers)
+        host = name_in(row, callees)
         if caller not in ("", "user") and host and not is_bare_address(host):
             section: Section = "datastores" if is_store else "externals" if is_public(host) else "services"
             callee = graph.add(host if section == "externals" else host.partition(".")[0], _MEASURED, section)

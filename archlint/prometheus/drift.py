@@ -33,7 +33,8 @@ def differences(system: System, figures: Iterable[Figure]) -> Iterator[Drift]:
     """Yield a drift for each stated value that lies outside of the range that the measurement allows."""
     data = merge_defaults(system.document.data or {})
     for figure in figures:
-        path, value = figure.path, stated(figure.element.spec, figure.field)
+        path = figure.path
+        value = stated(figure.element.spec, figure.field)
         if value is None and figure.field.startswith("replicas.") and stated(figure.element.spec, "replicas"):
             path = path[:-1]  # a fixed number, where an autoscaler has bounds
             value = number if isinstance(number := stated(figure.element.spec, "replicas"), int) else None

@@ -122,7 +122,8 @@ def _as_callee(target: Component, convention: Convention, matching: Matching) ->
             matcher[1] for matcher in MATCHER.finditer(requests.counted) if matcher[0].startswith(f'{matcher[1]}=~".*')
         ]
         if loose_labels and not series.setting("address"):  # `.*api.*` would count the calls to api.stripe.com
-            name, hosts = series.setting("name") or target.name, {dict(row).get(loose_labels[0], "") for row in rows}
+            name = series.setting("name") or target.name
+            hosts = {dict(row).get(loose_labels[0], "") for row in rows}
             target_hosts = {host for host in hosts if _is_host_of(host, name, target)}
             rows = {row for row in rows if dict(row).get(loose_labels[0]) in target_hosts}
             requests = requests.narrowed(one_of(loose_labels[0], target_hosts) if target_hosts != hosts else "")
@@ -133,7 +134,8 @@ def _as_callee(target: Component, convention: Convention, matching: Matching) ->
 
 def _with_unanswered(requests: Requests, rows: set[Row], matching: Matching) -> tuple[Requests, set[Row]]:
     """Return the calls to a target and their rows, together with the calls that found no instance of it."""
-    convention, history = requests.convention, matching.history
+    convention = requests.convention
+    history = matching.history
     instance = next(MATCHER.finditer(requests.counted))
     addresses = {dict(row).get(convention.called_as, "") for row in rows}.difference(_NO_SERVICE)
     if not addresses or instance[1] == convention.called_as:
@@ -164,14 +166,16 @@ def _unmatched_host(
     caller: Component, row: Row, convention: Convention, matching: Matching
 ) -> Iterator[tuple[str, tuple[str, str]]]:
     """Yield the host of a call that matches no component, with the caller's name and the setting to match it."""
-    host, labels = name_in(row, matching.naming_labels(convention.service)), dict(row)
+    host = name_in(row, matching.naming_labels(convention.service))
+    labels = dict(row)
     if not host:
         matching.note(f"some calls from '{caller.name}' weren't measured because no label identifies their target")
         return
     if "server_address" in labels:
         address_labels: Sequence[str] = ["server_address"]
         if is_bare_address(host) and "server_port" in labels:
-            address_labels, host = [*address_labels, "server_port"], f"{host}:{labels['server_port']}"
+            address_labels = [*address_labels, "server_port"]
+            host = f"{host}:{labels['server_port']}"
         matchers = ", ".join(one_of(label, [labels[label]]) for label in address_labels)
         yield host, (caller.name, setting_line("NAME", "address", matchers))
     elif not is_bare_address(host):

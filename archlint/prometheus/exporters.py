@@ -50,7 +50,8 @@ def exported_figures(component: Component, matching: Matching) -> Iterator[Figur
 def _topic_figures(field: str, element: Element, topic: Topic, kinds: set[str], matching: Matching) -> list[Figure]:
     """Return the figures of a topic or its consumer. If the broker is monitored and `field` is missing, note why."""
     figures = list(_element_figures(element, topic.broker, kinds, matching))
-    exporter, fields = matching.series(topic.broker).exporter, {figure.field for figure in figures}
+    exporter = matching.series(topic.broker).exporter
+    fields = {figure.field for figure in figures}
     if exporter is None or field in fields or matching.metric(exporter.metric) not in matching.history.names:
         return figures
     if not any(rule.field == field for rule in _rules(topic.broker, kinds)):
@@ -100,7 +101,8 @@ def _note_queues(broker: Broker, exporter: Exporter, matching: Matching) -> None
 
 def _note_groups(consume: Consume, topic: Topic, matching: Matching) -> None:
     """Note the consumer groups that read the topic, if the group of this consumer is not among them."""
-    series, expected_group = matching.series(topic.broker), consume.spec.group or consume.owner.name
+    series = matching.series(topic.broker)
+    expected_group = consume.spec.group or consume.owner.name
     for rule in _rules(topic.broker, {"consume"}):
         selector = first_selector(rule.query)
         for matcher in (candidate for candidate in MATCHER.finditer(selector) if candidate[3] == '"$group"'):
@@ -108,7 +110,8 @@ def _note_groups(consume: Consume, topic: Topic, matching: Matching) -> None:
             variants = series.filled(selector.replace(matcher[0], f'{label}!=""'), topic=topic.name.partition("/")[2])
             groups = {dict(row)[label] for variant in variants for row in matching.history.rows(variant, [label])}
             if groups and expected_group not in groups:
-                name, group_names = consume.owner.name, ", ".join(sorted(groups)[:MAX_LISTED])
+                name = consume.owner.name
+                group_names = ", ".join(sorted(groups)[:MAX_LISTED])
                 matching.note(
                     f"'{topic.name}' has no consumer group '{expected_group}'. "
                     f"Set `group` on the '{name}' consumer (found: {group_names})"
@@ -221,7 +224,8 @@ def _database_matcher(query: str, store: Component, matching: Matching) -> str:
 
     A note says which databases are counted.
     """
-    exporter, matchers = matching.series(store).exporter, list(MATCHER.finditer(first_selector(query)))
+    exporter = matching.series(store).exporter
+    matchers = list(MATCHER.finditer(first_selector(query)))
     if exporter is None or not exporter.databases or logical_stores(store):
         return ""
     label = next(MATCHER.finditer(exporter.databases))[1]
@@ -236,7 +240,8 @@ def _database_matcher(query: str, store: Component, matching: Matching) -> str:
         )
         return one_of(label, [database])
     labels = ", ".join(filter(None, (matching.series(store).setting("labels"), one_of(label, ["", "DATABASE"]))))
-    names, line = ", ".join(databases[:MAX_LISTED]), setting_line(store.name, "labels", labels)
+    names = ", ".join(databases[:MAX_LISTED])
+    line = setting_line(store.name, "labels", labels)
     matching.note(f"size and load for '{store.name}' are summed over the databases {names}. To pick one, set: {line}")
     return ""
 
@@ -303,7 +308,8 @@ def _backlog_wait_figure(element: Element, rule: FigureRule, history: History) -
     if not wait and (has_waited or not leaving.peak):  # exporters give 0 for what a server does not count
         return None
     basis = basis_of(f"{rule.query} against {leaving.query}", covered, history, f"sampled every {step}s")
-    low, high = wait / (1 + TOLERANCE) - step, wait * (1 + TOLERANCE) + step
+    low = wait / (1 + TOLERANCE) - step
+    high = wait * (1 + TOLERANCE) + step
     return Figure(element, rule.field, manifest_value(wait, rule.unit), low, high, basis)
 
 
@@ -312,7 +318,8 @@ def longest_wait(backlog: Backlog) -> float:
 
     A wait ends at the latest when the backlog is empty or the data ends.
     """
-    waiting, step = backlog.waiting, backlog.step
+    waiting = backlog.waiting
+    step = backlog.step
     # One message is no backlog: the marker of a transaction in Kafka is never consumed.
     times = sorted(timestamp for timestamp, count in waiting.items() if count > 1)
     # Backlog divided by rate would be endless while a consumer stands still, and hours for two messages in a quiet
@@ -352,7 +359,9 @@ def _gauge_figure(element: Element, rule: FigureRule, points: Points, basis: Bas
     """Return the last value, slope, median, p99 or maximum of a gauge as a figure, or None if it is not above 0."""
     if not points:
         return None
-    ordered, first, last = sorted(points.values()), min(points), max(points)
+    ordered = sorted(points.values())
+    first = min(points)
+    last = max(points)
     # A sample lasts for five minutes after its series has ended.
     last = min(timestamp for timestamp in points if timestamp >= last - _LOOKBACK and points[timestamp] == points[last])
 
@@ -371,7 +380,8 @@ def _gauge_figure(element: Element, rule: FigureRule, points: Points, basis: Bas
     if value <= 0:
         return None
     if rule.shows:
-        low, high = value, math.inf
+        low = value
+        high = math.inf
     if low is None or high is None:
         if rule.unit != "count":
             return quantity(element, rule.field, value, rule.unit, basis)

@@ -31,7 +31,8 @@ _RATE_STEP, _LEVEL_STEP, _FINE_STEP = 30, 300, 5
 _SHORT_DATA_SECONDS = 3 * HOUR
 """Data that covers no more than this is queried again in fine steps."""
 _HALVINGS = 5
-_HIGHEST_BACKLOGS, _SECONDS_AROUND_PEAK = 3, HOUR // 2
+_HIGHEST_BACKLOGS = 3
+_SECONDS_AROUND_PEAK = HOUR // 2
 _LONGEST_FALL = 10 * MINUTE
 """A counter may show a false value for so long before it continues."""
 _SCRAPE_INTERVALS = (1, 5, 10, 15, 20, 30, 60, 120, 300)
@@ -56,7 +57,8 @@ class Span:
 
     def without(self, gaps: Iterable[Span]) -> list[Span]:
         """Return the parts of the span that lie in none of the gaps."""
-        parts, start = [], self.start
+        parts = []
+        start = self.start
         for gap in sorted(gaps, key=lambda gap: gap.start):
             parts.append(Span(start, min(gap.start, self.end)))
             start = max(start, gap.end)
@@ -92,7 +94,9 @@ class Backlog:
 
 class History:
     def __init__(self, client: Client, window: Span, mapping: MetricMapping) -> None:
-        self.client, self.window, self._mapping = client, window, mapping
+        self.client = client
+        self.window = window
+        self._mapping = mapping
         self.jumps: dict[str, list[Span]] = {}
         """By selector, the times in which a counter jumps without events. No peak and no total includes them."""
         self._totals: dict[tuple[str, tuple[Span, ...]], dict[Row, Points]] = {}
@@ -180,7 +184,8 @@ class History:
 
     def labels_of(self, selector: str) -> list[str]:
         """Return the label names of a selector's series, on the newest day with data."""
-        day, stored = self.newest_day(selector), self.spelling.selectors(selector)[0]
+        day = self.newest_day(selector)
+        stored = self.spelling.selectors(selector)[0]
         labels = self.client.labels(day.start, day.end, stored) if day else []
         return [label.replace(".", "_") for label in labels if label != "__name__"]
 

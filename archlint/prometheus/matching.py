@@ -41,13 +41,15 @@ class Matching:
     """Matches components to series, and collects `notes` for the user, in order and without repeats."""
 
     def __init__(self, history: History, mapping: MetricMapping) -> None:
-        self.history, self.mapping = history, mapping
+        self.history = history
+        self.mapping = mapping
         self._notes: dict[str, None] = {}
         self._grouped: list[tuple[str, str]] = []
         self.with_own_metrics: set[Component] = set()
         """The services for whose own metrics a note has the settings."""
         self._matched: defaultdict[str, set[Row]] = defaultdict(set)
-        self._shared_jobs, self._naming_selectors = _shared_jobs(history, mapping), mapping.selectors
+        self._shared_jobs = _shared_jobs(history, mapping)
+        self._naming_selectors = mapping.selectors
         templates = [
             template
             for convention in self._service_conventions()
@@ -93,7 +95,8 @@ class Matching:
 
         Raises AmbiguousError.
         """
-        selector, mapping = first_selector(query), self.mapping
+        selector = first_selector(query)
+        mapping = self.mapping
         rows = self.history.rows(selector, ("instance", "pod", *self.naming, *mapping.copies, *mapping.environments))
         if not rows:
             return None
@@ -136,9 +139,11 @@ class Matching:
             if convention.counted_by != "caller":
                 labels = self.naming_labels(convention.service)
                 metric = self.metric(convention.requests)
-                selector, kept_labels = self.all_of(convention, convention.service), (*labels, "instance")
+                selector = self.all_of(convention, convention.service)
+                kept_labels = (*labels, "instance")
                 for row in self.history.rows(selector, (*kept_labels, *self._shared_jobs)):
-                    name, (_, program) = name_in(row, labels), self.program_of(dict(row))
+                    name = name_in(row, labels)
+                    (_, program) = self.program_of(dict(row))
                     name = program if name == name_in(row, ["job"]) else _without_affixes(name, convention)
                     if name:
                         rows_by_name[name].append((metric, frozenset(pair for pair in row if pair[0] in kept_labels)))
@@ -168,10 +173,12 @@ class Matching:
         rows = (dict(row) for rows in self._matched.values() for row in rows)
         matched = {(row.get("job"), row.get("instance", row.get("job"))) for row in rows}
         for exporter in figure_rules().exporters:
-            targets, programs = self.targets(exporter), defaultdict[tuple[str, str], dict[str, bool]](dict)
+            targets = self.targets(exporter)
+            programs = defaultdict[tuple[str, str], dict[str, bool]](dict)
             copies = _duplicate_values(targets, "job")
             for target in sorted(targets, key=lambda target: target["instance"]):
-                job, instance = target["job"], target["instance"]
+                job = target["job"]
+                instance = target["instance"]
                 if job not in copies:
                     programs[self.program_of(target)][instance] = (job, instance) in matched
             for (matchers, name), instances in sorted(programs.items()):

@@ -42,7 +42,8 @@ def uncounted_outages(
 
 def _minutes_without_metrics(own: Traffic, counts: Sequence[str], matching: Matching) -> set[int]:
     """Return the minutes, since its first requests, in which a service has neither requests nor instances."""
-    history, rate = matching.history, own.rate
+    history = matching.history
+    rate = own.rate
     if rate.covered >= history.window.end - rate.span.start - rate.range:
         return set()
     missing = set(range(history.window.end, rate.span.start + rate.range, -MINUTE))
@@ -56,7 +57,8 @@ def _minutes_without_metrics(own: Traffic, counts: Sequence[str], matching: Matc
     # Where all other programs are missing too, it was Prometheus that did not run.
     scraped = history.minutes_with(f"count(count_over_time({_TARGETS}[{rate.range}s]))")
     reach = (rate.range // MINUTE + 1) * MINUTE
-    start, end = history.window.start, history.window.end
+    start = history.window.start
+    end = history.window.end
     return {
         minute
         for minute in missing

@@ -54,7 +54,8 @@ class RequestFigures:
     """
 
     def __init__(self, matching: Matching) -> None:
-        self._matching, self._history = matching, matching.history
+        self._matching = matching
+        self._history = matching.history
         self.served: dict[Element, Traffic] = {}
         self.counted: set[Component] = set()
         self.sources: dict[Component, list[Requests]] = {}
@@ -160,7 +161,8 @@ class RequestFigures:
 
         `is_whole` says that all of the traffic comes from flows.
         """
-        series, unmeasured = self._matching.series(entry), list[Flow]()
+        series = self._matching.series(entry)
+        unmeasured = list[Flow]()
         for flow in entry.entered_by:
             flow_traffic: Traffic | None = None
             if series.of_flow(flow):
@@ -199,7 +201,8 @@ class RequestFigures:
 
     def _tries(self, component: Component, traffics: Sequence[Traffic]) -> tuple[float, float]:
         """Return the tries per original request at the peak and on average, for the caller that retries least."""
-        calls, history = component.incoming_calls, self._history
+        calls = component.incoming_calls
+        history = self._history
         if component.entered_by or not calls:
             return 1, 1
         failing = failure_share(traffics, history)

@@ -86,7 +86,8 @@ def route_matcher(label: str, path: str) -> str:
 
 def is_misleading(overall: Figure, traffic: Traffic, served: Mapping[Element, Traffic], matching: Matching) -> bool:
     """Return whether a service's overall availability gives one of its flows the wrong verdict. If so, note it."""
-    service, history = overall.element, matching.history
+    service = overall.element
+    history = matching.history
     flows = _flows_through(service) if isinstance(service, Component) else []
     objectives = {flow: objective for flow in flows if (objective := stated(SloScope.objective(flow), "availability"))}
     if len(flows) < 2:
@@ -139,7 +140,8 @@ def _availability_by_route(overall: Figure, traffic: Traffic, history: History) 
 
 def _flows_through(service: Component) -> list[Flow]:
     """Return the flows that enter the service, or that reach it through calls."""
-    flows, reached = list[Flow](), [service]
+    flows = list[Flow]()
+    reached = [service]
     for component in reached:
         flows += component.entered_by
         for call in component.incoming_calls:

@@ -38,7 +38,8 @@ class Monitoring:
     """The measurements of one run against a server. All methods raise UsageError if the server fails."""
 
     def __init__(self, client: Client, window: Span, mapping: MetricMapping, catalogue: Catalogue) -> None:
-        self._history, self._catalogue = History(client, window, mapping), catalogue
+        self._history = History(client, window, mapping)
+        self._catalogue = catalogue
         self._mapping = mapping
         self._edges: Edges | None = None
         self._progress = ""
@@ -134,7 +135,8 @@ class Monitoring:
 
     def _note_limits(self, served: Iterable[Traffic]) -> None:
         """Note what limits the measurement: little data, slow scrapes, jumps, and metrics whose names have no unit."""
-        rates, window = [traffic.rate for traffic in served], self._history.window.seconds
+        rates = [traffic.rate for traffic in served]
+        window = self._history.window.seconds
         if rates and (covered := max(rate.covered for rate in rates)) < _MIN_COVERED_SHARE * window:
             shown = f"{format_quantity(covered, 'duration')} of {format_window(window)}"
             self._matching.note(f"the data covers only {shown}, so any peak outside that time is missed")

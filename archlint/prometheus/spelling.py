@@ -62,7 +62,9 @@ class Spelling:
 
     def __init__(self, client: Client, stored: Mapping[str, tuple[int, int]], mapping: MetricMapping) -> None:
         """Find the query names of all `stored` metrics, each given with the start and end of its newest day."""
-        self._client, self._days, self._units = client, stored, mapping.units
+        self._client = client
+        self._days = stored
+        self._units = mapping.units
         settings = (mapping.settings, *mapping.components.values())
         self._histograms = {
             *(convention.histogram for convention in mapping.conventions),

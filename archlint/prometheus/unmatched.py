@@ -61,7 +61,8 @@ def _unmatched_exporter_notes(unmeasured: Sequence[Component], matching: Matchin
     """
     unmatched = [scraped for scraped in matching.exporters() if scraped.unmatched]
     for scraped in unmatched:
-        exporter, choices = scraped.exporter, {scraped.name: scraped.matchers}
+        exporter = scraped.exporter
+        choices = {scraped.name: scraped.matchers}
         candidates = [component for component in unmeasured if runs(component, *exporter.runs)]
         if len(scraped.instances) > 1 and (len(candidates) > 1 or scraped.unmatched != scraped.instances):
             choices = {
@@ -87,9 +88,12 @@ def _note_shared_jobs(components: Sequence[Component], unmeasured: Sequence[Comp
     }
     is_for_all = len(set(targets.values()) - {""}) == 1
     for component in components:
-        series, template, keys = matching.series(component), "", ("components", component.name, "target")
+        series = matching.series(component)
+        template = ""
+        keys = ("components", component.name, "target")
         if series.exporter and not series.takes_only_exporter():
-            template, keys = matching.found_by(component, "exporter", series.exporter.metric), (*keys[:2], "exporter")
+            template = matching.found_by(component, "exporter", series.exporter.metric)
+            keys = (*keys[:2], "exporter")
         elif is_for_all or component not in unmeasured:  # else the line for its metrics has it
             template = targets.get(component.name, "")
         if template in matching.in_shared_jobs:
@@ -101,7 +105,8 @@ def _note_shared_jobs(components: Sequence[Component], unmeasured: Sequence[Comp
 
 def note_own_metrics(service: Component, matching: Matching) -> None:
     """Note the settings that would read a service's request metrics, if it has some that no convention names."""
-    series, target = matching.series(service), matching.found_by(service, "target", "up")
+    series = matching.series(service)
+    target = matching.found_by(service, "target", "up")
     settings = own_metrics(series.filled(f"{{{target or '$target'}}}")[0], matching)
     if settings and target in matching.in_shared_jobs:
         settings["target"] = target

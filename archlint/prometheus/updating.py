@@ -114,7 +114,8 @@ def _may_write(figure: Figure, system: System) -> bool:
 
     The user may have typed a value at its path, under `defaults` or as a setting of the technology, or `none` above it.
     """
-    data, path = system.document.data or {}, figure.path
+    data = system.document.data or {}
+    path = figure.path
     value = value_at(data, path)
     if value is not ABSENT:
         earlier = earlier_measurement(str(value_at(data, _origin_path(figure, system))))

@@ -167,7 +167,8 @@ class Commands:
 
     def _traits(self) -> set[str | None]:
         """Return the words by which a command can exclude this component; see `Fit`."""
-        runtime, is_elsewhere = running(self._component), fails_over_elsewhere(self._component)
+        runtime = running(self._component)
+        is_elsewhere = fails_over_elsewhere(self._component)
         written = (technology_of(self._component) or "").partition("@")[0]
         return {
             written,

@@ -40,10 +40,12 @@ def slot_advice(analyses: Analyses, shortage: OutOfSlots, loss: Loss, trials: Ov
     The advice has a number only if the healthy latency is stated, and a trial shows that it works and does no harm.
     """
     (call,) = shortage.calls
-    rate, tries = analyses.load.of_call(call), tries_of_slow(call)
+    rate = analyses.load.of_call(call)
+    tries = tries_of_slow(call)
     if not isinstance(rate, Known) or not isinstance(tries, Known) or call.timeout is None or not rate.value:
         return None
-    caller, healthy = call.caller.label, [analyses.latencies.as_promised.quantiles(target) for target in call.targets]
+    caller = call.caller.label
+    healthy = [analyses.latencies.as_promised.quantiles(target) for target in call.targets]
     healthy = [_latency_or_hold_time(quantiles, call) for quantiles in healthy]
     if not healthy or not all(latency.points or latency.mean for latency in healthy):
         return _timeout_advice_without_number(call)
@@ -83,13 +85,13 @@ def _latency_or_hold_time(latency: Quantiles, call: Call) -> Quantiles:
 
 def _acquire_timeout_advice(shortage: OutOfSlots, healthy: list[Quantiles]) -> Iterator[Advice]:
     """Yield an acquire timeout of one digit that leaves enough slots, if it is above the healthy wait (Erlang C)."""
-    pool, per_replica = shortage.pools[0], stated(shortage.component.spec, "capacity.concurrency")
-    most, instances = (_slots_for_waiting(shortage) - pool.size) / pool.rate, shortage.slots / per_replica
+    pool = shortage.pools[0]
+    per_replica = stated(shortage.component.spec, "capacity.concurrency")
+    most = (_slots_for_waiting(shortage) - pool.size) / pool.rate
+    instances = shortage.slots / per_replica
     if 0 < most < pool.wait:
-        limit, queue = (
-            rounded_down(most, 1),
-            MMc(pool.rate / instances, _mean_latency(healthy), round(pool.size / instances)),
-        )
+        limit = rounded_down(most, 1)
+        queue = MMc(pool.rate / instances, _mean_latency(healthy), round(pool.size / instances))
         if queue.utilisation < 1 and queue.wait_quantile(1 - CUT) <= limit:
             text = f"limit the connection wait on {name_element(pool.call)} to {show(limit, 's')}"
             yield Advice("pool.acquire_timeout", f"{limit * 1000:f}ms", f"{text} (`pool.acquire_timeout`)")
@@ -102,15 +104,14 @@ def _mean_latency(healthy: list[Quantiles]) -> float:
 
 def _timeout_advice(call: Call, room: float, tries: float, healthy: list[Quantiles]) -> Iterator[Advice]:
     """Yield a timeout of one digit at which `tries` a second hold at most `room` slots, if healthy calls fit."""
-    most, now = room / tries, call.timeout or math.inf
+    most = room / tries
+    now = call.timeout or math.inf
     if not 0 < most < now:
         return
     limit = rounded_down(most, 1)
     if limit >= max(map(slowest_healthy, healthy)):
-        subject, new_value = (
-            name_element(call),
-            f"{show(limit, 's')} (which ties up {show(tries * limit, 'workers')})",
-        )
+        subject = name_element(call)
+        new_value = f"{show(limit, 's')} (which ties up {show(tries * limit, 'workers')})"
         change = (
             f"set the timeout on {subject}"
             if now == math.inf

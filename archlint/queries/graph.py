@@ -111,7 +111,8 @@ def graph(analyses: Analyses, by: By = "team", around: Component | None = None) 
 
 def _part(analyses: Analyses, load: Load, component: Component, by: By) -> GraphNode:
     """Return a component as a node of the graph, without its counts of findings. `load` includes defaults."""
-    layers, group = component.system.document.layers, _group(analyses, component, by)
+    layers = component.system.document.layers
+    group = _group(analyses, component, by)
     deployed_in = () if layers is None else layers.deployed_in.get(component.name, ())
     return GraphNode(
         component.label,

@@ -152,7 +152,8 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
     `opened` holds the analyses of the request, whose load counts as today's. With `loss`, a zone is lost.
     """
     sweep = Sweep(opened, request, RESOURCES, to)
-    analyses, builder = sweep.today, LimitBuilder(sweep.today)
+    analyses = sweep.today
+    builder = LimitBuilder(sweep.today)
     assumed = _with_assumed_load(opened, analyses)
     moved = list(moved_loads(sweep)) if loss else []
     uncounted = (f"{load.description}, which no row includes" for load in moved if load.use_today is None)

@@ -91,9 +91,12 @@ class FlowStates:
         self._analyses = analyses
         self._cascade = cascade
         self._waiting = waiting
-        figures, losses, answers = analyses.outages, analyses.outages.losses, cascade.answers
+        figures = analyses.outages
+        losses = analyses.outages.losses
+        answers = cascade.answers
         self._shortages = shortages(analyses, cascade)
-        providers, self._full = losses.providers, answers
+        providers = losses.providers
+        self._full = answers
         edges = (edge for part in answers.touched for edge in part.incoming)
         if any(edge.kind == "backed_by" or providers(edge, fully=True) != providers(edge) for edge in edges):
             self._full = answers_after(figures, cascade.loss, cascade.refused, fully=True, pools=cascade.full_pools)
@@ -134,15 +137,18 @@ class FlowStates:
 
     def of(self, entry: Flow | Component) -> Affected:
         """Return the effect of the loss on a flow or entry: state, failing share, cause and use of error budget."""
-        answers, full = self._cascade.answers, self._full
+        answers = self._cascade.answers
+        full = self._full
         if (expired := self._timely.first.get(entry) if self._cascade.loss.slow else None) is not None:
-            answers, full = self._timely.answers(), self._timely.answers(fully=True)
+            answers = self._timely.answers()
+            full = self._timely.answers(fully=True)
         failing = answers.failing(entry)
         reduced = full.failing(entry) if failing < 1 else 1.0
         worst, risk = self._risk(entry, failing)
         state, path, reason = self._state(entry, failing, reduced, risk)
         if expired is not None and failing > self._cascade.answers.failing(entry) + SLIGHT:
-            path, reason = self._labels(self._slowest(entry)[1]), _timeout_text(expired)
+            path = self._labels(self._slowest(entry)[1])
+            reason = _timeout_text(expired)
         budget = allowance_of(entry) if isinstance(entry, Flow) else None
         rate = _peak_rate(self._analyses, entry)
         most = max(failing, self._failing_range(entry).high) if SLIGHT < failing < 1 - SLIGHT else failing
@@ -239,7 +245,8 @@ class FlowStates:
     @cached_property
     def _substitutes(self) -> dict[Element | None, tuple[Component, Component]]:
         """Return for each entry the nearest component that does not answer, and the one that is asked instead."""
-        losses, answers = self._analyses.outages.losses, self._cascade.answers
+        losses = self._analyses.outages.losses
+        answers = self._cascade.answers
         needed: set[tuple[Element | None, Component]] = set()
         replaced: dict[tuple[Element | None, Component], tuple[Component, Component]] = {}
         for edge in (edge for component in answers.touched for edge in component.outgoing):
@@ -322,7 +329,9 @@ class FlowStates:
 
     def _effects_on(self, step: Step) -> Iterator[tuple[_Effect, Consume | None]]:
         """Yield the effects on the messages that a step sends, each with the consume that fails, if one does."""
-        item, source, target = step.item, step.source.component, step.end.component
+        item = step.item
+        source = step.source.component
+        target = step.end.component
         is_queued = isinstance(item, Call) and stated(item.spec, "fallback.use") == "queue"
         targets = (target,) if step.link is None else step.link.targets
         if (is_queued or isinstance(item, Publish)) and self._cascade.answers.none_of(targets) > SLIGHT:
@@ -346,7 +355,8 @@ class FlowStates:
 
     def _slowest(self, entry: Entry) -> tuple[float, list[Component]]:
         """Return the longest wait of a request in seconds, and the path to the component that it waits for."""
-        start, delays = start_of(entry)[0], self._timely.of_entry.get(entry)
+        start = start_of(entry)[0]
+        delays = self._timely.of_entry.get(entry)
         return (0.0, [start]) if delays is None else (max(delays.wait(start)), self._slow_paths.of(entry, delays))
 
     def _failure_reason(self, path: list[Component]) -> str:
@@ -428,7 +438,8 @@ def _timeout_text(expired: Expired) -> str:
     if expired.limit is None or expired.takes == math.inf:
         return f"'{expired.component.label}' waits indefinitely"
     waiter = "clients time" if expired.call is None else f"'{expired.call.caller.label}' times"
-    takes, limit = show(expired.takes, "s"), show(expired.limit, "s")
+    takes = show(expired.takes, "s")
+    limit = show(expired.limit, "s")
     return f"'{expired.component.label}' takes {takes} to respond, but {waiter} out after {limit}"
 
 
@@ -447,7 +458,8 @@ def slots_text(shortage: OutOfSlots) -> str:
 
 def ejection_text(ejection: Ejected) -> str:
     """Return in words why a load balancer ejects all instances of a service."""
-    network, limit = ejection.balancer.network.label, show(ejection.balancer.timeout, "s")
+    network = ejection.balancer.network.label
+    limit = show(ejection.balancer.timeout, "s")
     return (
         f"'{network}' ejects every '{ejection.component.label}' instance, "
         f"because requests ({show(ejection.late, '/s')}) take longer than {limit}"
@@ -456,7 +468,8 @@ def ejection_text(ejection: Ejected) -> str:
 
 def pool_text(pool: FullPool) -> str:
     """Return in words how many connections the calls need, and how many a full pool has."""
-    caller, called = pool.call.caller.label, name_targets(pool.call)
+    caller = pool.call.caller.label
+    called = name_targets(pool.call)
     if pool.server is not None:
         if pool.demand == math.inf:
             return f"hung calls hold {show_all(pool.size, 'connections')} of '{pool.server.label}'"

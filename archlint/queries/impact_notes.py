@@ -104,7 +104,8 @@ def notes(analyses: Analyses, course: Timeline, unhandled: Sequence[Unhandled]) 
     yield from _time_limit_notes(analyses, end)
     if end.answers.is_sampled:
         yield f"Percentages are estimated from {SAMPLES:,} sampled requests, because many calls have a `share`"
-    losses, lost = analyses.outages.losses, end.loss.domains
+    losses = analyses.outages.losses
+    lost = end.loss.domains
     for component in losses.components if lost else ():
         if getattr(component.spec, "own", None) is not None and not lost.isdisjoint(losses.shares(component)):
             yield f"'{component.label}' declares its own availability, so losing replicas doesn't change that value"
@@ -120,7 +121,8 @@ def _existing_overloads(analyses: Analyses, end: Cascade) -> Iterator[str]:
 
 def _voter_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
     """Yield the assumed voters of each cluster that is down although some of its nodes are left."""
-    losses, loss = analyses.outages.losses, end.loss
+    losses = analyses.outages.losses
+    loss = end.loss
     for cluster in losses.components if loss.domains else dict(loss.instances):
         if (
             cluster in end.overloaded
@@ -172,7 +174,8 @@ def _capacity_text(use: Use) -> str:
 
 def unjudged_components(analyses: Analyses, end: Cascade) -> dict[Component, Unjudged]:
     """Return the components that the loss may overload or stop, where a missing field leaves that open."""
-    figures, doubts = analyses.outages, dict[Component, Unjudged]()
+    figures = analyses.outages
+    doubts = dict[Component, Unjudged]()
     for call in _waiting_calls(analyses, end):
         if (missing := _missing_for_slots(analyses, call)) is not None:
             doubts[call.caller] = Unjudged(
@@ -210,7 +213,8 @@ def _estimated_overloads(analyses: Analyses, end: Cascade) -> Iterator[tuple[Com
 
 def _balancer_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, Unjudged]]:
     """Yield doubts about balancers in which many requests wait, or that may send requests to a dead instance."""
-    figures, loss = analyses.outages, end.loss
+    figures = analyses.outages
+    loss = end.loss
     if loss.slow:
         contention = Contention(figures, loss, end.answers, end.refused)
         for network, usage in contention.networks(hanging_in(figures, end), limited=False).items():
@@ -231,7 +235,8 @@ def _balancer_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Compone
 
 def _pooler_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, Unjudged]]:
     """Yield the poolers that have a figure missing, and get waiting calls, get more calls or lose a node."""
-    busier, slow = {*strained(analyses.outages, end)}, end.answers.touched if end.loss.slow else ()
+    busier = {*strained(analyses.outages, end)}
+    slow = end.answers.touched if end.loss.slow else ()
     for pooler in poolers_used((*end.answers.callers, *busier)):
         calls = [call for call in calls_at(pooler) if call.spec.phase == "runtime"]
         waiting = [call for call in calls if any(target in slow for target in call.targets)]
@@ -260,7 +265,8 @@ def _missing_for_pooler(analyses: Analyses, pooler: Component, waiting: list[Cal
 
 def _survival_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, Unjudged]]:
     """Yield the components that may be lost too, because their zones or their numbers of nodes are not stated."""
-    losses, loss = analyses.outages.losses, end.loss
+    losses = analyses.outages.losses
+    loss = end.loss
     is_place = any(domain.kind in ("zone", "region") for domain in loss.domains)
     for guest in (guest for host, _ in loss.instances for guest in guests_of(host)):
         if isinstance(guest, Service | Datastore) and not isinstance(analyses.capacity.most_at_peak(guest), Known):
@@ -269,7 +275,8 @@ def _survival_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Compone
     for part in losses.components if loss.domains else dict(loss.instances):
         if not is_own(part) or spreads_itself(part) or part.host is not part or end.answers.is_down(part):
             continue
-        size, is_hit = losses.redundancy(part), not loss.domains or loses_instances(analyses.outages, loss, part)
+        size = losses.redundancy(part)
+        is_hit = not loss.domains or loses_instances(analyses.outages, loss, part)
         if is_place and not places_known(part) and not isinstance(part, Network):
             yield part, Unjudged(f"'{part.label}' doesn't set `zones`", route_of(part, "zones"), _SURVIVES)
         elif isinstance(part, Datastore | Cache) and isinstance(size, Unknown) and is_hit:
@@ -305,7 +312,8 @@ def _recovery_notes(course: Timeline) -> Iterator[str]:
     """Yield notes on failovers and removals of instances whose outcome or time is not certain."""
     primaries = []
     for event in course.events:
-        part, name = event.component, f"'{event.component.label}'"
+        part = event.component
+        name = f"'{event.component.label}'"
         if event.kind == "failover" and event.automatic is None:
             yield f"To see whether {name} recovers automatically, set `{route_of(part, 'failover.automatic')}`"
         elif event.kind == "failover" and not event.automatic and stated(part.spec, "failover.automatic"):

@@ -46,7 +46,8 @@ class Cause:
 
 def stages(moments: Sequence[tuple[Moment, FlowsByEntry]]) -> tuple[Stage, ...]:
     """Return the stages of an outage in which flows change, or none if no flow changes after the start."""
-    (_, before), later = moments[0], []
+    (_, before) = moments[0]
+    later = []
     now = Stage("now", 0.0, (), tuple(flow for flow in before.values() if flow.state != "untouched"))
     unseen: tuple[Event, ...] = ()  # automatic events that only take effect with later ones
     for moment, flows in moments[1:]:
@@ -95,7 +96,8 @@ def _event_text(event: Event) -> str:
 
 def overall_state(lasting: Affected, moments: Sequence[tuple[Moment, Affected]], events: list[Event]) -> Affected:
     """Return a flow's state over the whole outage: one that fails only at first or only later is not untouched."""
-    (start, at_first), (_, at_last) = moments[0], moments[-1]
+    (start, at_first) = moments[0]
+    (_, at_last) = moments[-1]
     moment, failing = next((pair for pair in moments if pair[1].state in FAILING), (start, None))
     if failing is None and lasting.state in QUIET:
         return min(lasting, at_first, key=lambda flow: STATES.index(flow.state))

@@ -97,7 +97,8 @@ def containment_steps(
             ):
                 yield step
     for pool in end.ejected.values():
-        limit, network = show(pool.balancer.timeout, "s"), pool.balancer.network.label
+        limit = show(pool.balancer.timeout, "s")
+        network = pool.balancer.network.label
         yield f"time out calls from '{pool.component.label}' within {limit}, or disable ejection on '{network}'"
     if not end.loss.slow:
         yield from dict.fromkeys(_pool_advice(end))

@@ -167,7 +167,8 @@ def _outages(
     for loss in ranked.singles[:WORST]:
         if (owner := by_label.get(loss.instance_of)) is not None:
             yield Outage(loss.lost[0], "instance", *impact_and_states(analyses, Loss(instances=((owner, 1),)), trials))
-    sizes, followed = Counter(analyses.among_related(part.system) for part in components), Counter[Analyses]()
+    sizes = Counter(analyses.among_related(part.system) for part in components)
+    followed = Counter[Analyses]()
     order = ranked.single_ranks
     can_fail = (component for component in components if component.kind != "client")
     for component in sorted(can_fail, key=lambda part: order.get(part.label, len(order))):

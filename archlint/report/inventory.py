@@ -102,7 +102,8 @@ def _entry_as_data(entry: Entry, is_missing: bool) -> dict[str, object]:
 
 def _environment_line(contents: Contents, width: int) -> Iterator[str]:
     """Yield a line that names the environments that were read, and the others."""
-    read, others = contents.environments, contents.other_environments
+    read = contents.environments
+    others = contents.other_environments
     if not read and not others:
         return
     line = f"Environment: {_names_that_fit(read, width // 4)}" if read else "Environment: unnamed"

@@ -29,7 +29,9 @@ class _Field:
     def __init__(self, default: Any, factory: Any = _MISSING, compare: bool = True) -> None:
         if isinstance(default, (list, dict, set)):  # or all instances would share it
             default, factory = _MISSING, default.copy
-        self.default, self.factory, self.compare = default, factory, compare
+        self.default = default
+        self.factory = factory
+        self.compare = compare
         self.annotation: Any = None
 
 
@@ -39,7 +41,9 @@ class _Record:
     __slots__ = ("fields", "frozen", "kw_only", "values")
 
     def __init__(self, fields: dict[str, _Field], frozen: bool, kw_only: bool) -> None:
-        self.fields, self.frozen, self.kw_only = fields, frozen, kw_only
+        self.fields = fields
+        self.frozen = frozen
+        self.kw_only = kw_only
         self.values = _tuple_getter(list(fields))
 
 

@@ -28,18 +28,29 @@ def join(source: Component, targets: tuple[Component, ...], kind: str, item: Ele
     if isinstance(item, Call | DependsOn):
         phase: str = item.spec.phase
         needed = item.is_required and phase == "runtime"
-        hard, fallback = needed and not item.has_fallback, item.fallback if needed and item.has_fallback else None
+        hard = needed and not item.has_fallback
+        fallback = item.fallback if needed and item.has_fallback else None
         fallbacks = item.fallbacks if fallback is not None else ()
     elif kind == "publish" and isinstance(item, Publish):
-        hard, phase, fallback = item.is_hard, "runtime", None
+        hard = item.is_hard
+        phase = "runtime"
+        fallback = None
     elif isinstance(item, Transaction):
-        hard, phase, fallback = _transaction_needs(item, source, targets[0]), "runtime", None
+        hard = _transaction_needs(item, source, targets[0])
+        phase = "runtime"
+        fallback = None
     elif isinstance(item, Lock):
-        hard, phase, fallback = not _is_taken_by_calls(item, source, targets[0]), "runtime", None
+        hard = not _is_taken_by_calls(item, source, targets[0])
+        phase = "runtime"
+        fallback = None
     elif kind == "backed_by":
-        hard, phase, fallback = getattr(source.spec, "on_error", None) != "serve-stale", "runtime", None
+        hard = getattr(source.spec, "on_error", None) != "serve-stale"
+        phase = "runtime"
+        fallback = None
     else:
-        hard, phase, fallback = kind in _ALWAYS_HARD, "recovery" if kind in _RECOVERY else "runtime", None
+        hard = kind in _ALWAYS_HARD
+        phase = "recovery" if kind in _RECOVERY else "runtime"
+        fallback = None
     edge = Dependency(source, targets, kind, item, hard=hard, phase=phase, fallback=fallback, stand_ins=fallbacks)
     _register_edge(edge)
     if isinstance(item, Call):

@@ -33,7 +33,8 @@ def _entry_call(entry: Component, flows: list[Flow]) -> tuple[Flow, Call]:
     first = min(flows, key=lambda flow: flow.name)
     users = Client(first.system, first.through[0].name, first.path, None)
     call = Call(users, first.path, _call_spec(entry, only_in=[flow.name for flow in flows]))
-    call.targets, call.through = (entry,), first.through
+    call.targets = (entry,)
+    call.through = first.through
     return first, call
 
 
@@ -93,7 +94,8 @@ def implied_waits(caller: Caller) -> Iterator[Call]:
 
 def _reads_after_misses(call: Call, cache: Cache) -> Iterator[Call]:
     """Yield the read of the backing store that follows a miss in a cache-aside cache, if there is such a read."""
-    store, hit_ratio = cache.backed_by, cache.spec.hit_ratio
+    store = cache.backed_by
+    hit_ratio = cache.spec.hit_ratio
     # The latency of a read-through cache already includes its misses.
     if (
         store is None
@@ -112,7 +114,8 @@ def _reads_after_misses(call: Call, cache: Cache) -> Iterator[Call]:
 
 def _derived_call(send: Call | Publish, target: Component, access: str, part: float) -> Call:
     """Return a synthetic call to `target`, made by the fraction `part` of the requests that make `send`."""
-    share, count = send.spec.share, send.spec.per_request
+    share = send.spec.share
+    count = send.spec.per_request
     figures = {"share": part * (1.0 if share is None else share), "per_request": 1.0 if count is None else count}
     caller = send.caller if isinstance(send, Call) else send.publisher
     call = Call(caller, send.path, _call_spec(target, access=access, only_in=send.made_for, **figures), send.operation)

@@ -241,7 +241,8 @@ class _Linker:
 
     def link_component(self, component: Component) -> None:
         """Add the edges for a component's `runs_on`, `backed_by`, `replica_of`, `failover`, and a topic's broker."""
-        spec, path = component.spec, component.path
+        spec = component.spec
+        path = component.path
         runs_on = self.components((*path, "runs_on"), getattr(spec, "runs_on", None))
         for host in runs_on:
             join(component, (host,), "runs_on", component)
@@ -300,7 +301,8 @@ class _Linker:
 
         Owners and zones are checked only if the manifest declares teams or zones.
         """
-        system, manifest = self.system, self.system.manifest
+        system = self.system
+        manifest = self.system.manifest
         zones = dict.fromkeys(zone_names(system))
         if system.teams:
             self._check_owners()
@@ -316,7 +318,8 @@ class _Linker:
 
     def _check_owners(self) -> None:
         """Record a problem for each `owner` in the manifest that is not a declared team."""
-        system, manifest = self.system, self.system.manifest
+        system = self.system
+        manifest = self.system.manifest
         self._check_owner(("system", "owner"), system.spec.owner)
         for element in (*system.components.values(), *system.flows.values()):
             self._check_owner((*element.path, "owner"), getattr(element.spec, "owner", None))

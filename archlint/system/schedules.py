@@ -97,7 +97,9 @@ def _read_cron(fields: list[str], sunday: int) -> Schedule | None:
     """Return the gaps of the six fields from second to weekday. `sunday` is the number of that day."""
     if len(fields) != 6:
         return None
-    seconds, minutes, hours = _values(fields[0], 0, 59), _values(fields[1], 0, 59), _values(fields[2], 0, 23)
+    seconds = _values(fields[0], 0, 59)
+    minutes = _values(fields[1], 0, 59)
+    hours = _values(fields[2], 0, 23)
     times = [int(hour * HOUR + minute * MINUTE + second) for hour in hours for minute in minutes for second in seconds]
     day_gaps = _gaps_of_days(fields[3], fields[4], fields[5], sunday)
     return _gaps(times, day_gaps) if times and day_gaps else None
@@ -108,7 +110,8 @@ def _gaps_of_days(day: str, month: str, weekday: str, sunday: int) -> list[int]:
     weekdays = {(value - sunday) % 7 for value in _values(weekday, sunday, 7, _WEEKDAYS)}
     if day in _ANY and month in _ANY:
         return _cyclic_gaps(sorted(weekdays), 7)
-    days, months = _values(day, 1, 31), _values(month, 1, 12, _MONTHS)
+    days = _values(day, 1, 31)
+    months = _values(month, 1, 12, _MONTHS)
     if not days or not weekdays:
         return []
     # crontab(5): if both fields are restricted, a day that matches either has a start.

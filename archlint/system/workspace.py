@@ -46,7 +46,8 @@ def link(files: Sequence[Loaded], technologies: Catalogue | None = None) -> Work
     documents_by_name: dict[str, Document] = {}
     clashing_systems: list[System] = []
     for loaded in files:
-        document, problems = loaded.document, workspace.problems[loaded.document.name]
+        document = loaded.document
+        problems = workspace.problems[loaded.document.name]
         name = _system_name(document)
         if name in documents_by_name:
             problems.append(_duplicate_system_problem(name, documents_by_name[name]))

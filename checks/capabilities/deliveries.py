@@ -91,7 +91,8 @@ def at_least_once_delivery(requirement: Requirement, journey: Journey, analyses:
 
 def _judge_topic_delivery(topic: Topic, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether messages can be lost on the way into the broker, to the consumers or to the dead letters."""
-    summary, claimed = f"'{topic.label}' can lose messages", topic.spec.delivery is not None
+    summary = f"'{topic.label}' can lose messages"
+    claimed = topic.spec.delivery is not None
     answer = answer_of(topic, "AtLeastOnceDelivery", "messages", analyses, *clients(topic))
     hop = judge_by_technology(answer, topic, summary, field="delivery", claimed=claimed)
     if isinstance(hop, Open) and not answer.undecided and does(topic, "delivers-again"):

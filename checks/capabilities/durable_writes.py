@@ -77,9 +77,11 @@ def judge_failover(store: Datastore | Cache, call: Call, analyses: Analyses) -> 
         store.spec.failover or (automatic and has_trait(store, "copies", analyses))
     ):
         return
-    writer, summary = Related(call, "writes here"), f"'{store.label}' loses writes on failover"
+    writer = Related(call, "writes here")
+    summary = f"'{store.label}' loses writes on failover"
     reported = store.spec.rpo is None  # it says how much may be lost, and LAW013 compares that
-    lossy, lag = losses_without_a_current_copy(store, analyses.geography), lag_of(store)
+    lossy = losses_without_a_current_copy(store, analyses.geography)
+    lag = lag_of(store)
     by_provider = does(store, "shares-its-storage") or does(store, "replaces-its-leader")
     answer = Answer() if by_provider else answer_of(store, "DurableWrite", "failovers", analyses, call.caller)
     if answer.lost and not answer.lost[0].is_default:
@@ -115,7 +117,8 @@ def judge_failover(store: Datastore | Cache, call: Call, analyses: Analyses) -> 
 
 def _judge_store_durability(store: Component, call: Call, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether a crash or failover of the store can lose an acknowledged write of the call."""
-    writer, summary = Related(call, "writes here"), f"'{store.label}' loses writes if it crashes"
+    writer = Related(call, "writes here")
+    summary = f"'{store.label}' loses writes if it crashes"
     if isinstance(store, Cache):
         if store.spec.strategy == "write-back":
             yield Breach(
@@ -201,7 +204,8 @@ def _judge_store_durability(store: Component, call: Call, analyses: Analyses) ->
 
 def _judge_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether a message of this publish can be lost, by its settings and those of the topic."""
-    topic, publisher = publish.topic, publish.publisher.label
+    topic = publish.topic
+    publisher = publish.publisher.label
     if publish.spec.on_failure == "drop":
         yield Breach(
             at=publish,
@@ -217,7 +221,8 @@ def _judge_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[
     if stated(publish.spec, "reconciliation") not in (None, "none"):
         yield Kept(publish, "`reconciliation` resends lost messages")
         return
-    ack_setting, min_in_sync = acks(publish, analyses), least_in_sync(topic, analyses)
+    ack_setting = acks(publish, analyses)
+    min_in_sync = least_in_sync(topic, analyses)
     if ack_setting is not None and ack_setting.value in ("none", "leader"):
         yield weak_acks_breach(publish, ack_setting)
     elif ack_setting is not None and min_in_sync is not None and min_in_sync.value < 2:

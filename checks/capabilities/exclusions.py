@@ -84,10 +84,8 @@ def _distant_leader_findings(
     fast_read: Requirement, linearizable: Requirement, route: Journey, analyses: Analyses
 ) -> Iterator[Finding]:
     """Yield a finding for each store whose leader is 1 ms or more away from a reader."""
-    geography, written = (
-        analyses.geography,
-        route.written() or {component for component in route.components if isinstance(component, Datastore)},
-    )
+    geography = analyses.geography
+    written = route.written() or {component for component in route.components if isinstance(component, Datastore)}
     reported: set[Component] = set()
     for call, store in route.possible_reads():
         if call.spec.max_staleness is not None or store in reported:

@@ -53,7 +53,8 @@ def read_your_writes(requirement: Requirement, journey: Journey, analyses: Analy
 
 def _judge_reads_after_writes(journey: Journey, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether each read sees what the journey has written. If it writes nothing, all reads count."""
-    written, awaited = journey.written() | set(journey.topics), journey.awaited()
+    written = journey.written() | set(journey.topics)
+    awaited = journey.awaited()
     only_reads = not written
     written_at_once = {store for call, store in journey.writes() if call in awaited}
     late_writes = {store: call for call, store in journey.writes() if store not in written_at_once}
@@ -140,7 +141,8 @@ def _time_on_primary(stale: OldRead) -> str:
 
 def _missed_write_breach(stale: OldRead) -> Breach:
     """Return the breach of a read from a cache, replica or copy that can miss what the user has just saved."""
-    caller, answerer = stale.call.caller.label, stale.answers.label
+    caller = stale.call.caller.label
+    answerer = stale.answers.label
     age = "" if stale.age is None or math.isinf(stale.age) else show(stale.age, "s")
     duration = "for that long" if age else "for a while"
     harm = f"users don't see their own changes {duration}"
@@ -292,7 +294,9 @@ def max_staleness_breaches(call: Call, analyses: Analyses) -> Iterator[Breach | 
 def staleness_breach(stale: OldRead, limit: float, limit_name: str) -> Breach:
     """Return the breach of a read whose data is older than `limit` seconds. `limit_name` says what states the limit."""
     assert stale.age is not None
-    age, allowed, caller = show(stale.age, "s"), show(limit, "s"), stale.call.caller.label
+    age = show(stale.age, "s")
+    allowed = show(limit, "s")
+    caller = stale.call.caller.label
     ttl = limit - stale.inherited
     accepts = f"'{caller}' needs data no older than {allowed} ({limit_name})"
     if stale.kind == "cache":

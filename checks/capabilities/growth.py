@@ -48,7 +48,8 @@ def serial_work_breaches(journey: Journey, analyses: Analyses) -> Iterator[Breac
         max_speedup = None if serial is None else greatest_speedup(float(serial))
         if not isinstance(service, Service) or serial is None or max_speedup is None:
             continue
-        load, replica_rate = analyses.load.requests(service), rate_of_one(service)
+        load = analyses.load.requests(service)
+        replica_rate = rate_of_one(service)
         if not isinstance(load, Known) or not isinstance(replica_rate, Known) or not load.value:
             continue
         factor = replica_rate.value * max_speedup / load.value
@@ -121,7 +122,8 @@ def weak_scaling_breaches(journey: Journey) -> Iterator[Breach]:
         )
         if len(points) < 2 or not points[0][1] or has_cells(service):
             continue
-        replica_growth, gain = points[-1][0] / points[0][0], points[-1][1] / points[0][1]
+        replica_growth = points[-1][0] / points[0][0]
+        gain = points[-1][1] / points[0][1]
         if gain < min(replica_growth, GROWTH) / 2:
             yield Breach(
                 at=service,

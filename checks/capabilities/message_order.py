@@ -108,7 +108,8 @@ def _no_order_summary(topic: Topic) -> str:
 def total_order(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Hop]:
     """Yield the outcomes for TotalOrder: a breach for each topic with several partitions or a weaker ordering."""
     for topic in journey.topics:
-        ordering, partitions = topic.spec.ordering, sequences_of(topic)
+        ordering = topic.spec.ordering
+        partitions = sequences_of(topic)
         if partitions is not None and partitions > 1:
             yield Breach(
                 at=topic,

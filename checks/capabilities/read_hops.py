@@ -33,7 +33,8 @@ def judge_store_read(
     if isinstance(store, Cache) and store.backed_by is not None:
         return _judge_cache_read(store, capability)
     summary = _SUMMARIES[capability].format(caller=call.caller.label, store=store.label)
-    reader, consistency = Related(call, "reads here"), stated(store.spec, "consistency")
+    reader = Related(call, "reads here")
+    consistency = stated(store.spec, "consistency")
     from_primary = (call.spec.reads_from or stated(store.spec, "reads_from")) == "primary"
     quorums_overlap = quorums_meet(store, analyses) if isinstance(store, Datastore) else None
     use: Use = "replica-reads" if reads_replicas(call, store) else "reads"

@@ -95,12 +95,11 @@ def _misnamed_finding(misnamed: Misnamed, analyses: Analyses) -> Finding:
         remedy = "Use a name from `archlint catalog capabilities`."
     elif misnamed.capability in PARAMETERS:
         example = f"{misnamed.capability}({PARAMETERS[misnamed.capability]})"
-        message, remedy = (
-            f"`{misnamed.label}` has a missing or invalid parameter, so it can't be checked",
-            f"Put a value in brackets, for example `{example}`.",
-        )
+        message = f"`{misnamed.label}` has a missing or invalid parameter, so it can't be checked"
+        remedy = f"Put a value in brackets, for example `{example}`."
     else:
-        message, remedy = f"`{misnamed.capability}` takes no parameter", f"Write `{misnamed.capability}` on its own."
+        message = f"`{misnamed.capability}` takes no parameter"
+        remedy = f"Write `{misnamed.capability}` on its own."
     return Finding(
         at=misnamed.at,
         field=f"requires[{misnamed.index}]",

@@ -135,7 +135,8 @@ def _judge_linearizability(store: Datastore, call: Call, read: Call, analyses: A
             severity=ERROR,
             related=(access,),
         )
-    summary, claimed = f"'{store.label}' isn't linearizable", consistency == "linearizable"
+    summary = f"'{store.label}' isn't linearizable"
+    claimed = consistency == "linearizable"
     if not answer.lost and reads_replicas(read, store) and read.may_read:
         answer = answer_of(store, "LinearizableWrite", "replica-reads", analyses, read.caller)
         answer = answer._replace(lost=())  # the reads of copies are reported with their lag
@@ -169,7 +170,8 @@ def multi_leader_breach(store: Datastore, call: Call, answer: Answer, analyses: 
 def serializable_transaction(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Hop]:
     """Yield the outcomes for SerializableTransaction: breaches for weak isolation, reads of copies, and sagas."""
     for call, store in _first_writes(journey):
-        consistency, writer = store.spec.consistency, Related(call, "writes here")
+        consistency = store.spec.consistency
+        writer = Related(call, "writes here")
         summary = f"weak transaction isolation in '{store.label}'"
         answer = answer_of(store, "SerializableTransaction", "writes", analyses, call.caller)
         if consistency is not None and consistency not in _ISOLATED_LEVELS:

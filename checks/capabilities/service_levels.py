@@ -129,7 +129,8 @@ def _slow_misses_breach(cache: Cache, reader: Related) -> Iterator[Breach]:
 def predictable_tail(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Breach | Unknown]:
     """Yield a breach of PredictableTail if the p99 of the entry component is ten times its median or more."""
     entry = journey.entrance.component
-    p50, (field, p99) = stated(entry.spec, "latency.p50"), _p99_lower_bound(entry)
+    p50 = stated(entry.spec, "latency.p50")
+    (field, p99) = _p99_lower_bound(entry)
     if isinstance(p50, int | float) and isinstance(p99, int | float) and p50 and p99 / p50 >= MAX_TAIL_RATIO:
         yield Breach(
             at=entry,
@@ -198,7 +199,8 @@ def graceful_degradation(requirement: Requirement, journey: Journey, analyses: A
     """Yield a breach of GracefulDegradation for each read or best-effort call whose failure fails the request."""
     needed_components = analyses.requests.needed_by([journey.entrance.entry])
     for call in journey.calls:
-        target, spec = call.target, call.spec
+        target = call.target
+        spec = call.spec
         if call.caller not in needed_components or target is None or hides_failures(call):
             continue
         is_read = call.reads or (call.may_read and not isinstance(target, Datastore))
@@ -221,7 +223,8 @@ def elastic_scale(requirement: Requirement, journey: Journey, analyses: Analyses
     yield from replica_limit_breaches(journey, GROWTH)
     yield from weak_scaling_breaches(journey)
     for store in dict.fromkeys(store for _, store in journey.writes()):
-        writes, capacity = analyses.load.writes(store), stated(store.spec, "capacity.writes")
+        writes = analyses.load.writes(store)
+        capacity = stated(store.spec, "capacity.writes")
         if (
             not isinstance(store, Datastore)
             or not has_one_writer(store)
@@ -297,7 +300,8 @@ def multi_tenancy(requirement: Requirement, journey: Journey, analyses: Analyses
 def real_time_metrics(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Breach | Unknown]:
     """Yield a breach of RealTimeMetrics if nothing is monitored, or alerts come after the error budget is spent."""
     yield from no_monitoring_breach(requirement, journey, analyses)
-    flow, system = journey.entrance.flow, journey.entrance.component.system
+    flow = journey.entrance.flow
+    system = journey.entrance.component.system
     detection_time = stated(system.manifest.operations, "monitoring.detection")
     promised = None if flow is None else stated(analyses.promises.objective(flow), "availability")
     if flow is None or not isinstance(detection_time, int | float) or not isinstance(promised, int | float):

@@ -108,7 +108,8 @@ def store_destroyed(change: Change[Object | Resource] | EditedField, revisions: 
 
 
 def _findings_in_files(change: Change[Object | Resource], revisions: Revisions) -> Iterator[FileFinding]:
-    old, new = change.before, change.after
+    old = change.before
+    new = change.after
     if isinstance(old, Object) and not isinstance(new, Resource):
         yield from volumes.object_findings(old, new, change.is_renamed, revisions)
     elif isinstance(old, Resource) and not isinstance(new, Object) and old.is_certain:
@@ -158,7 +159,8 @@ def _deleted_store_findings(
     policy = policy_of(old, DELETION)
     if not loses_data(old, store, policy) or revisions.is_forgotten(old.address) or revisions.is_out_of_sight(old):
         return
-    address, is_terraform = revisions.moved(old.address), old.address.format == TERRAFORM
+    address = revisions.moved(old.address)
+    is_terraform = old.address.format == TERRAFORM
     remedy: Remedy = (
         "add a `removed` block with `destroy = false`" if is_terraform else "deploy `DeletionPolicy: Retain` first"
     )

@@ -57,7 +57,8 @@ def _texts_differ(old: str, new: str) -> bool:
     """
     if UNKNOWN_TEXT not in old + new:
         return old != new
-    before, after = old.split(UNKNOWN_TEXT), new.split(UNKNOWN_TEXT)
+    before = old.split(UNKNOWN_TEXT)
+    after = new.split(UNKNOWN_TEXT)
     edges = (before[0], after[0]), (before[-1][::-1], after[-1][::-1])
     middles = zip(before[1:-1], after[1:-1], strict=True) if len(before) == len(after) else ()
     is_other_edge = any(not (first.startswith(second) or second.startswith(first)) for first, second in edges)

@@ -96,11 +96,13 @@ def _unread_value_findings(revisions: Revisions) -> Iterator[FileFinding]:
     old_unread_paths.update(value.path for value in before if value.read == "unknown")
     old_places = {(value.origin.file.name, value.path) for value in before}
     for value in _unread_values(_chart_values(revisions.after)):
-        file, prefixes = value.origin.file.name, [value.path[:end] for end in range(1, len(value.path) + 1)]
+        file = value.origin.file.name
+        prefixes = [value.path[:end] for end in range(1, len(value.path) + 1)]
         # A section is no news if nothing read it before, or if that was not known, wherever it has moved.
         if not old_unread_paths.isdisjoint(prefixes):
             continue
-        lost_reader, names = (file, value.path) in old_places, short_list([f"`{leaf}`" for leaf in value.leaves])
+        lost_reader = (file, value.path) in old_places
+        names = short_list([f"`{leaf}`" for leaf in value.leaves])
         is_leftover = lost_reader and not value.has_switch
         effect = "this toggle no longer works" if lost_reader and value.has_switch else "this setting has no effect"
         remedy: Remedy = either("Use the key that the chart expects", "Remove the setting")
@@ -144,7 +146,8 @@ def _unread_values(values: list[ChartValue]) -> list[ChartValue]:
     read_states = {(value.origin.file.name, value.path, value.read) for value in values}
 
     def is_read(value: ChartValue) -> bool:
-        file, path = value.origin.file.name, value.path
+        file = value.origin.file.name
+        path = value.path
         ancestors = ((file, path[: end + 1], state) for end in range(len(path)) for state in ("all", "unknown"))
         return (file, path, "some") in read_states or not read_states.isdisjoint(ancestors)
 

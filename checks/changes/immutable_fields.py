@@ -96,7 +96,8 @@ def immutable_field_changed(change: Change[Object], revisions: Revisions) -> Ite
         --- # deploy/data.yaml
         {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {storageClassName: gp2}}
     """
-    old, new = change.before, change.after
+    old = change.before
+    new = change.after
     if old is None or new is None or change.is_renamed or _may_be_recreated(new):
         return
     if revisions.reads_less and old.file.name != new.file.name:

@@ -159,7 +159,8 @@ def _may_still_exist(use: Reference, revisions: Revisions) -> bool:
 def _namespace_move_note(use: Reference, revisions: Revisions) -> str:
     """Return a clause saying that the target moved to another namespace, with ", " in front, or ""."""
     for change in revisions.objects:
-        old, new = change.before, change.after
+        old = change.before
+        new = change.after
         if (
             change.is_renamed
             and old is not None

@@ -53,7 +53,8 @@ def plan_destroys_store(production: Production) -> Iterator[FileFinding]:
           {"type": "aws_sqs_queue", "name": "orders", "change": {"actions": ["forget"]}}]}
     """
     for deletion in production.planned:
-        resource, store = deletion.resource, store_at(deletion.resource.address)
+        resource = deletion.resource
+        store = store_at(deletion.resource.address)
         if store is None or not loses_data(resource, store, "Delete"):
             continue
         if store.kind == "certificate" and resource.creates_first:

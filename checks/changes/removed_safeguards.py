@@ -51,7 +51,8 @@ def safeguard_removed(change: Change[Resource], revisions: Revisions) -> Iterato
         --- # main.tf
         resource "aws_dynamodb_table" "carts" { deletion_protection_enabled = true }
     """
-    old, new = change.before, change.after
+    old = change.before
+    new = change.after
     if old is None or new is None or change.is_renamed:
         return
     store = store_at(new.address)

@@ -124,7 +124,8 @@ def _mounting_workload(item: Object, revisions: Revisions) -> Address:
 def compose_findings(old: Resource, new: Resource, revisions: Revisions) -> Iterator[FileFinding]:
     """Yield a finding if a Compose service gets another volume in place of its named one, and so starts empty."""
     # Docker keeps a volume that is no longer named.
-    before, after = old.get("name").part, new.get("name").part
+    before = old.get("name").part
+    after = new.get("name").part
     if before and differs(before, after):
         edit = f"the volume's {edit_of('name', before, after)}" if after else "a bind mount replaces the named volume"
         service = Address(old.address.format, old.address.scope, "service", old.label)

@@ -80,8 +80,10 @@ def cost_over_budget(system: System, analyses: Analyses) -> Iterator[Finding]:
     charged_parts = [part for part in cost.components if part.charges]
     most_expensive, largest_item = "transfer", "data transfer"
     if charged_parts:
-        label, amount = charged_parts[0].component.label, show(charged_parts[0].least, "USD/month")
-        most_expensive, largest_item = f"{label}, {amount}", f"'{label}' at {amount}"
+        label = charged_parts[0].component.label
+        amount = show(charged_parts[0].least, "USD/month")
+        most_expensive = f"{label}, {amount}"
+        largest_item = f"'{label}' at {amount}"
     yield Finding(
         at=system,
         field="budget",

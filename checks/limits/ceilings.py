@@ -111,8 +111,10 @@ def growing_ceilings(component: Component, analyses: Analyses, horizon: float) -
     That is a finding if the ceiling is reached within `horizon` months, None if it is not, or `Unknown`.
     """
     for index, ceiling in enumerate(stated(component.spec, "ceilings")):
-        growth, use = growth_of_use(component, ceiling), use_of(component, ceiling, analyses)
-        used, maximum = float(ceiling.use or 0) if isinstance(use, Unknown) else use.at_most, float(ceiling.max)
+        growth = growth_of_use(component, ceiling)
+        use = use_of(component, ceiling, analyses)
+        used = float(ceiling.use or 0) if isinstance(use, Unknown) else use.at_most
+        maximum = float(ceiling.max)
         if growth is None or not used or exceeds(used, NEAR * maximum):
             continue
         if isinstance(growth, Unknown):
@@ -124,7 +126,8 @@ def growing_ceilings(component: Component, analyses: Analyses, horizon: float) -
             yield None
             continue
         used_later = used * growth.factor_after(forecast.months_passed + horizon) ** power
-        unit, rate = _unit_of(ceiling), show(growth.rate, "fraction")
+        unit = _unit_of(ceiling)
+        rate = show(growth.rate, "fraction")
         yield Finding(
             at=component,
             field=f"ceilings[{index}].max",
@@ -161,7 +164,9 @@ def _growth_in_a_year(component: Component, ceiling: Any, analyses: Analyses) ->
 
 
 def _ceiling_finding(component: Component, index: int, ceiling: Any, use: Use, analyses: Analyses) -> Finding:
-    maximum, name, unit = float(ceiling.max), component.label, _unit_of(ceiling)
+    maximum = float(ceiling.max)
+    name = component.label
+    unit = _unit_of(ceiling)
     figures = f"{show(use.at_most, unit)} of {show(maximum, unit)}"
     is_scaled_up = use.factor != 1
     usage = f"reaches {show(use.at_most, unit)} at maximum scale" if is_scaled_up else f"is {show(use.at_most, unit)}"

@@ -145,7 +145,8 @@ def finding_of(
 
 
 def _exhaustion_message(store: Datastore, counter: CounterRange, forecast: Forecast, lead: str) -> str:
-    name, last = f"'{counter.name}' in '{store.label}'", show(counter.last)
+    name = f"'{counter.name}' in '{store.label}'"
+    last = show(counter.last)
     if counter.left == 0:
         return f"{name} has run out of values (maximum {last}), so inserts fail"
     used = f"{name} has used {counter.used:.0%} of its {last} values{forecast.as_of}"

@@ -121,7 +121,8 @@ def _quota_findings(external: External, quota: Quota, analyses: Analyses) -> Ite
         mean = analyses.load.mean_of(external)
         rate, missing = (mean.value, ()) if isinstance(mean, Known) else mean_requests(external, analyses.transfers)
     else:
-        demand, rate = analyses.load.requests(external), analyses.load.at_least(external)
+        demand = analyses.load.requests(external)
+        rate = analyses.load.at_least(external)
         missing = demand.fields if isinstance(demand, Unknown) else ()
     if exceeds(rate, NEAR * quota.rate):
         drains = not quota.counts_mean and not exceeds(analyses.load.mean_at_least(external), quota.rate)
@@ -188,7 +189,8 @@ def _rate_limit_finding(
     """
     is_exceeded = exceeds(rate, quota.rate)
     needed_quota = _quota_for_rate(rate / NEAR, quota)
-    when, limit = "on average" if quota.counts_mean else "at peak", _format_rate(quota.rate, quota)
+    when = "on average" if quota.counts_mean else "at peak"
+    limit = _format_rate(quota.rate, quota)
     load = f"{'at least ' if is_partial else ''}{_format_rate(rate, quota)}"
     message = f"'{external.label}' receives {rate_with_noun(load, 'requests')} {when}"
     if is_exceeded:

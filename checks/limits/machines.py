@@ -75,7 +75,8 @@ def load_beyond_its_machines(component: Component, analyses: Analyses) -> Iterat
     estimate = estimated_use(component, analyses)
     if estimate is None or not exceeds(estimate.busy, 1.0):
         return
-    unit, noun = UNITS[estimate.kind], "" if estimate.kind == "bytes" else estimate.kind
+    unit = UNITS[estimate.kind]
+    noun = "" if estimate.kind == "bytes" else estimate.kind
     usual, best = (show(float(f"{rate:.2g}"), unit) for rate in (estimate.usual, estimate.best))
     needed_vcpu = float(f"{math.ceil(estimate.nodes * estimate.vcpu * estimate.busy):.3g}")
     size = f"{show(estimate.nodes, 'nodes')} x {estimate.vcpu:g} vCPU"

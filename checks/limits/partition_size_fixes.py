@@ -75,13 +75,16 @@ def _smaller_values(
     key = key_of(store)
     if data.origin == "mean" and key.count:
         values = round_up(key.count * excess)
-        aim, figure = f"there are at least {show(values.value, 'key values')}", f"cardinality: {values.text}"
+        aim = f"there are at least {show(values.value, 'key values')}"
+        figure = f"cardinality: {values.text}"
     elif most is None:
         share = round_down((data.share or 1.0) / excess, "fraction").text
-        aim, figure = f"no key value has more than {share} of the records", f"hottest: {share}"
+        aim = f"no key value has more than {share} of the records"
+        figure = f"hottest: {share}"
     else:
         largest = round_down(most, "B").text
-        aim, figure = f"no key value holds more than {largest}", f"largest: {largest}"
+        aim = f"no key value holds more than {largest}"
+        figure = f"largest: {largest}"
     if name != "NEW_KEY":
         figure = f"grows: each-period, {figure}"
     return f"{change}, so {aim}. " + replace_key(store, figure, name=name)

@@ -83,11 +83,13 @@ def more_threads_than_connections(call: Call, analyses: Analyses) -> Iterator[Fi
         datastores:
           db: {}
     """
-    size, slots = need(call, "pool.size"), need(call.caller, "capacity.concurrency")
+    size = need(call, "pool.size")
+    slots = need(call.caller, "capacity.concurrency")
     threads = math.ceil(min(slots, limit_in_flight(call)) / of_processes(call.caller))
     if threads <= size:
         return
-    name, wait = call.caller.label, stated(call.spec, "pool.acquire_timeout")
+    name = call.caller.label
+    wait = stated(call.spec, "pool.acquire_timeout")
     outcome = (
         f"wait up to {show(wait, 's')} for a connection and then fail"
         if isinstance(wait, float | int)

@@ -177,7 +177,8 @@ def _growth_finding(breach: Breach, growth: Growth, analyses: Analyses, forecast
         use,
     )
 
-    name, limit = breach.subject.component.label, bare_figure(breach, breach.bound.amount)
+    name = breach.subject.component.label
+    limit = bare_figure(breach, breach.bound.amount)
     ahead = forecast.months_passed + horizon
     monthly_growth = (
         show(growth.rate, "fraction") if growth.compound else figure_of(breach, growth.rate * breach.measured.value)
@@ -249,7 +250,8 @@ def _growth_clears(breach: Breach, growth: Growth, months_ahead: float) -> Itera
     from archlint.checks.limits.limit_findings import clear_by_raising
     from archlint.time_units import MONTH
 
-    component, factor = breach.subject.component, 1 / breach.exposure
+    component = breach.subject.component
+    factor = 1 / breach.exposure
     if growth.compound:
         share = math.floor((factor ** (1 / months_ahead) - 1) * 10000) / 10000
         if share > 0:

@@ -196,7 +196,8 @@ def _component_contradictions(component: Component) -> Iterator[Contradiction]:
 
 def _inverted_bounds(spec: object, lower: str, upper: str, unit: str) -> Iterator[Contradiction]:
     """Yield a contradiction if the field `lower` has a larger value than the field `upper`."""
-    lower_value, upper_value = stated(spec, lower), stated(spec, upper)
+    lower_value = stated(spec, lower)
+    upper_value = stated(spec, upper)
     if isinstance(lower_value, int | float) and isinstance(upper_value, int | float) and lower_value > upper_value:
         yield Contradiction(
             lower,
@@ -230,7 +231,9 @@ def _objective_contradictions(spec: object, field: str) -> Iterator[Contradictio
 def _load_contradictions(spec: object, field: str) -> Iterator[Contradiction]:
     """Yield a contradiction if the 30-day mean is above the peak minute, or the busiest second is below it."""
     load, prefix = (getattr(spec, field, None), f"{field}.") if field else (spec, "")
-    mean, peak, burst = getattr(load, "mean", None), getattr(load, "peak", None), getattr(load, "burst", None)
+    mean = getattr(load, "mean", None)
+    peak = getattr(load, "peak", None)
+    burst = getattr(load, "burst", None)
     if mean is not None and peak is not None and mean > peak:
         yield Contradiction(
             f"{prefix}mean",
@@ -250,7 +253,8 @@ def _replica_contradictions(service: Service) -> Iterator[Contradiction]:
     """Yield a contradiction if `replicas.min` is above `replicas.max`."""
     if isinstance(service.spec.replicas, int):
         return
-    minimum, maximum = stated(service.spec, "replicas.min"), stated(service.spec, "replicas.max")
+    minimum = stated(service.spec, "replicas.min")
+    maximum = stated(service.spec, "replicas.max")
     if minimum is not None and maximum is not None and minimum > maximum:
         yield Contradiction(
             "replicas.min",
@@ -282,7 +286,8 @@ def _throughput_contradictions(service: Service) -> Iterator[Contradiction]:
 
 def _store_count_contradictions(store: Datastore | Cache | Broker) -> Iterator[Contradiction]:
     """Yield a contradiction for more copies than nodes, a quorum above the copies, or too many reserved connections."""
-    nodes, factor = store.spec.nodes, stated(store.spec, "replication.factor")
+    nodes = store.spec.nodes
+    factor = stated(store.spec, "replication.factor")
     if isinstance(factor, int) and nodes is not None and factor > nodes and not does(store, "shares-its-storage"):
         yield Contradiction(
             "replication.factor",
@@ -299,7 +304,8 @@ def _store_count_contradictions(store: Datastore | Cache | Broker) -> Iterator[C
                 (Evidence(quorum, size), Evidence("factor", factor)),
                 f"Set `replication.{quorum}` to " + edit(f"replication.{quorum}", factor) + " or less.",
             )
-    reserve, maximum = stated(store.spec, "connections.reserve"), stated(store.spec, "connections.max")
+    reserve = stated(store.spec, "connections.reserve")
+    maximum = stated(store.spec, "connections.max")
     if reserve is not None and maximum is not None and reserve > maximum:
         yield Contradiction(
             "connections.reserve",
@@ -311,7 +317,8 @@ def _store_count_contradictions(store: Datastore | Cache | Broker) -> Iterator[C
 
 def _copy_contradictions(topic: Topic) -> Iterator[Contradiction]:
     """Yield a contradiction for more copies of a topic than its broker has nodes. LIM101 reports that for Kafka."""
-    copies, nodes = topic.spec.replication_factor, topic.broker.spec.nodes
+    copies = topic.spec.replication_factor
+    nodes = topic.broker.spec.nodes
     if copies is not None and nodes is not None and copies > nodes and does(topic, "keeps-partitions") is False:
         yield Contradiction(
             "replication_factor",
@@ -373,7 +380,8 @@ def _own_availability_contradictions(component: Component) -> Iterator[Contradic
     own_figures = getattr(component.spec, "own", None)
     if own_figures is None:
         return
-    availability, downtime = own_figures.availability, None
+    availability = own_figures.availability
+    downtime = None
     if own_figures.failures is not None and own_figures.repair is not None:
         downtime = float(own_figures.failures * own_figures.repair)
     if (
@@ -416,7 +424,8 @@ def _zone_count_contradictions(component: Component) -> Iterator[Contradiction]:
         return
     field = "replicas" if isinstance(component, Service) else "nodes"
     count = stated(component.spec, field)
-    total, standbys = sum(zones.values()), stated(component.spec, "failover.standbys")
+    total = sum(zones.values())
+    standbys = stated(component.spec, "failover.standbys")
     if isinstance(count, int) and total != count + (standbys if isinstance(standbys, int) else 0):
         yield Contradiction(
             field,
@@ -508,7 +517,8 @@ def _lost_messages(publish: Publish, analyses: Analyses) -> Iterator[Contradicti
 
 def _size_contradictions(publish: Publish) -> Iterator[Contradiction]:
     """Yield a contradiction if the publisher's messages are larger than the largest one of their topic."""
-    size, topic = publish.spec.size, publish.topic
+    size = publish.spec.size
+    topic = publish.topic
     if size is None or topic is None or topic.spec.message_size is None:
         return
     # A known technology compares the larger figure with its own limit.
@@ -534,7 +544,8 @@ def _may_lose_nothing(topic: Topic) -> bool:
 
 def _retry_contradictions(policy: Any, call_timeout: Any) -> Iterator[Contradiction]:
     """Yield a contradiction if the first wait exceeds the longest one, or a try's timeout exceeds that of the call."""
-    base, longest = policy.base, policy.max
+    base = policy.base
+    longest = policy.max
     if isinstance(base, float) and isinstance(longest, float) and base > longest:
         yield Contradiction(
             "retries.base",

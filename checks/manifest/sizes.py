@@ -143,7 +143,8 @@ def _data_of(store: Datastore | Cache | Broker) -> Content | None:
     """Return one copy of the store's data: its `size`, or its `records` x `entry_size`; None if that is not stated."""
     if store.spec.size is not None:
         return Content(store, "size", f"The data in '{store.label}'", store.spec.size)
-    records, entry_size = stated(store.spec, "records"), stated(store.spec, "entry_size")
+    records = stated(store.spec, "records")
+    entry_size = stated(store.spec, "entry_size")
     if records is None or entry_size is None:
         return None
     noun = f"The data in '{store.label}' ({show(records, 'records')} of {show(entry_size, 'B')})"
@@ -173,7 +174,8 @@ def _entries_and_memory(cache: Cache, analyses: Analyses) -> Iterator[tuple[Cont
     """Yield the entries in use of a cache with its memory, if that holds almost none of them."""
     from archlint.analysis.primitives.cache_entries import memory_of, working_set_of
 
-    used, memory = working_set_of(cache), memory_of(cache, analyses.measures)
+    used = working_set_of(cache)
+    memory = memory_of(cache, analyses.measures)
     # With a distribution, LAW081 computes the hit ratio. PRM115 reports a cache with the only copy.
     is_judged = cache.spec.zipf is not None or cache.spec.backed_by == "none"
     if used is None or memory is None or is_judged or memory >= CACHED_PART * used:
@@ -187,7 +189,8 @@ def _entries_and_memory(cache: Cache, analyses: Analyses) -> Iterator[tuple[Cont
 
 def _contents_of_instance(caller: Caller) -> Iterator[Content]:
     """Yield each thing that one instance must hold in its memory."""
-    working_set, per_request = stated(caller.spec, "memory.working_set"), stated(caller.spec, "memory.per_request")
+    working_set = stated(caller.spec, "memory.working_set")
+    per_request = stated(caller.spec, "memory.per_request")
     # With both figures, LAW025 adds them up.
     if working_set is not None and per_request is None:
         yield Content(caller, "memory.working_set", f"The working set of '{caller.label}'", working_set)

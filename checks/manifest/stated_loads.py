@@ -82,7 +82,9 @@ def derived_and_stated_load_differ(component: Component, analyses: Analyses) -> 
         ratio = derived / stated_load
         if LESS <= ratio <= MORE:
             continue
-        name, stated_text, sent_text = f"'{component.label}'", show(stated_load, "/s"), show(derived, "/s")
+        name = f"'{component.label}'"
+        stated_text = show(stated_load, "/s")
+        sent_text = show(derived, "/s")
         part = field.partition(".")[2].replace("peak", "total")
         declared = f"{'a peak load' if part == 'total' else part} of {stated_text}"
         if part != "total":
@@ -130,7 +132,8 @@ def derived_and_stated_load_differ(component: Component, analyses: Analyses) -> 
 
 def _rate_below_requests(publish: Publish, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if the `rate` of a publish, which the checks use, is below what its requests publish."""
-    rate, publisher = publish.spec.rate, publish.publisher
+    rate = publish.spec.rate
+    publisher = publish.publisher
     if not rate or not has_rate_and_share(publish):
         return
     requests = analyses.load.at_least(publisher)
@@ -140,7 +143,8 @@ def _rate_below_requests(publish: Publish, analyses: Analyses) -> Iterator[Findi
     # Peaks at different times never arrive together.
     sure_requests = stated(publisher.spec, "load.peak") or analyses.coinciding_peaks.certain(publisher)
     is_certain = sent * min(1.0, sure_requests / requests) > rate if requests else True
-    rate_text, sent_text = show(rate, "/s"), show(sent, "/s")
+    rate_text = show(rate, "/s")
+    sent_text = show(sent, "/s")
     yield Finding(
         at=publish,
         field="rate",

@@ -197,7 +197,8 @@ def alerts_without_runbooks(system: System, analyses: Analyses) -> Iterator[Find
     recoveries = list(_manual_recoveries(system, analyses))
     if not recoveries:
         return
-    first, rest = recoveries[0], len(recoveries) - 1
+    first = recoveries[0]
+    rest = len(recoveries) - 1
     more_text = f". The same applies to {counted(rest, 'other manual procedure')}" if rest else ""
     yield Finding(
         at=Element(system, "alerts", ("operations", "alerts"), alerts),

@@ -163,7 +163,8 @@ def _fast_deploy_findings(system: System, name: str, strictest: Allowance, analy
     spec = system.manifest.changes[name]
     if goes_in_turn(spec) or strictest.flow.entry is None:
         return
-    restore, detection = time_to_restore(system, spec), detection_time(system)
+    restore = time_to_restore(system, spec)
+    detection = detection_time(system)
     if restore is None:
         restore = _recovery_time_over_budget(system, strictest.allowed)
     if restore is None or detection is None:
@@ -476,7 +477,8 @@ def first_step_too_large(system: System, analyses: Analyses) -> Iterator[Finding
         if strictest is None or strictest.flow.entry is None:
             continue
         taker = (*behind_entries(spec, system, [strictest.flow]), *around_entry(spec, strictest.flow))[0]
-        restore, share = time_to_restore(system, spec), exposed_share(system, spec, taker).least
+        restore = time_to_restore(system, spec)
+        share = exposed_share(system, spec, taker).least
         if restore is None and spec.rollback != "automatic":
             restore = _recovery_time_over_budget(system, strictest.allowed / share) if share else None
         if restore is None:
@@ -493,7 +495,9 @@ def _is_staged(spec: ChangeSpec) -> bool:
 
 
 def _large_first_step_finding(system: System, name: str, share: float, restore: float, strictest: Allowance) -> Finding:
-    cost, allowed, flow = share * restore, strictest.allowed, strictest.flow
+    cost = share * restore
+    allowed = strictest.allowed
+    flow = strictest.flow
 
     spec = system.manifest.changes[name]
     is_first = not isinstance(spec.steps, list) or share == float(spec.steps[0])

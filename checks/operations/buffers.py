@@ -139,7 +139,8 @@ def buffer_shorter_than_outage(edge: Publish | Consume, analyses: Analyses) -> I
         queue = queue_of(topic, analyses.load)
         if queue is None:
             raise NotApplicable
-        endurance, outages = need(edge, queue), manual_recovery(edge.system)
+        endurance = need(edge, queue)
+        outages = manual_recovery(edge.system)
     if not outages:
         raise Unknown("operations.response.mitigate")
     longer_outages = [outage for outage in outages if exceeds(outage.seconds, endurance.seconds)]
@@ -194,10 +195,13 @@ def _producer_buffer_finding(publish: Publish, topic: Topic, endurance: Lasting,
 
 def _relay_backlog_findings(publish: Publish, topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if the store of a relayed publish cannot keep its messages for an outage of the broker."""
-    backlog, outages = backlog_of(publish, analyses.load), outages_of(topic.broker)
+    backlog = backlog_of(publish, analyses.load)
+    outages = outages_of(topic.broker)
     if backlog is None or not outages:
         raise NotApplicable
-    store, endurance, outage = backlog.store, backlog.lasting, outages[-1]
+    store = backlog.store
+    endurance = backlog.lasting
+    outage = outages[-1]
     if not exceeds(outage.seconds, endurance.seconds):
         return
     is_disk = backlog.field == "disk.size"
@@ -232,7 +236,8 @@ def _relay_backlog_findings(publish: Publish, topic: Topic, analyses: Analyses) 
 def _full_queue_finding(consume: Consume, topic: Topic, endurance: Lasting, outage: Outage) -> Finding:
     """Return the finding for a topic that is full before the outage of its consumer ends."""
     messages = outage.seconds * (endurance.rate or 0.0)
-    size, message_size = topic.spec.max_size, topic.spec.message_size
+    size = topic.spec.max_size
+    message_size = topic.spec.message_size
     by_size = topic.spec.max_length is None and isinstance(size, float | int) and message_size
     field = "max_size" if by_size else "max_length"
     enough = at_least(math.ceil(messages) * given(message_size), "B") if by_size else at_least(messages)

@@ -168,7 +168,8 @@ def recreate_behind_service(service: Service | Datastore | Cache | Broker, analy
         raise NotApplicable
     if stated(service.spec, "deploy.strategy") == "blue-green" or _is_dispensable(service):
         return
-    max_replicas, max_unavailable = greatest(service), stated(service.spec, "deploy.max_unavailable")
+    max_replicas = greatest(service)
+    max_unavailable = stated(service.spec, "deploy.max_unavailable")
     stops_all = (
         max_unavailable == 1.0
         if isinstance(max_unavailable, float)
@@ -195,15 +196,11 @@ def recreate_behind_service(service: Service | Datastore | Cache | Broker, analy
     is_redundant = isinstance(max_replicas, Known) and not is_single
     severity = WARNING if (is_fronted and is_redundant) or analyses.promises.concern(service) else INFO
     if is_single and stated(service.spec, "scheduling.exclusive_volume"):
-        severity, remedy = (
-            INFO,
-            either("Deploy during off-peak hours", "Move its data off the volume that only one node can mount"),
-        )
+        severity = INFO
+        remedy = either("Deploy during off-peak hours", "Move its data off the volume that only one node can mount")
     elif stated(service.spec, "scheduling.host_port"):
-        severity, remedy = (
-            INFO,
-            either("Deploy during off-peak hours", "Keep a node free for the new pod, which needs a host port"),
-        )
+        severity = INFO
+        remedy = either("Deploy during off-peak hours", "Keep a node free for the new pod, which needs a host port")
     yield Finding(
         at=service,
         field="deploy.strategy",
@@ -355,7 +352,8 @@ def deploy_resets_autoscaling(service: Service, analyses: Analyses) -> Iterator[
     reset_replicas = stated(service.spec, "deploy.replicas")
     if reset_replicas is None:
         return
-    needed, max_replicas = analyses.capacity.instances_at_peak(service), greatest(service)
+    needed = analyses.capacity.instances_at_peak(service)
+    max_replicas = greatest(service)
     if isinstance(needed, Unknown) and isinstance(rate := rate_of_one(service), Known):
         peak = analyses.load.requests(service)
         if isinstance(peak, Known) and peak.value <= reset_replicas * rate.value:
@@ -519,7 +517,8 @@ def _can_evict_others(component: Component) -> bool:
 
 def _outranks(first: Component, second: Component) -> bool:
     """Return whether the first component certainly has a higher scheduling priority than the second."""
-    first_priority, second_priority = _priority(first), _priority(second)
+    first_priority = _priority(first)
+    second_priority = _priority(second)
     if first_priority is None or second_priority is None:
         return False
     # A name says only on which side of the default a priority is: `high` may be more than 1000.

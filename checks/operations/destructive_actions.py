@@ -135,7 +135,8 @@ def _replacement_finding(store: Datastore) -> Finding:
 
 def _unprotected_store_findings(store: Datastore) -> Iterator[Finding]:
     """Yield a finding if the store skips its final snapshot and has no deletion protection."""
-    skip_setting, is_protected = setting_for("skips-final-backup", store), switch_for("deletion-protection", store)
+    skip_setting = setting_for("skips-final-backup", store)
+    is_protected = switch_for("deletion-protection", store)
     if (
         skip_setting is None
         or store.spec.replica_of is not None

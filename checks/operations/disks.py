@@ -128,7 +128,8 @@ def disk_full_within_horizon(store: Datastore, analyses: Analyses, options: Hori
     """
     if is_enlarged(store):
         raise NotApplicable
-    disk, data = disk_of(store), float(store.spec.size or 0) * share_of_a_node(store)
+    disk = disk_of(store)
+    data = float(store.spec.size or 0) * share_of_a_node(store)
     # More data than fits a disk is spread in a way that the manifest does not state.
     if store.spec.growth is None and disk and NEARLY_FULL * disk <= data <= disk:
         yield _nearly_full_finding(store, data, disk)
@@ -317,7 +318,8 @@ def disk_alert(store: Datastore | Broker, analyses: Analyses, options: Notice) -
 def _no_alert_finding(store: Datastore | Broker) -> Finding:
     from archlint.analysis.operations.alarms import meant_for
 
-    growth_limit, alarm = setting_for("disk-grows-to", store), meant_for(store)
+    growth_limit = setting_for("disk-grows-to", store)
+    alarm = meant_for(store)
     is_fixed = growth_limit is not None and not bytes_in(growth_limit)
     fixed_text = " and no storage autoscaling" if is_fixed else ""
     return Finding(

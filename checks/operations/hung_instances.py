@@ -62,7 +62,8 @@ def hung_instance_stays_in_rotation(service: Service, analyses: Analyses) -> Ite
         services: {web: {replicas: 4, health_check: none}}
         flows: {buy: {entry: web, through: [edge], slo: 99.9%}}
     """
-    balancer, count = balancers_of(service)[0], need(service, fewest(service))
+    balancer = balancers_of(service)[0]
+    count = need(service, fewest(service))
     if not stays_in_rotation(service, count):
         return
     share = hanging_share(service, 1, count)

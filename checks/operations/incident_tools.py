@@ -138,7 +138,8 @@ def _shared_domain_findings(
         )
         places = [*tool_domains, *(place for place in user_domains if references == [place.name])]
         if (domain := next((place for place in places if place in user_domains), None)) is not None:
-            where, tool_name = domain.quoted_label, _TOOL_NAMES[tool]
+            where = domain.quoted_label
+            tool_name = _TOOL_NAMES[tool]
             moved = f"'{tool_domains[domain].label}'" if domain in tool_domains else tool_name
             yield Finding(
                 at=Element(system, "independence", ("operations", "independence"), independence),

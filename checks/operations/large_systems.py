@@ -133,7 +133,8 @@ def _offline_change_findings(store: Datastore, element: Element, analyses: Analy
 
     promise = analyses.objectives.availability(store)
     budget = None if promise is None else allowance_of(promise.flow)
-    time, records = restore_time(store), store.spec.records
+    time = restore_time(store)
+    records = store.spec.records
     allowed = None if budget is None else budget.allowed
     is_long = time is not None and allowed is not None and exceeds(float(time), allowed)
     size_limit = min(HEAVY_BYTES, allowed * REWRITE_RATE) if allowed else HEAVY_BYTES
@@ -250,7 +251,8 @@ def multi_leader_across_continents(store: Datastore, analyses: Analyses) -> Iter
             replication: {mode: multi-leader, lag_p99: 2s}
             conflict_resolution: crdt
     """
-    mode, writer_regions = stated(store.spec, "replication.mode"), _writing_regions(store, analyses)
+    mode = stated(store.spec, "replication.mode")
+    writer_regions = _writing_regions(store, analyses)
     writes_anywhere = behaves(store, "writes-on-every-node") or behaves(store, "writes-in-every-region")
     is_leaderless = mode == "async" and len(writer_regions) > 1 and writes_anywhere
     if mode != "multi-leader" and not is_leaderless:
@@ -272,7 +274,8 @@ def multi_leader_across_continents(store: Datastore, analyses: Analyses) -> Iter
             raise Unknown("topology.links")
         return
     (region, other_region), rtt = max(far_pairs.items(), key=lambda entry: entry[1])
-    lag, writes = stated(store.spec, "replication.lag_p99"), analyses.load.writes(store)
+    lag = stated(store.spec, "replication.lag_p99")
+    writes = analyses.load.writes(store)
     delay = float(lag) if lag is not None else rtt / 2
     count_text = (
         f" ({show(writes.value * delay)} writes in flight at any time)"
@@ -366,7 +369,8 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
     target = edge.topic if isinstance(edge, Publish) else next(map(served_at, edge.targets), None)
     if target is None:
         raise NotApplicable
-    free, allowed = _free_capacity(edge, target, analyses), _allowed_busy_time(edge, target, analyses)
+    free = _free_capacity(edge, target, analyses)
+    allowed = _allowed_busy_time(edge, target, analyses)
     if isinstance(free, Unknown) or isinstance(allowed, Unknown):
         raise Unknown(*(field for figure in (free, allowed) if isinstance(figure, Unknown) for field in figure.fields))
     time = float(fan_out) / free.value if free.value > 0 else float("inf")

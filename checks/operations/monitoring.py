@@ -181,7 +181,8 @@ def _scrapes(edge: Dependency) -> bool:
     target = edge.targets[0]
     if edge.call is None or _runs_monitoring(target):
         return False
-    is_timed, is_scraper = edge.call.spec.every is not None, runs(edge.source, "prometheus")
+    is_timed = edge.call.spec.every is not None
+    is_scraper = runs(edge.source, "prometheus")
     return (is_timed or is_scraper) if isinstance(target, Service) else (is_timed and is_scraper)
 
 

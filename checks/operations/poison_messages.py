@@ -229,7 +229,8 @@ def _single_delivery_finding(subject: Consume | Topic, topic: Topic, field: str)
 def _unwatched_dead_letters_finding(topic: Topic, dead_letters: Topic) -> Finding:
     from archlint.analysis.operations.alarms import meant_for
 
-    retention, name = dead_letters.spec.retention, dead_letters.name.rpartition("/")[2]
+    retention = dead_letters.spec.retention
+    name = dead_letters.name.rpartition("/")[2]
     alarm = meant_for(dead_letters.broker)
     expiry_text = f" after {show(retention, 's')}" if isinstance(retention, float | int) else ""
     return Finding(
@@ -264,7 +265,8 @@ def _is_low_stakes_draft(topic: Topic, analyses: Analyses) -> bool:
 
 def _only_relays(consume: Consume) -> bool:
     """Return whether the consumer only passes each message to another broker, so that no content can make it fail."""
-    relay, source = consume.consumer, consume.topic
+    relay = consume.consumer
+    source = consume.topic
     if source is None or not relay.publishes or relay.calls or stated(relay.spec, "stateful"):
         return False
     return all(
@@ -324,7 +326,8 @@ def _polls_a_stream(consume: Consume) -> bool:
 
 def _skipped_records_finding(consume: Consume) -> Finding:
     """Return the finding for a stream consumer that skips a failed batch and has no destination for failures."""
-    name, tries = consume.consumer.label, deliveries_of(consume) or inf
+    name = consume.consumer.label
+    tries = deliveries_of(consume) or inf
     when = "once it is too old" if tries == inf else f"after {counted(round(tries), 'failed attempt')}"
     return Finding(
         at=consume,
@@ -386,7 +389,8 @@ def _fate_of_failed_message(topic: Topic) -> str:
 
 
 def _poison_message_finding(consume: Consume, analyses: Analyses, *, crashes: bool) -> Finding:
-    consumer, topic = consume.consumer, consume.topic
+    consumer = consume.consumer
+    topic = consume.topic
     has_callers = bool(consumer.entered_by) or any(
         edge.kind == "call" and edge.fails_requests for edge in consumer.incoming
     )
@@ -491,7 +495,8 @@ def poison_message_blocks(consume: Consume, analyses: Analyses) -> Iterator[Find
         brokers:
           events: {topics: {orders: {ordering: per-key}, failed: {}}}
     """
-    topic, spec = consume.topic, consume.spec
+    topic = consume.topic
+    spec = consume.spec
     if topic is None or not keeps_order(topic, consume.consumer):
         raise NotApplicable
     lag = seconds_of_allowed_lag(consume)
@@ -506,7 +511,8 @@ def poison_message_blocks(consume: Consume, analyses: Analyses) -> Iterator[Find
         lease = 0.0
     if lease is None or lag is None:
         raise Unknown(*(f"consumes.*.{name}" for name, value in (("lease", lease), ("max_lag", lag)) if value is None))
-    blocked, allowed = time_of_deliveries(consume, deliveries, lease), float(lag)
+    blocked = time_of_deliveries(consume, deliveries, lease)
+    allowed = float(lag)
     if not exceeds(blocked, allowed):
         return
     rate = analyses.load.of_topic(topic)

@@ -231,7 +231,8 @@ def _ends_within(call: Call, seconds: float) -> bool:
 
 def _busy_restart_finding(service: Service, probe_field: str, starved: Starved, dependency: Component) -> Finding:
     """Return the finding for a liveness probe that shares the slots of requests, and so restarts busy instances."""
-    name, timeout = service.label, show(starved.timeout, "s")
+    name = service.label
+    timeout = show(starved.timeout, "s")
     return Finding(
         at=service,
         field="health_check",

@@ -174,7 +174,8 @@ def rto_not_achievable(store: Component, analyses: Analyses) -> Iterator[Finding
 
 def _repairs_without_failover(store: Component, restored: set[str], analyses: Analyses) -> Iterator[Repair]:
     """Yield each loss with an RTO after which nothing replaces the leader. `restored` are those with a restore."""
-    size, failures = redundancy(store), analyses.single_failures.failures
+    size = redundancy(store)
+    failures = analyses.single_failures.failures
     has_leader = (size.value.leader or size.value.copies == 1) if isinstance(size, Known) else lacks_failover(store)
     if stated(store.spec, "failover") != NONE or not has_leader:
         return
@@ -245,7 +246,8 @@ def _late_recovery_finding(store: Component, recovery: Recovery) -> Finding:
     longest = max(steps, key=lambda step: step.seconds or 0.0)
     only_dns = not exceeds(recovery.without("DNS"), recovery.promised)
     severity = WARNING if only_dns or stated(store.spec, "tier") == "best-effort" else ERROR
-    total, promised = show(recovery.total, "s"), show(recovery.promised, "s")
+    total = show(recovery.total, "s")
+    promised = show(recovery.promised, "s")
     steps_text = " + ".join(f"{STEP_NAMES[step.name]} {show(step.seconds or 0.0, 's')}" for step in steps)
     is_switch = recovery.by == "failover" and not fails_over_within_region(store, recovery.kind)
     manual = is_switch and stated(store.spec, "failover.automatic") is False

@@ -179,7 +179,8 @@ def backup_in_the_same_failure_domain(store: Datastore | Cache | Broker, analyse
     """
     if has_a_source(store):
         raise NotApplicable
-    location, domains = stated(store.spec, "backup.location"), stated(store.spec, "backup.domains")
+    location = stated(store.spec, "backup.location")
+    domains = stated(store.spec, "backup.domains")
     if location is None and domains is None:
         raise Unknown("backup.location")
     hosts = [edge.targets[0] for edge in store.outgoing if edge.kind == "runs_on" and len(edge.targets) == 1]
@@ -309,7 +310,8 @@ def restore_slower_than_rto(store: Datastore | Cache | Broker, analyses: Analyse
     if time is None:
         yield _too_large_to_restore_finding(store, None if is_general_rto else float(promised))
         return
-    time, promised = float(time), float(promised)
+    time = float(time)
+    promised = float(promised)
     if not exceeds(time, promised):
         return
     is_stated = time == stated(store.spec, "backup.restore_time")

@@ -226,7 +226,8 @@ def _flows_hit(system: System, spec: ChangeSpec, flows: list[Flow]) -> Iterator[
     """Yield the flows whose components take the change, unless one instance serves or each keeps the last good one."""
     # Search from the components that take the change to their users. This looks at each component once, however many
     # flows there are.
-    graph, targets = shared_graph(), behind_entries(spec, system, flows)
+    graph = shared_graph()
+    targets = behind_entries(spec, system, flows)
     at_entries = {flow.entry for flow in flows}.issubset(targets)
     nearest = (
         {target: target for target in targets} if at_entries else graph.dependants(targets, with_alternatives=True)

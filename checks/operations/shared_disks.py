@@ -87,7 +87,8 @@ def unbounded_neighbour(store: Component, analyses: Analyses) -> Iterator[Findin
         return
     if stated(store.spec, "tier") == "best-effort":
         raise NotApplicable
-    neighbours, alert = neighbours_of(store, analyses.measures), alert_of(store)
+    neighbours = neighbours_of(store, analyses.measures)
+    alert = alert_of(store)
     if isinstance(neighbours, Unknown):
         raise Unknown(*neighbours.fields)
     if not neighbours or (isinstance(alert, Known) and alert.value):

@@ -149,7 +149,8 @@ def _longest_wait(herd: Herd, reached: Reached) -> float:
 
 def _herd_overload_finding(call: Call, herd: Herd, worst: Reached, deadline: float) -> Finding:
     exceeds_maximum = exceeds(worst.rate, worst.most)
-    target, served = worst.component, worst.most if exceeds_maximum else worst.now
+    target = worst.component
+    served = worst.most if exceeds_maximum else worst.now
     # The herd then takes half of the capacity, and leaves the rest to the other load.
     enough = round_up(min(2 * herd.members * herd.requests / worst.now, _period(call) or math.inf), "s")
     element = call.caller if isinstance(call.caller, Job) else call

@@ -88,7 +88,8 @@ def leader_without_fencing(store: Datastore | Cache, analyses: Analyses) -> Iter
         raise Unknown("failover.automatic")
     if does(store, "elects-by-majority") or stated(store.spec, "replication.mode") == "quorum":
         return  # an old leader finds no majority for its writes
-    quorum, copies = stated(store.spec, "replication.write_quorum"), replication_of(store).most_copies
+    quorum = stated(store.spec, "replication.write_quorum")
+    copies = replication_of(store).most_copies
     if isinstance(quorum, int) and 2 * quorum > (copies or 2 * quorum):
         return
     replicates_late = stated(store.spec, "replication.mode") == "async" and isinstance(lag_of(store), Known)
@@ -315,7 +316,8 @@ def read_repair_without_versions(store: Datastore, analyses: Analyses) -> Iterat
 
 def _copies_read(store: Datastore, analyses: Analyses) -> int:
     """Return the number of copies that a read of the store asks, or 1 if no level or quorum is known."""
-    has_levels, copies = behaves(store, "has-consistency-levels"), replication_of(store).most_copies or 1
+    has_levels = behaves(store, "has-consistency-levels")
+    copies = replication_of(store).most_copies or 1
     level = level_of(store, "read", stated_levels(store, analyses) if has_levels else {}, copies)
     if level is None and has_levels and stated(store.spec, "replication.mode") == "quorum":
         return majority(copies)

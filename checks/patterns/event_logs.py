@@ -163,7 +163,8 @@ def no_snapshots(system: System, analyses: Analyses) -> Iterator[Finding]:
     """
     missing = []
     for snapshot in Snapshot.all_in(system):
-        spec, component = snapshot.spec, find_component(system, snapshot.spec.of)
+        spec = snapshot.spec
+        component = find_component(system, snapshot.spec.of)
         rto = None if component is None else _rto_for_replay(component)
         if spec.every != "none" or spec.every_events or not spec.replay_rate or rto is None or component is None:
             continue
@@ -274,7 +275,8 @@ def checkpoint_interval_over_rto(system: System, analyses: Analyses) -> Iterator
         snapshots: {accounts-state: {of: accounts, every_events: 1M, replay_rate: 20k/s, restore_time: 10s}}
     """
     for snapshot in Snapshot.all_in(system):
-        spec, component = snapshot.spec, find_component(system, snapshot.spec.of)
+        spec = snapshot.spec
+        component = find_component(system, snapshot.spec.of)
         rto = None if component is None else _rto_for_replay(component)
         events, rate_note = (0.0, "") if component is None else _events_between_checkpoints(spec, component, analyses)
         if rto is None or component is None:
@@ -339,7 +341,8 @@ def _events_between_checkpoints(spec: SnapshotSpec, component: Component, analys
 
     The second value is a phrase for the message if the number is an upper bound, from the peak rate.
     """
-    load, candidates = analyses.load, [(float(spec.every_events), "")] if spec.every_events else []
+    load = analyses.load
+    candidates = [(float(spec.every_events), "")] if spec.every_events else []
     if isinstance(spec.every, int | float):
         mean = load.mean_of_topic(component) if isinstance(component, Topic) else load.mean_part(component, "writes")
         peak = load.of_topic(component) if isinstance(component, Topic) else load.writes(component)

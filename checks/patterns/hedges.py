@@ -135,7 +135,8 @@ def hedge_over_budget(call: Call, analyses: Analyses) -> Iterator[Finding]:
         services: {pages: {calls: [{to: products, access: read, hedge: {after: 30ms}}]}}
         datastores: {products: {latency: {p50: 8ms, p95: 30ms}}}
     """
-    hedge_after, medians = stated(call.spec, "hedge.after"), [_median_latency(candidate) for candidate in call.targets]
+    hedge_after = stated(call.spec, "hedge.after")
+    medians = [_median_latency(candidate) for candidate in call.targets]
     budget = stated(call.spec, "hedge.budget")
     if not medians or (budget is not None and budget < 0.5):
         raise NotApplicable
@@ -210,7 +211,8 @@ def _early_hedge_reason(hedge_after: float, target: Component | None) -> str:
         return ", so every request is sent twice"
     if target is None:
         return ""
-    mean, p99 = stated(target.spec, "latency.mean"), stated(target.spec, "latency.p99")
+    mean = stated(target.spec, "latency.mean")
+    p99 = stated(target.spec, "latency.p99")
     if not mean or not p99 or not mean <= p99 <= SHORT_TAIL * mean or hedge_after >= mean / 2:
         return ""
     return (

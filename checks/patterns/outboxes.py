@@ -79,7 +79,8 @@ def outbox_incomplete(publish: Publish, analyses: Analyses) -> Iterator[Finding]
         services: {checkout: {publishes: [{to: events/orders, via: outbox, acks: all}]}}
         brokers: {events: {topics: {orders: {}}}}
     """
-    spec, ack_level = publish.spec, _stated_acks(publish, analyses)
+    spec = publish.spec
+    ack_level = _stated_acks(publish, analyses)
     topic = publish.topic
     if spec.reconciliation not in (None, "none"):
         return

@@ -91,7 +91,8 @@ def scatter_gather_all_or_nothing(call: Call, analyses: Analyses) -> Iterator[Fi
           shards: {measured: {availability: 99.95%}}
         flows: {find: {entry: front, slo: {availability: 99.9%, window: 30d}}}
     """
-    count, target = float(call.spec.per_request), call.target
+    count = float(call.spec.per_request)
+    target = call.target
     if count < 2 or target is None or not call.is_required:
         raise NotApplicable
     if call.has_fallback or hides_slow_answers(call) or retries_errors(call):
@@ -104,7 +105,8 @@ def scatter_gather_all_or_nothing(call: Call, analyses: Analyses) -> Iterator[Fi
     promise = analyses.objectives.availability(call.caller)
     if promise is None or not isinstance(availability, int | float):
         raise NotApplicable
-    objective, flow = promise.value, promise.flow
+    objective = promise.value
+    flow = promise.flow
     combined = 1 - min(1.0, promise.share * float(call.spec.share)) * (1 - availability**count)
     if combined >= objective:
         return
@@ -174,12 +176,14 @@ def bulkhead_not_isolated(call: Call, analyses: Analyses) -> Iterator[Finding]:
           stock: {}
         externals: {bank: {}}
     """
-    max_calls, slots = stated(call.spec, "bulkhead.max_concurrent"), stated(call.caller.spec, "capacity.concurrency")
+    max_calls = stated(call.spec, "bulkhead.max_concurrent")
+    slots = stated(call.caller.spec, "capacity.concurrency")
     others = [other for other in call.caller.calls if other.targets != call.targets and not other.spec.asynchronous]
     is_absent = call.spec.bulkhead == NONE
     if (max_calls is None and not is_absent) or slots is None or not others or call.spec.asynchronous:
         raise NotApplicable
-    max_calls, queued = limit_in_flight(call), stated(call.spec, "bulkhead.max_waiting") or 0
+    max_calls = limit_in_flight(call)
+    queued = stated(call.spec, "bulkhead.max_waiting") or 0
     if min(max_calls, limit_at_pool(call, fewest(call.caller), analyses.load)) < slots:
         return
     fills = _fills_slots(call, slots, analyses)
@@ -188,7 +192,8 @@ def bulkhead_not_isolated(call: Call, analyses: Analyses) -> Iterator[Finding]:
             yield _no_bulkhead_finding(call, others[0], slots)
         return
     severity = INFO if fills is False else WARNING
-    largest_bulkhead, queue_text = slots - queued - 1, f" (including {show(queued)} queued)" if queued else ""
+    largest_bulkhead = slots - queued - 1
+    queue_text = f" (including {show(queued)} queued)" if queued else ""
     yield Finding(
         at=call,
         field="bulkhead.max_concurrent",
@@ -212,10 +217,8 @@ def bulkhead_not_isolated(call: Call, analyses: Analyses) -> Iterator[Finding]:
 
 def _fills_slots(call: Call, slots: float, analyses: Analyses) -> bool | None:
     """Return whether the requests that wait for a slow target at peak take all slots; None if a figure is missing."""
-    waiting, count = (
-        requests_waiting([call], analyses.load, analyses.retries),
-        analyses.capacity.most_at_peak(call.caller),
-    )
+    waiting = requests_waiting([call], analyses.load, analyses.retries)
+    count = analyses.capacity.most_at_peak(call.caller)
     if is_held_apart(call, analyses.capacity, analyses.retries):
         return False
     return (
@@ -280,12 +283,14 @@ def batch_delay_over_objective(consume: Consume, analyses: Analyses) -> Iterator
         services: {mailer: {consumes: [{from: events/orders, batch: {size: 500, delay: 5s}, max_lag: 30s}]}}
         brokers: {events: {topics: {orders: {}}}}
     """
-    delay, promised = _batch_delay(consume, analyses), allowed_lag(consume, analyses.objectives)
+    delay = _batch_delay(consume, analyses)
+    promised = allowed_lag(consume, analyses.objectives)
     if not isinstance(delay, int | float):
         raise NotApplicable
     if promised is None:
         raise Unknown("max_lag")
-    allowed, promise = promised.seconds, Related(promised.at, "", promised.field)
+    allowed = promised.seconds
+    promise = Related(promised.at, "", promised.field)
     if delay <= allowed or _fills_within(consume, allowed, analyses):
         return
     yield Finding(
@@ -320,7 +325,8 @@ QUIET_SHARE = 0.01
 def _fills_within(consume: Consume, seconds: float, analyses: Analyses) -> bool:
     """Return whether each consumer gets a full batch within `seconds`, even in the quietest hour."""
     batch = consume.spec.batch
-    size, count = batch if isinstance(batch, int) else stated(batch, "size"), consumers(consume)
+    size = batch if isinstance(batch, int) else stated(batch, "size")
+    count = consumers(consume)
     if size == 1:
         return True
     if consume.topic is None or not size or not count:

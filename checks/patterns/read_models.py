@@ -79,7 +79,8 @@ def projection_lag_over_promise(system: System, analyses: Analyses) -> Iterator[
         projections: {list: {from: orders, to: order-list, lag_p99: 4s, max_lag: 5s}}
     """
     for projection in Projection.all_in(system):
-        lag, promised = projection.spec.lag_p99, projection.spec.max_lag
+        lag = projection.spec.lag_p99
+        promised = projection.spec.max_lag
         if lag is None:
             continue
         if promised is not None and lag > promised:
@@ -118,7 +119,8 @@ def _reads_served_by(target: Component, source: Component | None) -> Iterator[Ca
 
     A service counts if it reads the target for each request, and never reads `source`.
     """
-    reached, seen = [target], {target, *(call.caller for call in _reads_of(source))}
+    reached = [target]
+    seen = {target, *(call.caller for call in _reads_of(source))}
     for component in reached:
         further = [edge.source for edge in component.incoming if edge.kind == "backed_by"]
         for call in _reads_of(component):
@@ -206,7 +208,8 @@ def no_fallback_to_the_write_side(system: System, analyses: Analyses) -> Iterato
         flows: {browse: {entry: pages, slo: {availability: 99.9%, window: 30d}}}
     """
     for projection in Projection.all_in(system):
-        rebuild_time, target = projection.spec.rebuild_time, find_component(system, projection.spec.to)
+        rebuild_time = projection.spec.rebuild_time
+        target = find_component(system, projection.spec.to)
         if projection.spec.fallback not in (None, "none") or rebuild_time is None or target is None:
             continue
         unanswered = [
@@ -219,7 +222,8 @@ def no_fallback_to_the_write_side(system: System, analyses: Analyses) -> Iterato
                 continue
             downtime = max((seconds for call, seconds in unanswered if _flow_needs_call(flow, call)), default=0.0)
             slo = analyses.promises.objective(flow)
-            promised, window = stated(slo, "availability"), window_of(flow)
+            promised = stated(slo, "availability")
+            window = window_of(flow)
             if promised is None or downtime <= (1 - promised) * window:
                 continue
             budget = (1 - promised) * window
@@ -248,7 +252,8 @@ def _downtimes(target: Component, rebuild: float) -> Iterator[tuple[Call, float]
     """Yield each call that needs the target, with the seconds that it fails at least during a rebuild."""
     yield from ((call, rebuild) for call in _reads_without_fallback(target))
     for cache in (edge.source for edge in target.incoming if edge.kind == "backed_by" and edge.fails_requests):
-        ttl, hits = stated(cache.spec, "ttl"), stated(cache.spec, "hit_ratio")
+        ttl = stated(cache.spec, "ttl")
+        hits = stated(cache.spec, "hit_ratio")
         # A cache answers its hits until its entries expire.
         covered = (min(ttl, rebuild) if isinstance(ttl, float) else rebuild) * (1.0 if hits is None else hits)
         yield from ((call, rebuild - covered) for call in _reads_without_fallback(cache))

@@ -77,7 +77,8 @@ def escrow_lock_outlives_reservation(system: System, analyses: Analyses) -> Iter
         lock = system.locks.get(str(reservation.spec.lock))
         lock_time = reservation.spec.lock_ttl if lock is None else stated(lock.spec, "ttl")
         if lock_time is None and reservation.spec.lock_ttl is not None:
-            lock, lock_time = None, reservation.spec.lock_ttl
+            lock = None
+            lock_time = reservation.spec.lock_ttl
         if lock_time == "none" or (lock_time is None and lock is not None and lock.spec.hold):
             # as long as its holder wants, which is short for the lock of a row
             lock_time = (None if lock is None else lock.spec.hold) or math.inf

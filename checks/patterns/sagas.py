@@ -369,7 +369,8 @@ def saga_without_durable_state(transaction: Transaction, analyses: Analyses) -> 
             state: bookings
             steps: [{do: reserve the room, on: hotel}, {do: charge the card, on: bank}]
     """
-    state, steps = transaction.spec.state, [step for step in transaction.steps if changes(transaction, step)]
+    state = transaction.spec.state
+    steps = [step for step in transaction.steps if changes(transaction, step)]
     if len(steps) < 2:
         raise NotApplicable
     if state in (None, "none") and (_is_choreographed(transaction) or _runs_on_workflow_engine(transaction)):
@@ -450,7 +451,8 @@ def stuck_sagas_unmonitored(transaction: Transaction, analyses: Analyses) -> Ite
     stuck = None if transaction.spec.monitored else next(_steps_that_can_get_stuck(transaction), None)
     if stuck is None:
         return
-    steps, (step, needed) = transaction.steps, stuck
+    steps = transaction.steps
+    (step, needed) = stuck
     yield Finding(
         at=transaction,
         field="monitored",
@@ -581,7 +583,8 @@ def _is_choreographed(transaction: Transaction) -> bool:
 
 def _waiting_for(orchestrator: Component) -> Iterator[Call | Component]:
     """Yield the calls and networks that wait for the orchestrator's answer, also through other services."""
-    reached, seen = [orchestrator], {orchestrator}
+    reached = [orchestrator]
+    seen = {orchestrator}
     for component in reached:
         for call in calls_to(component):
             # A read starts no saga.

@@ -205,7 +205,8 @@ def _is_reported_further_in(hit: Hit, call: Call, amplification: Amplification) 
 
 def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses: Analyses) -> Finding:
     amplification = analyses.amplification
-    storm, overload = hit.storm, hit.overload if hit.verdict != "many tries" else None
+    storm = hit.storm
+    overload = hit.overload if hit.verdict != "many tries" else None
     factors = amplification.factors(storm)
     factors_text = " x ".join("unlimited" if tries == math.inf else show(tries) for tries in factors)
     layers_text = " across retry layers" if len(factors) > 1 else ""
@@ -310,7 +311,9 @@ def _is_gentle(storm: Storm, analyses: Analyses) -> bool:
     amplification = analyses.amplification
     if _retries_only_conflicts(storm) or _is_bounded(storm, amplification):
         return True
-    call, spec, outermost = storm.layers[0], storm.layers[0].spec, storm.layers[-1]
+    call = storm.layers[0]
+    spec = storm.layers[0].spec
+    outermost = storm.layers[-1]
     if outermost is not call and is_patient(outermost, analyses):
         return storm.tries / amplification.relayed(outermost) <= MUCH
     if len(amplification.factors(storm)) == 1 and _keeps_its_pace(call):
@@ -326,7 +329,8 @@ def _is_gentle(storm: Storm, analyses: Analyses) -> bool:
 
 def _keeps_its_pace(call: Call) -> bool:
     """Return whether a call on a timer waits so long between tries that it comes at most four times as often."""
-    every, wait = call.spec.every, stated(call.spec, "retries.base")
+    every = call.spec.every
+    wait = stated(call.spec, "retries.base")
     has_waits = stated(call.spec, "retries.backoff") != "none"
     return every is not None and wait is not None and has_waits and bool(every <= MUCH * wait)
 
@@ -407,7 +411,8 @@ def _tries_of_flow(flow: Flow) -> float:
 
 def _flow_findings(flow: Flow) -> Iterator[Finding]:
     """Yield a finding if the sender of the flow makes many tries, and no stated wait spreads them."""
-    tries, backoff = _tries_of_flow(flow), stated(flow.spec, "retries.backoff")
+    tries = _tries_of_flow(flow)
+    backoff = stated(flow.spec, "retries.backoff")
     wait = max(stated(flow.spec, "retries.base") or 0.0, stated(flow.spec, "retries.max") or 0.0)
     is_quick = backoff == "none" or 0 < wait < 1
     if flow.entry is None or backoff == "exponential" or wait >= LONG_WAIT:
@@ -503,7 +508,8 @@ def no_retry_budget(call: Call | Flow, analyses: Analyses) -> Iterator[Finding]:
     tries_text = "an unlimited number of attempts" if is_endless else show(tries, "attempts")
     times_text = "indefinitely" if is_endless else f"up to {show(tries, 'times')}"
     budget = stated(call.spec, "retries.budget")
-    caller, target = call.caller.label, name_targets(call)
+    caller = call.caller.label
+    target = name_targets(call)
     budget_text = "with no retry budget" if budget else "and declares no retry budget"
     layers = dict.fromkeys(layer for storm in storms for layer in storm.layers)
     yield Finding(

@@ -62,7 +62,8 @@ def cache_memory_below_working_set(cache: Cache, analyses: Analyses) -> Iterator
     """
     if stated(cache.spec, "zipf") != 0:
         raise NotApplicable
-    memory, working_set = memory_of(cache, analyses.measures), working_set_of(cache)
+    memory = memory_of(cache, analyses.measures)
+    working_set = working_set_of(cache)
     size, used, hit_ratio = need(
         cache,
         "memory.size" if memory is None else Known(memory),
@@ -238,7 +239,8 @@ def bloom_filter_undersized(system: System, analyses: Analyses) -> Iterator[Find
         filters: {known-users: {kind: bloom, keys: 100M, bits: 1G, false_positives: 1%}}
     """
     for bloom in Filter.all_in(system):
-        spec, holder = bloom.spec, system.components.get(str(bloom.spec.on))
+        spec = bloom.spec
+        holder = system.components.get(str(bloom.spec.on))
         keys = spec.keys or (holder and (stated(holder.spec, "records") or stated(holder.spec, "keys")))
         bits = spec.bits if spec.bits is not None else None if spec.memory is None else 8 * spec.memory
         if spec.kind not in (None, "bloom") or not keys or not bits or spec.false_positives is None:

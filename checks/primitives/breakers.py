@@ -129,7 +129,8 @@ def no_circuit_breaker(call: Call, analyses: Analyses) -> Iterator[Finding]:
     is_needed = _needs_a_breaker(call, analyses)
     if not is_needed and (spec.circuit_breaker is None or not call.is_hard or _is_limited_otherwise(call)):
         return
-    caller, target = call.caller.label, name_targets(call)
+    caller = call.caller.label
+    target = name_targets(call)
     if spec.circuit_breaker:
         message = (
             f"'{caller}' has no circuit breaker for {target}. While {target} is failing, "
@@ -196,8 +197,10 @@ def _holds_all_slots(call: Call, analyses: Analyses) -> bool:
     """
     if limits_calls(call) or call.spec.deadline == "propagated":
         return False
-    hold_time, rate = time_waited(call, analyses.retries), analyses.load.of_call(call)
-    slots, count = stated(call.caller.spec, "capacity.concurrency"), analyses.capacity.most_at_peak(call.caller)
+    hold_time = time_waited(call, analyses.retries)
+    rate = analyses.load.of_call(call)
+    slots = stated(call.caller.spec, "capacity.concurrency")
+    count = analyses.capacity.most_at_peak(call.caller)
     if isinstance(hold_time, Unknown) or isinstance(rate, Unknown) or isinstance(count, Unknown) or slots is None:
         return False
     if hold_time.value == math.inf or stated(call.spec, "pool.size") is not None:
@@ -323,7 +326,8 @@ def breaker_cannot_trip(call: Call, analyses: Analyses) -> Iterator[Finding]:
 
 def _shard_loss_findings(call: Call, severity: Severity) -> Iterator[Finding]:
     """Yield a finding if one breaker covers all shards, and the loss of one shard does not open it."""
-    breaker, target = given(call.spec.circuit_breaker), call.target
+    breaker = given(call.spec.circuit_breaker)
+    target = call.target
     if target is None or breaker.error_rate is None or breaker.per not in (None, "dependency"):
         return
     share = largest_single_cause(served_at(target))
@@ -432,8 +436,10 @@ def breaker_without_fallback(call: Call, analyses: Analyses) -> Iterator[Finding
     window = None if promise is None else window_of(promise.flow)
     if promise is None or window is None:
         raise NotApplicable
-    open_time, flow = float(need(call, "circuit_breaker.half_open_after")), promise.flow
-    allowed, share = (1 - promise.value) * float(window), promise.share * float(call.spec.share)
+    open_time = float(need(call, "circuit_breaker.half_open_after"))
+    flow = promise.flow
+    allowed = (1 - promise.value) * float(window)
+    share = promise.share * float(call.spec.share)
     downtime = open_time * share
     if not exceeds(downtime, allowed):
         return

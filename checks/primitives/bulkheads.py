@@ -103,7 +103,8 @@ def shared_pool_across_dependencies(call: Call, analyses: Analyses) -> Iterator[
     if not others:
         raise NotApplicable
     sized = next((sharer for sharer in (call, *others) if stated(sharer.spec, "pool.size") is not None), call)
-    spec, size = call.spec, connections_of_one(call, need(sized, "pool.size"))
+    spec = call.spec
+    size = connections_of_one(call, need(sized, "pool.size"))
     if limits_calls(call, below=size) or can_trip(call, analyses.capacity) is not False:
         return
     rate, longest_wait, count = need(

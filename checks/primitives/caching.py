@@ -226,7 +226,8 @@ def cold_cache_overloads_store(cache: Cache, analyses: Analyses) -> Iterator[Fin
         yield from _findings_without_capacity(cache, store, analyses)
     _, _, (field, capacity) = need(cache, arriving, "hit_ratio", bound)
     reads = given(cold_reads(cache, analyses.capacity))
-    base, hits = reads.warm, reads.hits
+    base = reads.warm
+    hits = reads.hits
     losses = [loss for loss in entry_losses(cache) if not (is_throttled and loss.event == FLUSH)]
     overloading = [loss for loss in losses if exceeds(base + hits * loss.share, capacity)]
     if overloading:
@@ -267,7 +268,9 @@ def _findings_without_capacity(cache: Cache, store: Component, analyses: Analyse
     reads = given(cold_reads(cache, analyses.capacity))
     if cache.spec.hit_ratio is None or not reads.is_too_much:
         return
-    base, hits, cold = reads.warm, reads.hits, show(reads.cold, "/s")
+    base = reads.warm
+    hits = reads.hits
+    cold = show(reads.cold, "/s")
     yield Finding(
         at=store,
         field="capacity.reads",
@@ -300,10 +303,13 @@ def _overload_finding(
     is_throttled: bool,
 ) -> Finding:
     """Return the finding for a store that gets more reads than it can serve when the cache loses entries."""
-    store, base, hits = cold.store, cold.warm, cold.hits
+    store = cold.store
+    base = cold.warm
+    hits = cold.hits
     left = left_for_reads(store, analyses.load)
     next_to_writes = " alongside its writes" if left < 1 else ""
-    reads, keys = base + hits * loss.share, cache.spec.keys
+    reads = base + hits * loss.share
+    keys = cache.spec.keys
     entries = "all cache entries" if loss.share == 1 else f"{show(loss.share, 'fraction')} of cache entries"
     is_certain = loss.certain or loss.event == FLUSH
     warming = max(keys * loss.share / capacity if keys and capacity else 0.0, cache.spec.warmup or 0.0)

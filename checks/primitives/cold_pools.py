@@ -26,7 +26,9 @@ def full_pools(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _full_pool_finding(cache: Cache, loss: EntryLoss, pool: FullPool, *, is_certain: bool) -> Finding:
-    call, throughput, keys = pool.call, pool.rate * pool.size / pool.demand, cache.spec.keys
+    call = pool.call
+    throughput = pool.rate * pool.size / pool.demand
+    keys = cache.spec.keys
     refill = f". Warming the cache takes at least {show(keys * loss.share / throughput, 's')}" if keys else ""
     return Finding(
         at=call,

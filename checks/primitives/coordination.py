@@ -57,7 +57,8 @@ def _election_timeout(store: Component, analyses: Analyses) -> float | None:
         return (time(tick.value, 1e-3) or 0) * (time(ticks.value) or 0) or None if tick and ticks else None
     if timeout is not None or not runs(store, "etcd"):
         return timeout if timeout is None else float(timeout)
-    configured, etcd_default = analyses.measures.setting(store, _ELECTION), default(store, _ELECTION, analyses)
+    configured = analyses.measures.setting(store, _ELECTION)
+    etcd_default = default(store, _ELECTION, analyses)
     if configured is not None:
         return time(configured.value, 1e-3)
     return float(etcd_default.value) if isinstance(etcd_default, Known) else None
@@ -134,7 +135,8 @@ def election_timeout_against_rtt(store: Datastore | Broker, analyses: Analyses) 
           links: [{between: [eu, us], rtt: 100ms}]
         datastores: {locks: {nodes: 3, zones: [eu-a, us-a], consensus: {election_timeout: 1s}}}
     """
-    timeout, geography = _election_timeout(store, analyses), analyses.geography
+    timeout = _election_timeout(store, analyses)
+    geography = analyses.geography
     regions = sorted(_voting_regions(store, geography))
     if timeout is None or len(regions) < 2:
         raise NotApplicable
@@ -205,7 +207,9 @@ def lock_without_timeout_or_fencing(lock: Lock, analyses: Analyses) -> Iterator[
         system: {name: shop}
         locks: {billing-run: {ttl: 30s, fencing: true}}
     """
-    ttl, timeout, fencing = lock.spec.ttl, lock.spec.timeout, lock.spec.fencing
+    ttl = lock.spec.ttl
+    timeout = lock.spec.timeout
+    fencing = lock.spec.fencing
     store = lock.system.components.get(str(lock.spec.store))
     ends_with_session = store is not None and _has_session_locks(store)
     outlives_holder = store is not None and _keeps_abandoned_locks(store)
@@ -322,7 +326,8 @@ def order_claimed_not_provided(topic: Topic, analyses: Analyses) -> Iterator[Fin
         system: {name: shop}
         brokers: {events: {technology: kafka@3.9, topics: {moves: {partitions: 12, ordering: per-key}}}}
     """
-    ordering, partitions = topic.spec.ordering, sequences_of(topic)
+    ordering = topic.spec.ordering
+    partitions = sequences_of(topic)
     if ordering not in ("total", "per-key"):
         raise NotApplicable
     one_consumer = len(topic.consumers) < 2 and has_one_consumer(topic, unstated=True)

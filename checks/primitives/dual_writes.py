@@ -194,7 +194,8 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
     others = writes_before(call, writes)
     if not others:
         return
-    service, store = call.caller.label, reached_by(call)[0].label
+    service = call.caller.label
+    store = reached_by(call)[0].label
     other_stores = [reached_by(other)[0].label for other in others]
     all_stores = listed_names([*other_stores, store])
     change_log = change_log_of(reached_by(others[0])[0])
@@ -347,7 +348,8 @@ def _write_and_publish_findings(publish: Publish, analyses: Analyses) -> Iterato
     unnoticed = [(call, together) for call, together in writes if not is_reconciled(publish, reached_by(call)[0])]
     certain = any(together and not is_caused_by_messages(call) for call, together in unnoticed)
     stores = list(dict.fromkeys(reached_by(call)[0].label for call, _ in writes))
-    service, topic = publish.publisher.label, publish.name
+    service = publish.publisher.label
+    topic = publish.name
     if publish.spec.via:
         message = (
             f"'{service}' writes to {listed_names(stores)} and publishes directly to '{topic}', "
@@ -486,7 +488,9 @@ def commit_before_work(consume: Consume, analyses: Analyses) -> Iterator[Finding
 
 
 def _lost_job_finding(consume: Consume, early: LibraryDefault, analyses: Analyses) -> Finding:
-    name, library, key = consume.consumer.label, early.technology.name, early.default.key
+    name = consume.consumer.label
+    library = early.technology.name
+    key = early.default.key
     is_harmful = must_be_kept(consume.consumer, consume.topic) and not is_disposable(consume.topic, consume.consumer)
     is_stated = consume.spec.commit is not None or early.setting is not None
     is_harmful = is_harmful or (is_stated and cause_that_needs(consume, analyses) is not None)

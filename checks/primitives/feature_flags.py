@@ -81,7 +81,8 @@ def no_kill_switch(system: System, analyses: Analyses) -> Iterator[Finding]:
     ):
         raise NotApplicable
     for change in Change.all_in(system):
-        restore, share = change.spec.restore, _share_reached_first(change)
+        restore = change.spec.restore
+        share = _share_reached_first(change)
         if change.spec.flags is not False or restore is None or share is None:
             continue
         budget, flow = min(_budgets(change, analyses), key=lambda pair: pair[0], default=(math.inf, system))

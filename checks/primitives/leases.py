@@ -311,13 +311,16 @@ def _endless_task_finding(consume: Consume, lease: _Lease) -> Finding:
 def _delayed_message_finding(consume: Consume, analyses: Analyses) -> Finding | None:
     """Return a finding if a worker holds a delayed message for longer than its lease."""
     # A worker that holds a message until its delay ends also holds its lease, whenever it acknowledges.
-    delay, topic = consume.spec.retry_delay, consume.topic
+    delay = consume.spec.retry_delay
+    topic = consume.topic
     if not delay or topic is None or not behaves(consume.consumer, "holds-delayed-messages"):
         return None
     lease = _lease_while_held(consume, topic, analyses)
     if not exceeds(delay, lease.time):
         return None
-    consumer, delay_text, lease_text = consume.consumer.label, show(delay, "s"), show(lease.time, "s")
+    consumer = consume.consumer.label
+    delay_text = show(delay, "s")
+    lease_text = show(lease.time, "s")
     is_harmful = harm_of_message(consume) is Harm.HARMFUL and consume.spec.dedupe in (None, "none")
     return Finding(
         at=consume,
@@ -393,7 +396,8 @@ def _is_late_worker_on_redis(worker: Service) -> bool:
 
 def _worker_findings(worker: Service) -> Iterator[Finding]:
     """Yield a finding if a task of a Celery worker may run for longer than the visibility timeout."""
-    setting, longest = named_setting(worker, *_VISIBILITY), worker.spec.timeout
+    setting = named_setting(worker, *_VISIBILITY)
+    longest = worker.spec.timeout
     lease = default_visibility_timeout() if setting is None else time(setting.value)
     if lease is None or longest is None:
         raise Unknown("timeout" if longest is None else "settings.visibility_timeout")
@@ -518,7 +522,8 @@ def _time_limit_of_task(consume: Consume, analyses: Analyses) -> float | str | N
 
 def _slow_answer(call: Call) -> _Work | None:
     """Return the time that a message may wait for a call that is always made, or None if no latency is stated."""
-    spec, target = call.spec, call.target
+    spec = call.spec
+    target = call.target
     is_always_made = call.follows_request and spec.share == 1 and spec.per_request >= 1 and not call.operation
     if target is None or not is_always_made or spec.asynchronous:
         return None
@@ -589,7 +594,8 @@ def _redelivery_finding(consume: Consume, lease: _Lease, work: _Work, analyses: 
     needed = at_least(work.time, "s")
     # LIM003 reports a batch that nearly uses a documented limit.
     ample = at_least(work.time / NEAR, "s") if lease.limit and work.formula else needed
-    consumer, limit = consume.consumer.label, show(lease.time, "s")
+    consumer = consume.consumer.label
+    limit = show(lease.time, "s")
     duration = show(work.time, "s")
     needs_margin = _is_known_by_timeout(consume)
     return Finding(
@@ -706,7 +712,8 @@ def _has_no_margin(consume: Consume, lease: _Lease, analyses: Analyses) -> bool:
 
 
 def _no_margin_finding(consume: Consume, lease: _Lease, severity: Severity) -> Finding:
-    consumer, limit = consume.consumer.label, show(lease.time, "s")
+    consumer = consume.consumer.label
+    limit = show(lease.time, "s")
     return Finding(
         at=consume,
         field="lease",
@@ -735,7 +742,8 @@ def _severity(consume: Consume, work: _Work) -> Severity:
 
 def _job_findings(job: Job) -> Iterator[Finding]:
     """Yield a finding if the next run of a job can start while the last one still works."""
-    every, longest = shortest_gap(job), stated(job.spec, "duration_max")
+    every = shortest_gap(job)
+    longest = stated(job.spec, "duration_max")
     if every is None or longest is None:
         raise Unknown(*(name for name, value in (("every", every), ("duration_max", longest)) if value is None))
     if not exceeds(longest, every) or job.spec.overlap is False or _scheduler_forbids_overlap(job):
@@ -798,8 +806,10 @@ def _lock_findings(lock: Lock) -> Iterator[Finding]:
         raise Unknown(*(name for name, value in (("ttl", spec.ttl), ("hold", hold_time)) if value is None))
     if not exceeds(hold_time, spec.ttl):
         return
-    hold, ttl = show(hold_time, "s"), show(spec.ttl, "s")
-    needed, basis = at_least(hold_time, "s"), "in the longest run" if spec.hold is None else "on average"
+    hold = show(hold_time, "s")
+    ttl = show(spec.ttl, "s")
+    needed = at_least(hold_time, "s")
+    basis = "in the longest run" if spec.hold is None else "on average"
     yield Finding(
         at=lock,
         field="ttl",

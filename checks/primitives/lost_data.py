@@ -96,7 +96,8 @@ def replication_below_objective(store: Datastore | Cache | Broker, analyses: Ana
     copied = _is_copied_by_its_provider(store)
     if store.is_replica or (copied and rpo_of(store, "corruption") is None):
         raise NotApplicable
-    saved, every = stated(store.spec, "backup.point_in_time"), stated(store.spec, "backup.every")
+    saved = stated(store.spec, "backup.point_in_time")
+    every = stated(store.spec, "backup.every")
     if saved is None and technology_of(store) is not None and not runs_itself(store):
         raise Unknown("backup.point_in_time")  # its provider may save the log
     lost_seconds = float(every if saved in (None, NONE) else saved)
@@ -235,13 +236,15 @@ def cache_as_system_of_record(cache: Cache, analyses: Analyses) -> Iterator[Find
         yield from _write_back_findings(cache, related)
         return
     yield from _early_expiry_findings(cache)
-    room, used = memory_of(cache, analyses.measures), working_set_of(cache)
+    room = memory_of(cache, analyses.measures)
+    used = working_set_of(cache)
     if room is None or used is None:
         yield from _eviction_findings(cache, analyses)
         return
     if not exceeds(used, room):
         return
-    enough, policy = at_least(used, "B"), analyses.measures.setting(cache, "maxmemory-policy")
+    enough = at_least(used, "B")
+    policy = analyses.measures.setting(cache, "maxmemory-policy")
     verb = "rejects" if policy is not None and policy.value == "noeviction" else "evicts"
     yield Finding(
         at=cache,
@@ -267,7 +270,8 @@ def cache_as_system_of_record(cache: Cache, analyses: Analyses) -> Iterator[Find
 
 def _write_back_findings(cache: Cache, writers: tuple[Related, ...]) -> Iterator[Finding]:
     """Yield a finding if a write-back cache with one copy holds acknowledged writes of a store whose RPO is 0."""
-    store, uncovered_scopes = cache.backed_by, scopes_without_copy(cache)
+    store = cache.backed_by
+    uncovered_scopes = scopes_without_copy(cache)
     if (
         not isinstance(store, Datastore)
         or isinstance(uncovered_scopes, Unknown)

@@ -77,11 +77,9 @@ def gossip_convergence(service: Service, analyses: Analyses) -> Iterator[Finding
         services: {carts: {replicas: 300, peers: {gossip: {every: 1s, fan_out: 1}}, deploy: {drain: 30s}}}
     """
     drain = stated(service.spec, "deploy.drain")
-    every, fan_out, count = (
-        stated(service.spec, "peers.gossip.every"),
-        stated(service.spec, "peers.gossip.fan_out"),
-        None,
-    )
+    every = stated(service.spec, "peers.gossip.every")
+    fan_out = stated(service.spec, "peers.gossip.fan_out")
+    count = None
     if drain is None or every is None or fan_out is None:
         raise NotApplicable
     count = in_cell(service, need(service, greatest(service)))
@@ -218,7 +216,8 @@ def _accepted_ages(call: Call, every: float) -> Iterator[tuple[float, str, Relat
     if call.spec.max_staleness is not None:
         yield _accepted_by(call)
         return
-    system, written = call.system, _filled_only_by(call, every)
+    system = call.system
+    written = _filled_only_by(call, every)
     read = {call.name, *(store.name for target in call.targets for store in (target, primary_of(target)) if store)}
     names = {target.name for target in written}
     for name, declared in system.manifest.projections.items():

@@ -219,10 +219,12 @@ def infinite_retention(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     disk_size, nodes = need(topic.broker, "disk.size", greatest(topic.broker))
     if not nodes:
         raise NotApplicable
-    rate, room = need(topic, growth), float(disk_size) * nodes
+    rate = need(topic, growth)
+    room = float(disk_size) * nodes
     if not rate or exceeds(room / rate, HORIZON * MONTH):
         return
-    enough, days = at_least(rate * HORIZON * MONTH / nodes, "B"), show(int(room / rate / DAY), "days")
+    enough = at_least(rate * HORIZON * MONTH / nodes, "B")
+    days = show(int(room / rate / DAY), "days")
     yield Finding(
         at=retention.at,
         field=retention.field,
@@ -304,7 +306,8 @@ def messages_expire_before_they_may_be_late(consume: Consume, analyses: Analyses
     expiry = expiry_of(topic, analyses.measures)
     if expiry is None or keeps_expired(consume, topic, analyses.measures):
         raise NotApplicable
-    retention, field = float(expiry.value), "max_age" if expiry.field == "max_age" else "retention"
+    retention = float(expiry.value)
+    field = "max_age" if expiry.field == "max_age" else "retention"
     if (peak := consume.spec.peak_lag) is not None and exceeds(2 * peak, retention):
         yield _peak_lag_finding(consume, topic, peak, expiry, field)
     if allowed is None or not exceeds(allowed.seconds, retention):
@@ -332,7 +335,8 @@ def messages_expire_before_they_may_be_late(consume: Consume, analyses: Analyses
 
 def _peak_lag_finding(consume: Consume, topic: Topic, lag: float, expiry: SettingValue, field: str) -> Finding:
     """Return the finding for a consumer whose measured lag was more than half of the time that messages are kept."""
-    name, retention = consume.consumer.label, float(expiry.value)
+    name = consume.consumer.label
+    retention = float(expiry.value)
     effect = "messages expire unread" if lag >= retention else "twice that lag would lose messages"
     enough = at_least(2 * lag, "s")
     return Finding(

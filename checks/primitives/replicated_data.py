@@ -286,7 +286,8 @@ def no_anti_entropy(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
 
 def _resurrection_findings(store: Datastore) -> Iterator[Finding]:
     """Yield a finding if tombstones expire before the copies are compared, so that deleted records can return."""
-    every, tombstone_time = stated(store.spec, "anti_entropy.every"), tombstones_kept(store)
+    every = stated(store.spec, "anti_entropy.every")
+    tombstone_time = tombstones_kept(store)
     if not isinstance(every, int | float) or tombstone_time is None or every <= tombstone_time:
         return
     yield Finding(
@@ -352,10 +353,8 @@ def conflict_resolution_undeclared(store: Datastore, analyses: Analyses) -> Iter
         datastores: {carts: {conflict_resolution: merge, replication: {mode: multi-leader}}}
     """
     copies = [edge.source for edge in store.incoming if edge.kind == "replica_of"]
-    is_multi_leader, writers = (
-        stated(store.spec, "replication.mode") == "multi-leader",
-        [call for node in (store, *copies) for call in node.incoming_calls if call.may_write],
-    )
+    is_multi_leader = stated(store.spec, "replication.mode") == "multi-leader"
+    writers = [call for node in (store, *copies) for call in node.incoming_calls if call.may_write]
     field = "replication.mode" if is_multi_leader else "on_partition"
     if not (is_multi_leader or store.spec.on_partition == "serve") or not (
         writers or stated(store.spec, "load.writes")
@@ -487,10 +486,8 @@ def acknowledged_write_not_durable(store: Datastore, analyses: Analyses) -> Iter
 
 def _acknowledgement(store: Datastore, analyses: Analyses) -> tuple[str | None, str, str]:
     """Return where a write is when the store acknowledges it, the field that says so, and that field with its value."""
-    acknowledged_after, log = (
-        stated(store.spec, "durability.acknowledged_after"),
-        named_setting(store, "commitlog_sync"),
-    )
+    acknowledged_after = stated(store.spec, "durability.acknowledged_after")
+    log = named_setting(store, "commitlog_sync")
     # A periodic commit log is usual, and safe with a quorum. It counts only where one node is known to acknowledge.
     if (
         acknowledged_after is None

@@ -125,7 +125,8 @@ def retry_without_backoff(call: Call, analyses: Analyses) -> Iterator[Finding]:
             calls: [{to: stock, access: read, retries: {attempts: 3, backoff: exponential, base: 50ms, jitter: full}}]
           stock: {}
     """
-    policy, caller = given(call.spec.retries), call.caller.label
+    policy = given(call.spec.retries)
+    caller = call.caller.label
     if _only_fails_over(call):
         return
     if policy.backoff is None and policy.base is None:
@@ -236,7 +237,8 @@ def retry_without_jitter(call: Call, analyses: Analyses) -> Iterator[Finding]:
         raise NotApplicable
     if policy.jitter not in (None, "none"):
         return
-    caller, target = call.caller.label, name_targets(call)
+    caller = call.caller.label
+    target = name_targets(call)
     if policy.jitter:
         message = (
             f"'{caller}' retries calls to {target} without jitter, so callers that fail together all retry at once"
@@ -289,7 +291,8 @@ def _are_few_workers(call: Call, analyses: Analyses) -> bool:
 def _few_fail_together(call: Call, analyses: Analyses) -> bool:
     """Return whether at most ten requests wait for the call at one time, so that few can retry together."""
     # Requests arrive at random, so only those that wait at the same moment retry at the same moment.
-    rate, limit = analyses.load.of_call(call), try_limit(call)
+    rate = analyses.load.of_call(call)
+    limit = try_limit(call)
     if not isinstance(call.caller, Service) or call.trigger != "request" or isinstance(rate, Unknown):
         return False
     return rate.value / rounds(call) * max(1.0, limit.value if isinstance(limit, Known) else 0.0) <= HERD
@@ -398,7 +401,8 @@ def _can_wait(call: Call, analyses: Analyses) -> bool:
 
     No request waits for it, no new work piles up, and its target is not external.
     """
-    caller, policy = call.caller, given(call.spec.retries)
+    caller = call.caller
+    policy = given(call.spec.retries)
     is_external = any(isinstance(target, External) for target in call.targets)  # it may never come back
     if is_external or not backs_off(call):
         return False
@@ -445,7 +449,8 @@ def _deadline(call: Call, analyses: Analyses) -> Known[float] | Unknown:
 
     Where only flows bring requests, the timeouts of the networks in front count too.
     """
-    caller, deadline = call.caller, analyses.retries.deadline_of(call)
+    caller = call.caller
+    deadline = analyses.retries.deadline_of(call)
     flows = [flow for flow in caller.entered_by if request_makes(call, flow) is not False]
     if flows and all(isinstance(outer.caller, Client) for outer in calls_to(caller) if may_cause(outer, call)):
         network_limit = max(min(map(longest_wait, flow.through), default=math.inf) for flow in flows)
@@ -458,7 +463,9 @@ def _deadline(call: Call, analyses: Analyses) -> Known[float] | Unknown:
 
 def _unlimited_retries_finding(call: Call, analyses: Analyses) -> Finding:
     bounded_load = given(call.spec.retries).budget not in (None, "none") or confines_retries(call)
-    caller, target, rate = call.caller.label, name_targets(call), analyses.load.of_call(call)
+    caller = call.caller.label
+    target = name_targets(call)
+    rate = analyses.load.of_call(call)
     new_requests = rate.value if isinstance(rate, Known) and not bounded_load else 0.0
     load_text = f". While {target} is failing, requests pile up at {show(new_requests, '/s')}" if new_requests else ""
     return Finding(
@@ -500,7 +507,8 @@ def _outlasting_retry_findings(call: Call, tries: float, analyses: Analyses) -> 
     limit = need(call, _deadline(call, analyses))
     if limit == math.inf:
         raise NotApplicable
-    one_try, all_tries = need(call, try_limit(call)), analyses.retries.horizon(call)
+    one_try = need(call, try_limit(call))
+    all_tries = analyses.retries.horizon(call)
     waiting = waits(call)
     pauses = waiting.value if isinstance(waiting, Known) else 0.0
     if one_try == math.inf or has_deadline(call) or not (_fails_slowly(call) or pauses > limit):
@@ -512,7 +520,8 @@ def _outlasting_retry_findings(call: Call, tries: float, analyses: Analyses) -> 
     pause_text = f" + {show(pauses, 's')} backoff" if pauses else ""
     duration_text = f"up to {show(horizon, 's')} ({show(tries, 'attempts')} x {show(one_try, 's')}{pause_text})"
     fewer_attempts = _attempts_that_fit(call, tries, one_try, limit)
-    caller, target = call.caller.label, name_targets(call)
+    caller = call.caller.label
+    target = name_targets(call)
     is_narrow = horizon - one_try < limit and horizon <= NARROW * limit
     mostly_fails_fast = AMBIGUOUS.isdisjoint(retried_on(call)) and pauses <= limit  # a refused connection takes no time
     is_mild = is_narrow or mostly_fails_fast or confines_retries(call)

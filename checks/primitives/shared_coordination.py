@@ -76,7 +76,8 @@ def global_lock(lock: Lock, analyses: Analyses) -> Iterator[Finding]:
     components = lock.system.components
     holders = [components[name] for name in given(lock.spec.holders) if name in components]
     for holder in sorted(analyses.requests.dependants(holders), key=lambda component: component.label):
-        name, cells = holder.name, present(stated(holder.spec, "cells.count")) if isinstance(holder, Service) else None
+        name = holder.name
+        cells = present(stated(holder.spec, "cells.count")) if isinstance(holder, Service) else None
         if not _has_cells(holder) or (name not in given(lock.spec.holders) and any(map(_has_cells, holders))):
             continue
         ttl = lock.spec.ttl

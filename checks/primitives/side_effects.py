@@ -133,7 +133,9 @@ def side_effect_before_durable_write(call: Call, analyses: Analyses) -> Iterator
     shortfall = shortfall_of_idempotency(call)
     if call.spec.idempotency not in (None, NONE) and not shortfall:
         return
-    service, other, store = call.caller.label, name_targets(call), name_targets(record)
+    service = call.caller.label
+    other = name_targets(call)
+    store = name_targets(record)
     harm = harm_of_call(call)
     yield Finding(
         at=call,

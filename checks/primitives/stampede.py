@@ -169,7 +169,8 @@ def _coalesces_requests(cache: Cache) -> bool:
 
 def _clears(rate: float, time: float) -> Iterator[Clear]:
     """Yield the changes that each end a stampede: a faster rebuild, fewer reads of the hottest key, or coalescing."""
-    rebuild_time, read_rate = at_most(1 / rate, "s"), at_most(1 / time, "/s")
+    rebuild_time = at_most(1 / rate, "s")
+    read_rate = at_most(1 / time, "/s")
     yield Clear("regeneration", rebuild_time.value, rebuild_time.text, WARNING)
     yield Clear("hottest_key", read_rate.value, read_rate.text, WARNING)
     yield Clear("stampede_protection", "coalescing", "coalescing", WARNING)

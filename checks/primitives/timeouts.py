@@ -138,7 +138,8 @@ def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
         yield _publish_timeout_finding(call, analyses)
         return
     timeout = call.spec.timeout
-    by_client, by_job = isinstance(call.caller, Client), isinstance(call.caller, Job)
+    by_client = isinstance(call.caller, Client)
+    by_job = isinstance(call.caller, Job)
     yield from _fallback_timeout_findings(call, analyses)
     if call.has_timeout:
         return
@@ -153,7 +154,8 @@ def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
     if timeout is None and (client := _client_timeout(call, analyses)) is not None:
         yield _client_timeout_finding(call, client, analyses)
         return
-    caller, target = call.caller.label, name_targets(call)
+    caller = call.caller.label
+    target = name_targets(call)
     wait_text, short_wait_text = _wait_limit_phrases(call, analyses)
     work = "a background job" if in_background_job else "each request"
     if timeout is not None:
@@ -199,7 +201,8 @@ def _client_timeout_finding(call: Call, client: Bound, analyses: Analyses) -> Fi
     total = client.amount * float(tries)
     limit = run_limit(call.caller, analyses.measures)
     allowed = math.inf if limit is None else limit.seconds
-    caller, target = call.caller.label, name_targets(call)
+    caller = call.caller.label
+    target = name_targets(call)
     each_try = f" on each of {show(float(tries))} attempts" if tries != 1 else ""
     message = f"'{caller}' doesn't set a timeout for {target}, so the SDK waits {show(client.amount, 's')}{each_try}"
     if total > allowed:
@@ -236,7 +239,8 @@ def _wait_limit_phrases(send: Call | Publish, analyses: Analyses) -> tuple[str, 
         seconds = limit.seconds
     if seconds == math.inf:
         return "forever", "forever"
-    time, default = show(seconds, "s"), "default " if limit is not None and not limit.is_stated else ""
+    time = show(seconds, "s")
+    default = "default " if limit is not None and not limit.is_stated else ""
     return f"until '{caller.label}' reaches its {default}time limit of {time}", time
 
 

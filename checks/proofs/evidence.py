@@ -78,7 +78,8 @@ def control_failed_its_last_test(system: System, analyses: Analyses) -> Iterator
           ledger: {nodes: 2, failover: {automatic: true, failed: 2026-09-12, proven: 2026-09-30}}
     """
     for path, dates in _dates_by_control(system).items():
-        failed, proven = dates.get("failed"), dates.get("proven")
+        failed = dates.get("failed")
+        proven = dates.get("proven")
         if failed is None or (proven is not None and proven > failed):
             continue
         element = holder_of(system, path)
@@ -245,7 +246,8 @@ def _is_stale_proof(system: System, path: Path, day: datetime.date, analyses: An
 
 def _serves_a_flow(component: Component, analyses: Analyses) -> bool:
     """Return whether work of a flow with an objective reaches the component, also as a message or a fallback."""
-    waiting, seen = [component], {component}
+    waiting = [component]
+    seen = {component}
     for current in waiting:
         if current in analyses.promises.promised:
             return True

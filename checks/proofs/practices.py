@@ -115,7 +115,8 @@ def cost_per_transaction_untracked(system: System, analyses: Analyses) -> Iterat
         flows: {buy: {entry: web}}
         operations: {cost_per_transaction: tracked}
     """
-    tracked, budget = stated(system.manifest.operations, "cost_per_transaction"), system.spec.budget
+    tracked = stated(system.manifest.operations, "cost_per_transaction")
+    budget = system.spec.budget
     entries = {flow.entry for flow in system.flows.values() if flow.entry is not None}
     if tracked is None or budget is None or not entries:
         raise NotApplicable

@@ -79,7 +79,8 @@ def slo_not_monitored(system: System, analyses: Analyses) -> Iterator[Finding]:
     """
     flows = analyses.promises.made_by(system)
     operations = system.manifest.operations
-    monitoring, alerts = stated(operations, "monitoring"), stated(operations, "alerts")
+    monitoring = stated(operations, "monitoring")
+    alerts = stated(operations, "alerts")
     if not flows or (monitoring is None and alerts is None):
         raise NotApplicable
     place = Element(system, "operations", ("operations",), operations)

@@ -54,9 +54,12 @@ def two_layers(servers: Servers) -> Measured:
 
 
 _ONE_SECOND = "proxy_read_timeout 1s;"
-_IMPATIENT, _KEEPS_ALL = nginx(location=_ONE_SECOND), nginx(server="max_fails=0", location=_ONE_SECOND)
-_DIES, _HANGS = partial(one_of_three, loss=signal.SIGKILL), partial(one_of_three, loss=signal.SIGSTOP)
-_DOWN, _HUNG = survives("--down web:1"), survives("--slow web:1")
+_IMPATIENT = nginx(location=_ONE_SECOND)
+_KEEPS_ALL = nginx(server="max_fails=0", location=_ONE_SECOND)
+_DIES = partial(one_of_three, loss=signal.SIGKILL)
+_HANGS = partial(one_of_three, loss=signal.SIGSTOP)
+_DOWN = survives("--down web:1")
+_HUNG = survives("--slow web:1")
 _EJECTS = survives("--slow psp", "browse"), warns("LAW161", "browse ok")
 _POSTS = figure("rows per request", "", "LAW160", "tries of a POST")
 

@@ -47,7 +47,8 @@ def imported(servers: Servers) -> Measured:
 
 
 def connections(servers: Servers, slots: int, at_start: int) -> Measured:
-    pool, web = Pool(servers.postgres(max_connections=30), 5, at_start, wait=2), []
+    pool = Pool(servers.postgres(max_connections=30), 5, at_start, wait=2)
+    web = []
     for _ in range(7):
         web += servers.service("web", {"work": [("read", 0.05)]}, slots, pool=pool)
         time.sleep(1)  # its pool opens before the next replica starts

@@ -88,7 +88,8 @@ def short_timeout(servers: Servers) -> Measured:
     return {"ok": send(servers, web.port, {"work": 12}, 10).ok()}
 
 
-_PSP, _DB = survives("--slow psp", "browse"), survives("--slow db", "browse")
+_PSP = survives("--slow psp", "browse")
+_DB = survives("--slow db", "browse")
 _TRIES = figure("attempts", "", "PRM083", "tries of a request")
 _STORM = warns("PRM083", "ok 22s later")
 

@@ -142,13 +142,15 @@ def monitored(name: str, set_up: Callable[[Servers], Shop], servers: Servers) ->
     printed("runbook", str(manifest), "-o", str(servers.folder / "runbook"))
     url = f"http://{HOST}:{servers.prometheus(shop.jobs, INTERVAL, [servers.folder / 'runbook' / 'alerts.yaml'])}"
     end, truth = _loaded(shop, servers)
-    versions, stopped = _versions(url, shop), _stop_each(shop.parts)
+    versions = _versions(url, shop)
+    stopped = _stop_each(shop.parts)
     _record(
         url, servers, name, {"versions": versions, "end": end, "window": WINDOW, "truth": truth, "stopped": stopped}
     )
     window = ("--window", f"{WINDOW}s", "--until", str(end))
     notes = printed("import", "prometheus", url, "--into", str(manifest), "--write", *window)
-    verdicts, alerted = judged(yaml.safe_load(manifest.read_text()), notes, truth), _alerted(url, stopped)
+    verdicts = judged(yaml.safe_load(manifest.read_text()), notes, truth)
+    alerted = _alerted(url, stopped)
     print(notes, *(f"  {route}: {verdict}\n" for route, verdict in verdicts.items() if verdict != "right"), sep="")
     print(f"  alerts name {', '.join(alerted) or 'nothing'}")
     found = list(verdicts.values())

@@ -18,7 +18,9 @@ from lab.shop.events import log
 
 app = Flask(__name__)
 PrometheusMetrics(app)
-queue, visits, lock = redis.Redis(unix_socket_path="redis.sock"), itertools.count(1), Lock()
+queue = redis.Redis(unix_socket_path="redis.sock")
+visits = itertools.count(1)
+lock = Lock()
 database = pymysql.connect(unix_socket="maria/socket", user="root", database="shop", autocommit=True).cursor()
 channel = pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", int(os.environ["BUS"]), heartbeat=0)).channel()
 channel.queue_declare("mails", durable=True)

@@ -17,7 +17,9 @@ from lab.shop.events import log
 
 app = FastAPI()
 Instrumentator().instrument(app).expose(app)
-cache, visits, publishing = redis.Redis(unix_socket_path="redis.sock"), itertools.count(), Lock()
+cache = redis.Redis(unix_socket_path="redis.sock")
+visits = itertools.count()
+publishing = Lock()
 channel = pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", int(os.environ["BUS"]), heartbeat=0)).channel()
 channel.queue_declare("mails", durable=True)
 cache.set("popular", "1")
@@ -34,7 +36,8 @@ def succeeds(service: str, path: str) -> bool:
 
 def browse() -> Response:
     """One of five items is not in the cache. A page without its price is no failure."""
-    began, visit = time.time(), next(visits)
+    began = time.time()
+    visit = next(visits)
     time.sleep(0.2)
     item = "popular" if visit % 5 else str(visit)
     log("cache", "read")

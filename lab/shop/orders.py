@@ -25,11 +25,13 @@ app = Flask(__name__)
 FlaskInstrumentor().instrument_app(app)
 RequestsInstrumentor().instrument()
 pool = ConnectionPool(os.environ["POOLER"], open=True, kwargs={"autocommit": True, "prepare_threshold": None})
-direct, visits = requests.Session(), itertools.count(1)
+direct = requests.Session()
+visits = itertools.count(1)
 direct.trust_env = False  # no proxy
 
 # No library measures the pool of psycopg. The instruments are those of the semantic conventions.
-meter, named = metrics.get_meter(__name__), {"db.client.connection.pool.name": "db"}
+meter = metrics.get_meter(__name__)
+named = {"db.client.connection.pool.name": "db"}
 db_metrics.create_db_client_connection_max(meter).add(pool.max_size, named)
 use_time = db_metrics.create_db_client_connection_use_time(meter)
 

@@ -90,7 +90,9 @@ def _of_store(times: Times, route: str, what: str) -> dict[str, float]:
 
 def with_proxies(servers: Servers) -> Shop:
     bus_metrics, balancer_metrics, front = (free_port() for _ in range(3))
-    db, cache, bus = servers.postgres(), servers.redis(), servers.rabbitmq(bus_metrics)
+    db = servers.postgres()
+    cache = servers.redis()
+    bus = servers.rabbitmq(bus_metrics)
     price = _express(servers, "price", "express-prom-bundle")
     stock = _gunicorn(servers, "stock", DATABASE=_as_admin(servers, db))
     exporting = (
@@ -153,7 +155,9 @@ def with_a_pooler(servers: Servers) -> Shop:
     bus_metrics = free_port()
     limits = ("pool_mode = transaction", "default_pool_size = 1", f"max_client_conn = {_CLIENTS}")
     pooler = servers.pgbouncer(*limits, "stats_users = shop")
-    queue, bus, maria = servers.redis(), servers.rabbitmq(bus_metrics), servers.mariadb("maria")
+    queue = servers.redis()
+    bus = servers.rabbitmq(bus_metrics)
+    maria = servers.mariadb("maria")
     servers.mariadb("replica")
     source = f"master_host='{HOST}', master_port={maria}, master_user='root', master_delay={_DELAY}"
     servers.mariadb_sql("replica", f"change master to {source}; start slave")

@@ -21,7 +21,8 @@ settings.configure(
     MIDDLEWARE=[f"django_prometheus.middleware.Prometheus{side}Middleware" for side in ("Before", "After")],
 )
 app = get_wsgi_application()
-database, orders = psycopg.connect(os.environ["DATABASE"], autocommit=True), itertools.count(1)
+database = psycopg.connect(os.environ["DATABASE"], autocommit=True)
+orders = itertools.count(1)
 
 
 def item(request: object) -> HttpResponse:

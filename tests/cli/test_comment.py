@@ -20,7 +20,8 @@ class Api(BaseHTTPRequestHandler):
     """`server.fault` is a method and the bytes that it gets in place of its answer; None for an answer without end."""
 
     def handle_request(self):
-        server, url = self.server, urlparse(self.path)
+        server = self.server
+        url = urlparse(self.path)
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"] or 0)) or "{}").get("body")
         server.asked.append(url.path)
         if self.command in server.fault:
@@ -52,15 +53,24 @@ def reply(status, text="{}", header="Server: test"):
 def host(request, tmp_path, capsys, monkeypatch):
     monkeypatch.setenv("no_proxy", "127.0.0.1")
     server = ThreadingHTTPServer(("127.0.0.1", 0), Api)
-    server.notes, server.asked, server.fault, server.released = [], [], {}, Event()
-    api, event = f"http://127.0.0.1:{server.server_port}", tmp_path / "event.json"
+    server.notes = []
+    server.asked = []
+    server.fault = {}
+    server.released = Event()
+    api = f"http://127.0.0.1:{server.server_port}"
+    event = tmp_path / "event.json"
     event.write_text('{"pull_request": {"number": 7}}')
     if request.param == "gitlab":
-        server.account, server.key, server.name, job = "project_42_bot_1f", "author", "username", "CI_JOB_NAME"
+        server.account = "project_42_bot_1f"
+        server.key = "author"
+        server.name = "username"
+        job = "CI_JOB_NAME"
         known = {"ARCHLINT_GITLAB_TOKEN": "t", "CI_API_V4_URL": api, "CI_PROJECT_ID": "42", "CI_MERGE_REQUEST_IID": "7"}
     else:
         server.account = "github-actions[bot]" if request.param == "github" else "release-robot"
-        server.key, server.name, job = "user", "login", "GITHUB_JOB"
+        server.key = "user"
+        server.name = "login"
+        job = "GITHUB_JOB"
         known = {
             "GITHUB_TOKEN": "t",
             "GITHUB_API_URL": api,

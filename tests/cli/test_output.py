@@ -98,7 +98,8 @@ def test_permissions_follow_the_umask_and_then_the_old_file(tmp_path: Path) -> N
 
 
 def test_links_stay_links_and_devices_stay_devices(tmp_path: Path) -> None:
-    real, link = tmp_path / "real.txt", tmp_path / "link.txt"
+    real = tmp_path / "real.txt"
+    link = tmp_path / "link.txt"
     link.symlink_to(real)
     to_file(str(link), "x")
     assert link.is_symlink()

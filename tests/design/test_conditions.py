@@ -213,7 +213,8 @@ def test_check_slo_and_report_name_the_estimates(tmp_path):
     def output(*arguments):
         return CliRunner().invoke(group, [*map(str, arguments), "--today", "2026-12-01"], standalone_mode=False).stdout
 
-    requirements, manifest = tmp_path / "requirements.yaml", tmp_path / "archlint.yaml"
+    requirements = tmp_path / "requirements.yaml"
+    manifest = tmp_path / "archlint.yaml"
     requirements.write_text(f"{{{SIGN_IN}}}", encoding="utf-8")
     output("design", requirements, "-o", manifest)
     head, _, body = manifest.read_text(encoding="utf-8").partition("archlint: 1")

@@ -99,7 +99,8 @@ def applied(edits, text):
     encoding, size = COUNTING
     lines = text.splitlines(keepends=True)
     for edit in sorted(edits, key=lambda edit: edit.range.start, reverse=True):
-        start, end = edit.range.start, edit.range.end
+        start = edit.range.start
+        end = edit.range.end
         line = lines[start.line].encode(encoding)
         line = line[: size * start.character] + edit.new_text.encode(encoding) + line[size * end.character :]
         lines[start.line] = line.decode(encoding)

@@ -139,7 +139,8 @@ def drawn_services(draw):
     figures = count(1000)
     typed, meant = {}, {}
     for name in ("web", "api", "admin"):
-        typed[name], meant[name] = [], []
+        typed[name] = []
+        meant[name] = []
         for forms in draw.sample(FIELDS, draw.randint(1, 4)):
             values = [next(figures) for _ in range(forms[0][0].count("#"))]
             typed[name] += ("\n".join(draw.choice(forms)).replace("#", "%d") % tuple(values)).split("\n")
@@ -200,7 +201,8 @@ def assert_nothing_is_lost(seed):
     after = fixed(before)
     assert fixed(after) == after, before
     assert figures_by_service(after) == figures_by_service(before), before
-    old_comments, new_comments = comments_with_figures(before), comments_with_figures(after)
+    old_comments = comments_with_figures(before)
+    new_comments = comments_with_figures(after)
     assert list(new_comments) == list(old_comments), before
     for comment, figures in old_comments.items():
         assert new_comments[comment] == figures if IGNORE in comment else new_comments[comment] >= figures, before

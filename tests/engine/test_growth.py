@@ -66,7 +66,8 @@ def work(text, checks):
     ids=["changes", "store of others", "hub", "timeouts of a hub", "complete graph"],
 )
 def test_work_grows_no_faster_than_the_file(make, size, checks):
-    small, large = make(size), make(2 * size)
+    small = make(size)
+    large = make(2 * size)
     growth = work(large, checks) / work(small, checks)
     assert growth <= MOST * len(large) / len(small)
 
@@ -102,7 +103,8 @@ def test_no_function_is_called_for_each_pair(shape):
     """The sum of all calls hides a square in a small system. That of one function shows it: nine times, not three."""
     make = JOINED[shape]
     check(make(4), OF_CALLS)  # imports, and reads knowledge
-    small, large = calls_by_function(make(20)), calls_by_function(make(60))
+    small = calls_by_function(make(20))
+    large = calls_by_function(make(60))
     pairs = 30 * 30  # of a caller and a call, or of a publisher and a consumer
     frequent = [function for function in small if large.get(function, 0) >= pairs / 2]
     assert [function for function in frequent if large[function] > 6 * small[function]] == []

@@ -17,7 +17,8 @@ from tests.support.gate.shop import CHART, SOUND
 
 pytestmark = [pytest.mark.tier("ci"), pytest.mark.needs("symlinks"), pytest.mark.usefixtures("repository")]
 
-TEMPLATE, SERVICE = CHART["chart/templates/web.yaml"], CHART["chart/templates/service.yaml"]
+TEMPLATE = CHART["chart/templates/web.yaml"]
+SERVICE = CHART["chart/templates/service.yaml"]
 WEB = TEMPLATE.replace("{{ .Values.replicaCount }}", "6").replace("{{ .Values.image }}", "web:1") + "---\n" + SERVICE
 BARE_CHART = {name: text for name, text in CHART.items() if "templates" not in name}
 TEMPLATES = {"shared/web/web.yaml": TEMPLATE, "shared/web/service.yaml": SERVICE}
@@ -133,7 +134,8 @@ def test_a_folder_that_becomes_a_link_to_the_outside_is_not_read(gate, monkeypat
     commit({"k8s/web.yaml": WEB, "db/main.tf": SOUND})
     shutil.rmtree("k8s")
     link("k8s", "../outside", as_text)
-    opened, content = [], Tree.content
+    opened = []
+    content = Tree.content
     monkeypatch.setattr(Tree, "content", lambda tree, path, *rest: opened.append(path) or content(tree, path, *rest))
     gate(*FILES)
     assert verdicts(gate)["k8s"] == "not-judged"

@@ -55,7 +55,8 @@ def figure_beyond(limit):
 
 def stated_as(limit):
     """Return the fields that name the technology in the version, mode and plan of the limit."""
-    technology, condition = CATALOGUE.technology(limit.technology), limit.condition
+    technology = CATALOGUE.technology(limit.technology)
+    condition = limit.condition
     fields = {"technology": limit.technology, "settings": {}}
     if condition.versions:
         versions = [way.version for way in technology.ways(Setting(condition.mode))]

@@ -65,7 +65,8 @@ def test_problems_name_checks_that_exist() -> None:
 
 def test_no_name_of_a_problem_is_one_of_another_topic() -> None:
     """`explain` would show the other page."""
-    catalogue, registry = Catalogue(), load_registry()
+    catalogue = Catalogue()
+    registry = load_registry()
     names = [name for one in problems() for name in (one.id, one.name, *one.aliases)]
     assert sorted(names) == sorted(set(names))
     hidden = [

@@ -137,7 +137,8 @@ def test_the_tables_are_what_the_technologies_say(tmp_path):
 @pytest.mark.parametrize("slug", SLUGS)
 def test_a_compiled_file_holds_what_the_yaml_says(slug):
     file = KNOWLEDGE / "technologies" / f"{slug}.yaml"
-    text, expected = file.read_text("utf-8"), written(slug)
+    text = file.read_text("utf-8")
+    expected = written(slug)
     assert (KNOWLEDGE / "compiled" / f"{slug}.json").exists() == ("limits" in expected), "run `make schemas`"
     if "limits" in expected:
         plain = {key: value for key, value in expected.items() if not key.startswith("x-")}

@@ -59,7 +59,8 @@ def slots(slot=MANIFEST, path=(), seen=None):
 def manifest_with(path, value):
     """Return a manifest that is valid but for the value at the path."""
     for length in range(len(path) - 1, -1, -1):
-        slot, step = MANIFEST.below(path[:length]), path[length]
+        slot = MANIFEST.below(path[:length])
+        step = path[length]
         needed = {key: example(slot.fields[key]) for key in needed_keys(slot) if step != "any_of"}
         value = [value] if isinstance(step, int) else needed | {step: value}
     return "".join(f"{key}: {flow(section)}\n" for key, section in value.items())

@@ -279,7 +279,8 @@ def test_the_schema_allows_all_that_the_parser_reads(
     dimension: Dimension, low: int, dots: str, high: int, unit: str
 ) -> None:
     text = f"{low}{dots}{high}{unit}"
-    result, allowed = read(text, dimension), re.search(pattern(dimension), text) is not None
+    result = read(text, dimension)
+    allowed = re.search(pattern(dimension), text) is not None
     if isinstance(result, UnitError):
         # A schema cannot compare the ends of a range, nor numbers within text.
         assert not allowed or ".." in text or result.kind == "range"

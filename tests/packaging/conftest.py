@@ -81,7 +81,9 @@ class Notes(BaseHTTPRequestHandler):
 @pytest.fixture
 def host() -> Iterator[Any]:
     server = ThreadingHTTPServer(("127.0.0.1", 0), Notes)
-    server.notes, server.asked, server.refuses = ["a comment of somebody"], [], False
+    server.notes = ["a comment of somebody"]
+    server.asked = []
+    server.refuses = False
     Thread(target=server.serve_forever, daemon=True).start()
     yield server
     server.shutdown()

@@ -208,7 +208,8 @@ def due(step: dict[str, Any], failed: bool, folder: Path) -> bool:
 def run_job(recipe: str, folder: Path, machine: Machine, inputs: Mapping[str, str] | None = None) -> Job:
     workflow = yaml.safe_load(RECIPES[recipe])
     (workflow_job,) = workflow["jobs"].values() if "jobs" in workflow else [workflow]
-    job, summary = Job(), machine.temporary / "summary"
+    job = Job()
+    summary = machine.temporary / "summary"
     for step in flattened(workflow_job["steps"], inputs):
         if not due(step, job.exit_code != 0, folder):
             continue
@@ -294,7 +295,8 @@ def test_modules_of_the_checkout_would_leave_marks(tmp_path: Path, imported: Pat
     ],
 )
 def test_the_action_deletes_a_committed_report_and_nothing_outside(sarif: str, left: str, tmp_path: Path) -> None:
-    outside, folder = tmp_path / "outside", tmp_path / "check out"
+    outside = tmp_path / "outside"
+    folder = tmp_path / "check out"
     for each in (outside, folder / "folder", folder / "inner"):
         each.mkdir(parents=True)
     for file in (
@@ -404,7 +406,8 @@ def test_a_pull_request_has_one_comment(change: Path, host: Any, machine: Machin
 
 
 def test_the_template_is_the_recipe() -> None:
-    template, recipe = TEMPLATES["gitlab.yml"], RECIPES["gitlab with a comment"]
+    template = TEMPLATES["gitlab.yml"]
+    recipe = RECIPES["gitlab with a comment"]
     assert gitlab_job(template) == gitlab_job(recipe)
     assert list(yaml.safe_load(template)) == ["archlint"]  # it includes nothing, so a copy of it works
 
@@ -432,7 +435,8 @@ def test_a_merge_request_accepts_a_risk_unless_it_is_from_a_fork(
     project: str, code: int, said: str, change: Path, host: Any, machine: Machine, tmp_path: Path
 ) -> None:
     (change / "archlint.yaml").write_text(RISKY.rstrip() + "  # archlint: ignore[LAW020] a trial\n", encoding="utf-8")
-    job, there = gitlab_job(RECIPES["gitlab with a comment"]), with_host(machine, host, tmp_path)
+    job = gitlab_job(RECIPES["gitlab with a comment"])
+    there = with_host(machine, host, tmp_path)
     projects = {"CI_MERGE_REQUEST_PROJECT_ID": "42", "CI_MERGE_REQUEST_SOURCE_PROJECT_ID": project}
     results = [there.run(SH, "\n".join(job[part]), change, projects) for part in ("script", "after_script")]
     assert [result.returncode for result in results] == [code, 0], results[0].stdout
@@ -464,7 +468,8 @@ def test_jenkins_gets_both_reports_though_the_stage_fails(state: str, folder: Pa
     result = machine.run(("sh", "-xe", "-c"), script, folder)
     assert result.returncode == EXIT_CODES[state], result.stdout
     always = pipeline[pipeline.index("always {") :]
-    (junit,), (sarif,) = re.findall(r"testResults: '(.*?)'", always), re.findall(r"sarif\(pattern: '(.*?)'\)", always)
+    (junit,) = re.findall(r"testResults: '(.*?)'", always)
+    (sarif,) = re.findall(r"sarif\(pattern: '(.*?)'\)", always)
     assert JUnitXml.fromfile(str(folder / junit)).failures == 1
     assert results(folder / sarif) == ["LAW020"]
 

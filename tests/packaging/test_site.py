@@ -66,7 +66,8 @@ def site(pages: Path) -> Path:
 
 
 def test_the_search_finds_a_symptom_on_the_disk(site: Path) -> None:
-    playwright, chromium = pytest.importorskip("playwright.sync_api"), shutil.which("chromium")
+    playwright = pytest.importorskip("playwright.sync_api")
+    chromium = shutil.which("chromium")
     if chromium is None:
         pytest.skip("no Chromium on the path")
     with playwright.sync_playwright() as running:

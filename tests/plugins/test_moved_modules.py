@@ -23,7 +23,8 @@ def is_current(path):
 @pytest.mark.tier("ci")
 def test_each_old_module_has_the_objects_of_its_replacement():
     for old_path, new_path in MOVED.items():
-        old, new = import_module(old_path), import_module(new_path)
+        old = import_module(old_path)
+        new = import_module(new_path)
         for name, value in vars(new).items():
             if getattr(value, "__module__", None) == new_path and name not in RENAMED.get(old_path, ()):
                 assert getattr(old, name) is value, f"{old_path}.{name}"

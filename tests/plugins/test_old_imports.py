@@ -80,7 +80,8 @@ def test_a_publish_alone_still_says_whether_it_may_be_lost(acks, tolerated):
 
 def test_keywords_of_the_first_version_work_next_to_those_of_today():
     analyses = Analyses(link([load(ORDERS, "archlint.yaml")]).systems, Catalogue(), datetime.date(2026, 11, 15))
-    knowledge, topic = analyses.knowledge, analyses.systems["shop"].brokers["events"].topics["orders"]
+    knowledge = analyses.knowledge
+    topic = analyses.systems["shop"].brokers["events"].topics["orders"]
     assert (knowledge.delivers_again(slug="kafka"), knowledge.delivers_again(name="etcd")) == (True, False)
     assert (knowledge.passes_on(slug="amazon-sns"), knowledge.passes_on(name="sqs")) == (True, False)
     assert analyses.objectives.completion(topic=topic).value == 60

@@ -52,7 +52,8 @@ def test_each_use_runs_as_the_page_writes_it(owner):
     storefront = ROOT / "fixtures" / "systems" / "storefront.archlint.yaml"
     analyses = load_workspace(Request(today=TODAY, paths=(str(storefront),))).analyses
     (system,) = analyses.systems.values()
-    flow, store = next(iter(system.flows.values())), next(iter(system.datastores.values()))
+    flow = next(iter(system.flows.values()))
+    store = next(iter(system.datastores.values()))
     values = {"analyses": analyses, "flow": flow, "store": store, "component": flow.entry, "q": 0.99}
     values |= {"call": next(iter(system.calls)), "publish": next(iter(system.publishes))}
     values |= {"entries": [flow], "flows": [flow], "components": [store]}

@@ -116,7 +116,8 @@ def test_moved_is_read_in_json_too(read):
 
 
 def test_a_root_that_moves_keeps_its_resources(read):
-    old, new = read({"a/main.tf": database()}), read({"infra/b/main.tf": database()}, "two")
+    old = read({"a/main.tf": database()})
+    new = read({"infra/b/main.tf": database()}, "two")
     revisions = Revisions(old.production, new.production)
     assert [change.is_renamed for change in revisions.resources] == [False]
     assert revisions.new_address(old.addresses["orders"]) == new.addresses["orders"]

@@ -70,7 +70,9 @@ def serve():
 
     def start(queries=Handler.answer, context=None):
         server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        server.queries, server.seen, server.done = queries, [], threading.Event()
+        server.queries = queries
+        server.seen = []
+        server.done = threading.Event()
         server.url = f"{'https' if context else 'http'}://127.0.0.1:{server.server_port}"
         if context:
             server.socket = context.wrap_socket(server.socket, server_side=True)
@@ -155,14 +157,16 @@ def test_nothing_that_matches_is_no_agreement(serve, run):
 
 
 def test_a_pause_after_429(serve, write, monkeypatch):
-    pauses, refusals = [], [{}, {"Retry_After": 7}]
+    pauses = []
+    refusals = [{}, {"Retry_After": 7}]
     monkeypatch.setattr(client.time, "sleep", pauses.append)
     server = serve(lambda h: h.reply(429, b"", **refusals.pop()) if refusals else h.answer())
     assert (write(server.url)[0], pauses) == (0, [7, 2])
 
 
 def test_a_passing_failure_of_a_gateway_is_tried_again(serve, write, monkeypatch):
-    pauses, failures = [], [504, 503, 502]
+    pauses = []
+    failures = [504, 503, 502]
     monkeypatch.setattr(client.time, "sleep", pauses.append)
     server = serve(lambda h: h.reply(failures.pop(), PAGE) if failures else h.answer())
     assert (write(server.url)[0], pauses) == (0, [1, 2, 4])
@@ -173,7 +177,8 @@ def test_a_connection_that_breaks_is_tried_again(serve, write, monkeypatch):
         h.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
         h.connection.close()
 
-    pauses, breaks = [], [reset, FAILURES["half a body"][0], FAILURES["no body"][0]]
+    pauses = []
+    breaks = [reset, FAILURES["half a body"][0], FAILURES["no body"][0]]
     monkeypatch.setattr(client.time, "sleep", pauses.append)
     server = serve(lambda h: breaks.pop()(h) if breaks else h.answer())
     assert (write(server.url)[0], pauses) == (0, [1, 2, 4])
@@ -219,7 +224,8 @@ TIMEOUTS = {
 
 @pytest.mark.parametrize("ended_by", TIMEOUTS)
 def test_a_query_that_times_out_is_halved_and_not_waited_for_again(serve, write, monkeypatch, ended_by):
-    slow, send = [], client.Client._send
+    slow = []
+    send = client.Client._send
 
     def is_slow(form):
         return int(form["end"]) - int(form["start"]) > 1000

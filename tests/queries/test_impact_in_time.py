@@ -147,7 +147,9 @@ def behind(edge, probe=""):
 PAIR = "technology: mysql, nodes: 2, zones: [a, b]"
 MANUAL = "failover: {automatic: false, time: 20m}"
 PROBE = ", health_check: {kind: readiness, interval: 5s, failures: 3}"
-FAILS, SOME, WORKS = ("now", 0, "down"), ("now", 0, "partly down"), "untouched"
+FAILS = ("now", 0, "down")
+SOME = ("now", 0, "partly down")
+WORKS = "untouched"
 
 STAGES = {
     "a manual failover": ("--zone a", store(f"db: {{{PAIR}, {MANUAL}}}"), "down", [FAILS, ("person", 1200, WORKS)]),

@@ -295,7 +295,8 @@ def test_a_flow_among_many_has_two_ends_and_is_exact_alone(monkeypatch):
 
 def test_what_would_be_enough_is_found_without_solving_the_flow_for_each_part(monkeypatch):
     """Thirty services lose 0.001% each, and x loses 0.2%: at 99.93% of x the flow has 99.9%."""
-    solved, probability = [], StructureFunction.probability
+    solved = []
+    probability = StructureFunction.probability
     monkeypatch.setattr(StructureFunction, "probability", lambda *given: solved.append(1) or probability(*given))
     names = [f"s{number}" for number in range(30)]
     each = ", ".join(f"{name}: {{own: {{availability: 99.999%}}}}" for name in names)

@@ -9,7 +9,8 @@ END = 1_793_491_200
 HOUR, DAY = 3_600, 86_400
 HTTP, CLIENT = "http_server_request_duration_seconds", "http_client_request_duration_seconds"
 SPIKE = END - 23 * DAY + 13 * HOUR + 7 * 60 + 30
-SECONDS, MILLISECONDS = (0.05, 0.1, 0.25, 0.5, 1), (50, 100, 250, 500, 1000)
+SECONDS = (0.05, 0.1, 0.25, 0.5, 1)
+MILLISECONDS = (50, 100, 250, 500, 1000)
 
 
 def gauge(name, value, /, *, start=END - 2 * HOUR, end=END, every=15, **labels):
@@ -39,7 +40,8 @@ def month():
     """
     bare = dict.fromkeys(as_exported(f"{HTTP}_count").keys() - {"__name__"}, "")  # long lines load slowly
     for day in range(30):
-        start, counts = END - (30 - day) * DAY, [0.0]
+        start = END - (30 - day) * DAY
+        counts = [0.0]
         for at in range(start, start + DAY, 15):
             rate = 400 if SPIKE <= at < SPIKE + 90 else 100 + 50 * math.sin(at / DAY * 2 * math.pi)
             counts.append(counts[-1] + rate * 15 / 2)

@@ -202,7 +202,8 @@ def test_postgresql_promotes_the_newest_standby(postgres, step):
     def run(failover, words, port):
         return step(f"technology: postgresql@15, nodes: 3, {failover}", words, port, client=postgres.client)
 
-    old, new = postgres.standby("old"), postgres.standby("new")
+    old = postgres.standby("old")
+    new = postgres.standby("new")
     postgres.ask("ALTER SYSTEM SET primary_conninfo = ''", port=old)
     postgres.ask("SELECT pg_reload_conf()", port=old)
     until(lambda: not postgres.ask("SELECT pid FROM pg_stat_wal_receiver", port=old))
@@ -223,7 +224,9 @@ class MariaDB:
     """Also for the commands of MySQL, which it understands."""
 
     def __init__(self, program, processes, empty):
-        self._program, self._processes, self._empty = program, processes, empty
+        self._program = program
+        self._processes = processes
+        self._empty = empty
         self.servers = {}
 
     def start(self, *options):
@@ -321,7 +324,8 @@ def test_mariadb_promotes_a_standby(mariadb, step):
 
 class Redis:
     def __init__(self, program, processes):
-        self._program, self._processes = program, processes
+        self._program = program
+        self._processes = processes
         self.servers = {}
 
     def start(self, *lines, options=()):

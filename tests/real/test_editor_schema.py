@@ -23,7 +23,9 @@ class Editor:
     """A client that does one thing at a time."""
 
     def __init__(self, server, folder):
-        self.server, self.folder, self.numbers = server, folder, count(1)
+        self.server = server
+        self.folder = folder
+        self.numbers = count(1)
         self.ask("initialize", processId=None, rootUri=folder.as_uri(), capabilities={})
         self.send(method="initialized", params={})
 

@@ -226,7 +226,8 @@ def test_two_servers_in_one_job_and_a_doubtful_probe_get_their_lines(project):
 def test_the_alerts_have_data_and_each_stop_names_the_part(archlint, program, recording, unmeasured):
     """`worker` has no metrics, and no alert reads the streams of Redis."""
     archlint(recording.manifest, "runbook", "-o", "pages")
-    start, stopped = recording.end - 20, recording.stopped
+    start = recording.end - 20
+    stopped = recording.stopped
     losses = 'alertname=~"EntryIsDown|.*(_answers|_is_down|_does_not_consume_.*)"'
 
     def expect(at, alerts, parts):

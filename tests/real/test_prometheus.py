@@ -73,7 +73,9 @@ def figures(component):
 
 def test_the_recording_comes_out_within_three_percent(project):
     shop = project.measure(SHOP, RECORDED, NAMES)
-    web, orders, psp = shop["services"]["web"], shop["services"]["orders"], shop["externals"]["psp"]
+    web = shop["services"]["web"]
+    orders = shop["services"]["orders"]
+    psp = shop["externals"]["psp"]
     assert parse_rate(web["load"]["peak"]) == near(60.08)  # one replica restarts: rate, then sum, then maximum
     assert parse_rate(web["load"]["mean"]) == near(10_404 / 360)
     assert parse_rate(orders["load"]["mean"]) == near(2_124 / 360)

@@ -89,7 +89,8 @@ def _version_3(url):
 def measured(project, name, forms, dot, seconds):
     """`name` serves 50/s in 200ms, of which 1/s fail; each request calls `name-api` twice, for 100ms."""
     server, client = (dot.join(("http", side, "request", "duration")) + seconds for side in ("server", "client"))
-    status, address = dot.join(("http", "response", "status_code")), f"server{dot}address"
+    status = dot.join(("http", "response", "status_code"))
+    address = f"server{dot}address"
     for form in forms:
         write(
             project.url,

@@ -75,7 +75,8 @@ def shop(technology, *, is_spread):
     """Return a system whose flow needs `part`. With `is_spread`, it states the zones and the failover of `part`."""
     kind = technology.kinds[0]
     section = SECTIONS.get(kind, "externals" if kind == "external" else "services")
-    web, part = {"replicas": 3, "zones": list(ZONES)}, {"technology": technology.slug}
+    web = {"replicas": 3, "zones": list(ZONES)}
+    part = {"technology": technology.slug}
     flow = {"entry": "web", "peak": "1/s", "slo": "99.9%"}
     system = {"archlint": 1, "system": {"name": "shop"}, "flows": {"buy": flow}, "services": {"web": web}}
     system.setdefault(section, {})["part"] = part

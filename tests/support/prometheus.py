@@ -15,7 +15,8 @@ from archlint.cli.main import main
 from archlint.manifest.units import parse_fraction
 from tests.real import metrics
 
-TWO_HOURS, MONTH = ("--window", "2h", "--until", str(metrics.END)), ("--until", str(metrics.END))
+TWO_HOURS = ("--window", "2h", "--until", str(metrics.END))
+MONTH = ("--until", str(metrics.END))
 
 
 @contextmanager
@@ -47,7 +48,9 @@ class Project:
     """A folder with a manifest. `notes` and `output` are those of the last command."""
 
     def __init__(self, url, capsys):
-        self.url, self._capsys, self.manifest = url, capsys, Path("archlint.yaml")
+        self.url = url
+        self._capsys = capsys
+        self.manifest = Path("archlint.yaml")
 
     def run(self, *arguments):
         code = main(list(arguments))

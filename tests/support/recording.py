@@ -36,8 +36,12 @@ class Recording:
 
     def __init__(self, experiment):
         facts = json.loads(gzip.decompress((ROOT / f"fixtures/monitoring/{experiment}.json.gz").read_bytes()))
-        self.series, self.interval, self.end = facts["series"], facts["interval"], facts["end"]
-        self.truth, self.stopped, self.seconds = facts["truth"], facts["stopped"], facts["window"]
+        self.series = facts["series"]
+        self.interval = facts["interval"]
+        self.end = facts["end"]
+        self.truth = facts["truth"]
+        self.stopped = facts["stopped"]
+        self.seconds = facts["window"]
         of_lab = ROOT / f"lab/manifests/{experiment}.yaml"
         self.manifest = facts.get("manifest") or of_lab.read_text().partition("system: {name: shop}\n")[2]
 
@@ -45,7 +49,8 @@ class Recording:
         """Moved so that the measurement ends at `end`. `change` gives other labels, or nothing to drop a series."""
         for labels, first, values in self.series:
             if changed := change(labels):
-                name, start = selector(changed), first + end - self.end
+                name = selector(changed)
+                start = first + end - self.end
                 yield from (
                     f"{name} {v} {start + at * self.interval}\n" for at, v in enumerate(values) if v is not None
                 )
@@ -58,7 +63,8 @@ class Recording:
             yield {"series": selector(labels), "values": " ".join(["_"] * late + words[max(0, -late) :])}
 
 
-WITH_PROXIES, WITH_A_POOLER = Recording(23), Recording(24)
+WITH_PROXIES = Recording(23)
+WITH_A_POOLER = Recording(24)
 IN_ONE_JOB = Recording("pods")
 """Not of the lab: replicas, two stores of a kind, idle parts, other probes, and options of the libraries."""
 STATIC = Recording("static")

@@ -147,7 +147,8 @@ def test_what_is_no_topic(reference: str, message: str) -> None:
 def test_topics_of_other_systems() -> None:
     manifest = {"services": {"web": {"publishes": [{"to": "pay/log/paid"}], "consumes": [{"from": "pay/log/paid"}]}}}
     run = workspace(manifest, PAY)
-    topic, web = run.systems["pay"].topics["log/paid"], run.systems["shop"].services["web"]
+    topic = run.systems["pay"].topics["log/paid"]
+    web = run.systems["shop"].services["web"]
     assert (topic.publishers, topic.consumers) == (web.publishes, web.consumes)
     assert not any(run.problems.values())
 
@@ -556,7 +557,8 @@ def test_a_failover_may_go_to_a_place() -> None:
 
 def test_an_edge_knows_both_its_ends() -> None:
     edge = edge_of({})
-    source, target = edge.source, edge.targets[0]
+    source = edge.source
+    target = edge.targets[0]
     assert isinstance(target, Component)
     assert (source.outgoing, target.incoming) == ([edge], [edge])
     assert edge.item in source.calls  # type: ignore[attr-defined]

@@ -86,6 +86,7 @@ def test_a_network_with_one_backend_leads_there(networks, through, end):
         "services: {a: {}, c: {}, front: {calls: [{to: g}]}}",
         "datastores: {db: {}}",
     )
-    flow, call = system.flows["f"], system.services["front"].calls[0]
+    flow = system.flows["f"]
+    call = system.services["front"].calls[0]
     assert (names(flow.through), flow.entry.name) == (through, end)
     assert (names(call.through), call.target.name) == (through, end)

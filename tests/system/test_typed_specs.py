@@ -105,14 +105,18 @@ def routes_in(source: str) -> Iterator[tuple[int, str, str]]:
         parameters = function.args.args if isinstance(function, ast.FunctionDef) else []
         kinds = {parameter.arg: ast.unparse(parameter.annotation) for parameter in parameters if parameter.annotation}
         for call in (node for node in ast.walk(function) if isinstance(node, ast.Call)):
-            name, first = ast.unparse(call.func), ast.unparse(call.args[0]) if call.args else ""
+            name = ast.unparse(call.func)
+            first = ast.unparse(call.args[0]) if call.args else ""
             if name == "check":
                 asked = [word.value for word in call.keywords if word.arg in ("needs", "states")]
-                texts, subject = [text for group in asked for text in getattr(group, "elts", ())], next(iter(kinds), "")
+                texts = [text for group in asked for text in getattr(group, "elts", ())]
+                subject = next(iter(kinds), "")
             elif name in ("stated", "getattr") and first.endswith(".spec"):
-                texts, subject = call.args[1:2], first.removesuffix(".spec")
+                texts = call.args[1:2]
+                subject = first.removesuffix(".spec")
             elif name in ("stated", "need", "Unknown"):
-                texts, subject = call.args, first if name == "need" else ""
+                texts = call.args
+                subject = first if name == "need" else ""
             else:
                 continue
             for text in texts:

@@ -50,7 +50,8 @@ class CacheAges(Generic[N]):
 
 def _longest_age_per_path(start: N, below: Callable[[N], Iterable[tuple[N, float]]]) -> dict[N, set[float]]:
     """Return, for each node, the longest `max_age` on each path from `start` to it; 0 for a path without a cache."""
-    ages_by_node, new = {start: {0.0}}, {start: {0.0}}
+    ages_by_node = {start: {0.0}}
+    new = {start: {0.0}}
     while new:
         waiting, new = new, {}
         for node, ages in waiting.items():

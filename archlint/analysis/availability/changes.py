@@ -64,7 +64,9 @@ def change(system: System, name: str, entry: Component) -> Known[Change] | Unkno
     ]
     if missing:
         return Unknown(*missing)
-    per_year, rate, restore = float(spec.per or 0) * YEAR, float(spec.failure_rate or 0), float(time or 0)
+    per_year = float(spec.per or 0) * YEAR
+    rate = float(spec.failure_rate or 0)
+    restore = float(time or 0)
     return Known(Change(system, name, per_year, rate, restore, exposed_share(system, spec, entry)), "derived")
 
 

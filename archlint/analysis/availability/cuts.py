@@ -312,7 +312,8 @@ class SingleFailures:
         if not isinstance(domain, Domain) or point.cause != "replicas":
             return False
         for component in point.components:
-            redundancy, share = self.losses.redundancy(component), self.losses.shares(component).get(domain)
+            redundancy = self.losses.redundancy(component)
+            share = self.losses.shares(component).get(domain)
             if not isinstance(redundancy, Known) or share is None or share.whole:
                 return False
             if redundancy.value.needs_promotion and not holds_too_many_voters(redundancy.value, share):
@@ -333,7 +334,9 @@ class SingleFailures:
     @cached_property
     def _solution(self) -> _Solution:
         """Return which losses stop which entries, after following every entry through its needs."""
-        solution, followed_together, losses = _Solution({}, {}, {}), list[tuple[Entry, Component]](), self.losses
+        solution = _Solution({}, {}, {})
+        followed_together = list[tuple[Entry, Component]]()
+        losses = self.losses
         for entry, component in losses.entries:
             extent = losses.extents.of(entry)
             if is_followed_with_others(extent.size, extent.entries):
@@ -466,7 +469,8 @@ class SingleFailures:
                 )
         first_leader_domain: dict[tuple[str, tuple[Component, ...]], _DomainInSystem] = {}
         for place in self._places:
-            domain, first = place[0], place
+            domain = place[0]
+            first = place
             if (point := self._domain_point(place)) is None:
                 continue
             if all(self._may_hold_leader(component, domain) for component in point.components):
@@ -479,7 +483,8 @@ class SingleFailures:
 
     def _may_hold_leader(self, component: Component, domain: Domain) -> bool:
         """Return whether the domain matters only because the leader may be in it, as no `primary` is stated."""
-        redundancy, share = self.losses.redundancy(component), self.losses.shares(component).get(domain)
+        redundancy = self.losses.redundancy(component)
+        share = self.losses.shares(component).get(domain)
         if not isinstance(redundancy, Known) or not redundancy.value.needs_promotion or share is None or share.whole:
             return False
         return stated(component.spec, "primary") is None
@@ -510,7 +515,9 @@ class SingleFailures:
 
         With `already_reported`, return None if the domain stops only those components.
         """
-        losses, domain, loss = self.losses, domain_in_system[0], self._solution.domains[domain_in_system]
+        losses = self.losses
+        domain = domain_in_system[0]
+        loss = self._solution.domains[domain_in_system]
         members = sorted(
             (*self._stopped_by_domain[domain_in_system], *loss.elsewhere), key=self._manifest_position.__getitem__
         )
@@ -544,7 +551,8 @@ class SingleFailures:
             place = min(affected, key=lambda user: (not user.entered_by, user.label))
             on_host = (user for user in members if user not in hosts and user.host is user)
             bystanders = tuple(user for user in on_host if losses.is_stopped(user, domain))
-        hits, failure = tuple(loss.hits), self.failures.of_domain(domain)
+        hits = tuple(loss.hits)
+        failure = self.failures.of_domain(domain)
         if cause == "replicas" and stopped == users:
             hits = self._limit_hits_to_stopped(stopped, hits)
         failure = failure and with_stated_recovery(failure, affected, domain.kind)

@@ -162,7 +162,8 @@ def _build_cycle(
     starts = (*range(1, len(ring)), 0)  # of the round that ends with the step
     last = min(range(len(ring)), key=lambda i: (*_usage(steps[i]), rank.get(ring[starts[i]], len(rank))))
     start = starts[last]
-    path, steps = (*ring[start:], *ring[:start]), [*steps[start:], *steps[:start]]
+    path = (*ring[start:], *ring[:start])
+    steps = [*steps[start:], *steps[:start]]
     in_cycle = set(path)
     others = tuple(member for member in members if member not in in_cycle)
     return Cycle(path, tuple(steps), others, endless=synchronous and _is_endless(steps), synchronous=synchronous)

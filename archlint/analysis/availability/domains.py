@@ -123,7 +123,8 @@ class Topologies:
         """Return the component's share in each of its zones, and in the domains that contain those zones."""
         counts = zone_counts(component, instances)
         is_movable = instances == 1 and len(counts) > 1
-        zone_count, total = len(counts), _sum_if_all_known(list(counts.values()))
+        zone_count = len(counts)
+        total = _sum_if_all_known(list(counts.values()))
         places: dict[Domain, list[int | None]] = {}
         for zone, count in counts.items():
             for domain in self.around(component.system, zone):
@@ -161,7 +162,8 @@ def _hashable(value: Any) -> Hashable:
 
 def zone_counts(component: Component, instances: int | None) -> dict[str, int | None]:
     """Return the number of instances in each zone that holds some; a number is None if it is not stated."""
-    zones, members = stated(component.spec, "zones"), _members_by_zone(component)
+    zones = stated(component.spec, "zones")
+    members = _members_by_zone(component)
     listed = {member.zone for member in stated(component.spec, "replication.members")} if members else set()
     if isinstance(zones, list) and members and {*members, *listed} >= set(zones):
         return members  # they say how many are where, and know of an arbiter elsewhere

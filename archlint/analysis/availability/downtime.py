@@ -62,7 +62,8 @@ class Budget:
         availability = None if objective is None else objective.availability
         if availability is None:
             return None
-        unavailability, window = 1.0 - float(availability), objective.window
+        unavailability = 1.0 - float(availability)
+        window = objective.window
         return cls(
             float(availability), unavailability * YEAR, None if window is None else unavailability * float(window)
         )
@@ -73,7 +74,8 @@ class Budget:
 
         An objective without a window gets the window of the system's objective.
         """
-        budget, window = cls.of(SloScope.objective(flow)), stated(flow.system.spec, "slo.window")
+        budget = cls.of(SloScope.objective(flow))
+        window = stated(flow.system.spec, "slo.window")
         if budget is None or budget.in_window is not None or window is None or window == NONE:
             return budget
         return replace(budget, in_window=(1.0 - budget.availability) * float(window))

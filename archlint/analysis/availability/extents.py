@@ -59,7 +59,8 @@ class Extents:
         bits = self._below.of(
             starts, lambda component: self._edges_to_needs(component, flow, entered=component is first)
         )
-        entries, restricted = (bits & self._bits_of_entries).bit_count(), bits & _RESTRICTED
+        entries = (bits & self._bits_of_entries).bit_count()
+        restricted = bits & _RESTRICTED
         return Extent(bits.bit_count() - entries - restricted, max(1, entries), bool(restricted))
 
     def _edges_for_all_flows(self, component: Component) -> Edges[Component] | None:

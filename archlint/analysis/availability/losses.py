@@ -167,8 +167,10 @@ class Losses:
     def with_exposed(self, exposed: Mapping[Dependency, Reliance]) -> Losses:
         """Return the losses if these edges need what is given for them, because their protections have ended."""
         later = Losses(self.systems, self.entries)
-        later.topologies, later._shares = self.topologies, self._shares
-        later.groups, later.read_groups = self.groups, self.read_groups
+        later.topologies = self.topologies
+        later._shares = self._shares
+        later.groups = self.groups
+        later.read_groups = self.read_groups
         later._exposed = exposed
         later.graph = _ExposedGraph(exposed)
         return later

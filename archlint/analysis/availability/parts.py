@@ -258,7 +258,8 @@ class Parts:
 
     def _chance_outage_is_brief(self, brief: Brief) -> Figure:
         """Return the probability that an outage ends within the span, so that a cached answer covers it."""
-        part, span = brief.part, brief.until - brief.since
+        part = brief.part
+        span = brief.until - brief.since
         repair = self.repair(part)
         if repair is not None:
             covered = -math.expm1(-span / repair) if repair else 1.0
@@ -324,7 +325,8 @@ class Parts:
 
         Such copies are lost when too many of these domains are. Returns None for any other component.
         """
-        own_figure, redundancy = self._figures.alone(component), self._losses.redundancy(component)
+        own_figure = self._figures.alone(component)
+        redundancy = self._losses.redundancy(component)
         if (
             own_figure is None
             or not self.apart_from_own(component)
@@ -384,7 +386,8 @@ class Parts:
 
         These hold the whole component, and together are more available than that figure.
         """
-        overall, separate = self._figures.whole(component), self.apart_from_own(component)
+        overall = self._figures.whole(component)
+        separate = self.apart_from_own(component)
         enclosing = (domain for domain, share in self._losses.shares(component).items() if share.whole)
         candidates = tuple(
             domain for domain in enclosing if self._figures.domain(domain) is not None and domain not in separate
@@ -448,7 +451,9 @@ class Parts:
         low = usual = high = 1.0
         for domain in domains:
             figure = self.figure_of_domain(domain) or PERFECT
-            low, usual, high = low * figure.low, usual * figure.usual, high * figure.high
+            low = low * figure.low
+            usual = usual * figure.usual
+            high = high * figure.high
         return Figure(low, usual, high, "default")
 
     def _placement(self, component: Component, redundancy: Redundancy) -> Placement:
@@ -516,7 +521,8 @@ class Parts:
         cycles = [list(zone_domains.values())] if zone_domains else []
         if ends[-1] == copies:
             spans = zip(counted_zones, itertools.pairwise(ends), strict=True)
-            runs, cycles = [(zone_domains[zone], range(*span)) for zone, span in spans], []
+            runs = [(zone_domains[zone], range(*span)) for zone, span in spans]
+            cycles = []
         stated_domains = stated(host.spec, "domains")
         for kind, names in stated_domains.items() if isinstance(stated_domains, dict) else ():
             if isinstance(names, list):

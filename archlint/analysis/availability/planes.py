@@ -206,7 +206,8 @@ def _restricting_names(item: Element) -> tuple[str, ...]:
 
 def _is_made_by_most_requests(item: Call | Publish) -> bool:
     """Return whether no flow chooses an operation, and all operations or most requests call the item's target."""
-    owner, operations = item.owner, item.owner.operations
+    owner = item.owner
+    operations = item.owner.operations
     if getattr(item.spec, "phase", None) == "control" or any(flow.spec.operation for flow in owner.entered_by):
         return False
     if isinstance(item, Call) and {call.operation for call in item.caller.calls if call.targets == item.targets} >= {
@@ -232,7 +233,8 @@ def _age_of_polled_copy(edge: Dependency) -> float | None:
     """
     if edge.kind == "through" or not isinstance(edge.item, Call | DependsOn):
         return None
-    spec, steps = edge.item.spec, edge.item.fallback_steps
+    spec = edge.item.spec
+    steps = edge.item.fallback_steps
     if [step.use for step in steps] != ["cached"]:
         return None
     polled = edge.phase == "control" or (edge.phase == "runtime" and getattr(spec, "every", None) is not None)
@@ -284,7 +286,8 @@ def _substitute_in_cache(cache: Component) -> tuple[Bridge | None, float | None,
 
     The first item is None if the cache serves stale entries without a time limit.
     """
-    on_error, max_stale = stated(cache.spec, "on_error"), stated(cache.spec, "max_stale")
+    on_error = stated(cache.spec, "on_error")
+    max_stale = stated(cache.spec, "max_stale")
     if not isinstance(cache, Cache) or on_error is None:
         return "unknown", None, "on_error"
     if on_error != "serve-stale":

@@ -306,7 +306,8 @@ def _dependency_path(serving: Requirements[Component], target: Component, lost: 
 
 def _needs_from_edge(edge: Dependency) -> Iterator[ComponentNeed]:
     """Yield the needs that an edge gives its source; none if the edge is optional."""
-    kind, item = _kind_of_need(edge), edge.item
+    kind = _kind_of_need(edge)
+    item = edge.item
     if kind == "request" and len(edge.targets) == 1 and _is_in_process_cache(edge.targets[0], edge.source):
         # The cache starts with the service, which needs only what the cache needs.
         cache_needs = (need for cache_edge in edge.targets[0].outgoing for need in _needs_from_edge(cache_edge))

@@ -176,7 +176,9 @@ class _Settings:
     def __init__(
         self, component: Component, callers: tuple[Element, ...], technology: Technology, analyses: HasMeasures
     ) -> None:
-        self._component, self._technology, self._analyses = component, technology, analyses
+        self._component = component
+        self._technology = technology
+        self._analyses = analyses
         self._callers = callers
         self._servers = (component, component.broker) if isinstance(component, Topic) else (component,)
 
@@ -313,7 +315,8 @@ def _changed_settings(lost: list[Reason], component: Component) -> Remedy:
     """Return the settings that the advice changes, without text. A client may declare them, or no edit at all."""
     steps = []
     for reason in lost:
-        key, values = reason.guarantee.key, reason.guarantee.kept_by
+        key = reason.guarantee.key
+        values = reason.guarantee.kept_by
         if key is not None and values:
             field = key_route("settings", key)
             steps.append(manual_step("", changes=field if values[0] == ANY else f"{field}: {values[0]}", at=component))

@@ -86,7 +86,8 @@ class Journey:
         for call in self.calls:
             if not call.spec.asynchronous:
                 calls_by_caller.setdefault(call.caller, []).append(call)
-        awaited, to_visit = set[Call](), [self.entrance.component]
+        awaited = set[Call]()
+        to_visit = [self.entrance.component]
         while to_visit:
             calls = calls_by_caller.pop(to_visit.pop(), [])
             awaited.update(calls)

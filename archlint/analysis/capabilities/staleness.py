@@ -82,7 +82,8 @@ def _stale_cache_reads(call: Call, cache: Cache) -> Iterator[OldRead | Unknown]:
     source = cache.backed_by
     if source is None or cache.spec.strategy in _STRATEGIES_UPDATED_ON_WRITE:
         return
-    ttl, invalidation = ttl_of(cache), cache.spec.invalidation
+    ttl = ttl_of(cache)
+    invalidation = cache.spec.invalidation
     if ttl is None or invalidation is None:
         if invalidation is None or invalidation in _LATE_INVALIDATIONS:
             yield unknown_at(cache, "invalidation" if invalidation is None else "ttl")

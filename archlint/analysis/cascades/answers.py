@@ -363,7 +363,8 @@ class FailureRates:
         self, edge: Dependency, providers: Sequence[Component | StoreLeader], idle: Sequence[Idle], flow: Flow | None
     ) -> Iterator[Group[Node]]:
         """Yield the groups for an edge: a provider must answer, in time, over a connection that the request got."""
-        call, needs_by_provider = edge.item, list[list[Node]]()
+        call = edge.item
+        needs_by_provider = list[list[Node]]()
         for provider in providers:
             component = provider.of if isinstance(provider, StoreLeader) else provider
             needs_by_provider.append([provider] if component in self.touched else [])

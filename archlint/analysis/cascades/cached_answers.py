@@ -34,7 +34,8 @@ class CachedAnswers:
 
     def __init__(self, losses: Losses) -> None:
         self._losses = losses
-        self._ages, self._elements = Bits[float](), Bits[Element]()
+        self._ages = Bits[float]()
+        self._elements = Bits[Element]()
         self._used = Closures[_Node](self._edges_for_all_flows, self._age_bit, free=-math.inf, along=min)
         self._reach = Closures[_Node](self._edges_for_all_flows, self._element_bits, free=0.0, along=min)
 

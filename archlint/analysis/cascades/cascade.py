@@ -113,7 +113,8 @@ def _next_round(figures: OutageModel, state: Cascade) -> bool:
     """Add the components and pools that fail in this round to the state, and return whether any did."""
     contention, overloads = _after_shedding(figures, state)
     changed = _keep_fullest(state.full_servers, contention.connections(hanging_in(figures, state)))
-    state.occupancies, state.added = contention.occupancies(hanging_in(figures, state)), contention.added
+    state.occupancies = contention.occupancies(hanging_in(figures, state))
+    state.added = contention.added
     service_pools = (pool for occupancy in state.occupancies.values() for pool in occupancy.pools)
     changed |= _keep_fullest(state.full_pools, (*state.full_servers.values(), *service_pools))
     failing: tuple[Overloaded | OutOfSlots | Ejected, ...] = (
@@ -124,7 +125,8 @@ def _next_round(figures: OutageModel, state: Cascade) -> bool:
     )
     for failure in failing:
         if failure.refused > state.refused.get(failure.component, 0.0) + SETTLED:
-            state.refused[failure.component], changed = failure.refused, True
+            state.refused[failure.component] = failure.refused
+            changed = True
             if isinstance(failure, Overloaded):
                 state.overloaded[failure.component] = failure
             elif isinstance(failure, Ejected):
@@ -158,7 +160,8 @@ def _keep_fullest(fullest: dict[Call, FullPool], pools: Iterable[FullPool]) -> b
     changed = False
     for pool in pools:
         if pool.call not in fullest or pool.refused > fullest[pool.call].refused + SETTLED:
-            fullest[pool.call], changed = pool, True
+            fullest[pool.call] = pool
+            changed = True
     return changed
 
 
@@ -292,7 +295,8 @@ def strained(figures: OutageModel, end: Cascade) -> list[Component]:
         for component in answers.touched
         if loses_instances(figures, end.loss, component) and _loses_capacity(figures, end.loss, component)
     )
-    candidates, failed = dict.fromkeys((*substitutes, *busier, *smaller)), {*end.overloaded, *end.out_of_slots}
+    candidates = dict.fromkeys((*substitutes, *busier, *smaller))
+    failed = {*end.overloaded, *end.out_of_slots}
     return [component for component in candidates if component not in failed and not answers.is_down(component)]
 
 
@@ -322,7 +326,8 @@ def if_hanging(figures: OutageModel, end: Cascade) -> Cascade:
         return cascade(figures, end.loss, unstated=True) if delays_in(figures, end).unknown else end
     if end.loss.instances or not can_fill(end.answers.callers):
         return end
-    contention, hanging = Contention(figures, end.loss, end.answers, end.refused), Hanging()
+    contention = Contention(figures, end.loss, end.answers, end.refused)
+    hanging = Hanging()
     occupancies = (*contention.occupancies(hanging).values(), *contention.networks(hanging).values())
     fills = any(occupancy.is_full or occupancy.pools for occupancy in occupancies) or any(
         contention.connections(hanging)
@@ -348,5 +353,6 @@ def hanging_in(figures: OutageModel, state: Cascade) -> Hanging:
 
 def delays_in(figures: OutageModel, end: Cascade) -> Delays:
     """Return how long the requests of any flow wait in this state."""
-    graph, hanging = figures.losses.graph, hanging_in(figures, end)
+    graph = figures.losses.graph
+    hanging = hanging_in(figures, end)
     return Delays(end.answers, graph, figures.capacity, figures.retries, None, hanging=hanging)

@@ -51,7 +51,8 @@ class CommonCauses:
         self, availability: FlowAvailability, counted: Iterable[Component], needed: Mapping[Element, float]
     ) -> dict[object, float]:
         """Return the extra failing share for each component's instances, and for each kind of failure domain."""
-        figures, added = self._figures, dict[object, float]()
+        figures = self._figures
+        added = dict[object, float]()
         by_placement: dict[
             tuple[int, int], list[tuple[str | None, float]]
         ] = {}  # equal copies in equal places add the same
@@ -70,7 +71,8 @@ class CommonCauses:
         self, flow: Flow, counted: Mapping[Component, None], needed: Mapping[Element, float]
     ) -> dict[object, float]:
         """Return the extra failing share for each group of alternative targets on the flow's path."""
-        figures, added = self._figures, dict[object, float]()
+        figures = self._figures
+        added = dict[object, float]()
         for component in filter(needed.__contains__, self._choices):
             for edge, group in self._choices[component].items():
                 if not all(member in counted and member not in needed for member in group):
@@ -94,7 +96,8 @@ def _extra_downtime_of_copies(
     Domains are keyed by kind, because one cause hits the zones of all components. The stated `causes` are already part
     of the availability.
     """
-    model, downtime = figures.parts.own(component), time_lost(figures, component)
+    model = figures.parts.own(component)
+    downtime = time_lost(figures, component)
     if not isinstance(model, Copies) or downtime is None:
         return
     yield None, downtime.high - downtime.low

@@ -62,7 +62,10 @@ class Contention:
     def __init__(
         self, figures: OutageModel, loss: Loss, answers: FailureRates, refused: Mapping[Component, float]
     ) -> None:
-        self._figures, self._loss, self._answers, self._load = figures, loss, answers, figures.capacity.load
+        self._figures = figures
+        self._loss = loss
+        self._answers = answers
+        self._load = figures.capacity.load
         tries = figures.amplification.relayed if loss.slow else figures.amplification.of_errors
         self._traffic = ShiftedTraffic(self._load.systems, answers, tries, refused)
         self._call_rates_cache: dict[Caller, tuple[dict[Call, float], dict[Route, float]]] = {}
@@ -87,10 +90,12 @@ class Contention:
     @cached_property
     def added(self) -> dict[Component, float]:
         """Return the requests a second that each component gets on top of its usual load; negative for fewer."""
-        healthy, changes = self._load.solution, {}
+        healthy = self._load.solution
+        changes = {}
         for component, arriving in self.now.arriving.items():
             if arriving is not healthy.arriving.get(component) and component in healthy.handled:
-                usual, now = healthy.handled[component].total.value, offered(healthy, component, arriving).total.value
+                usual = healthy.handled[component].total.value
+                now = offered(healthy, component, arriving).total.value
                 if exceeds(now, usual) or exceeds(usual, now):
                     changes[component] = now - usual
         return changes
@@ -123,12 +128,14 @@ class Contention:
             uses = {call: self._connection_use(call, delays) for call in calls}
             nodes = usual = stated(server.spec, "shards") or 1
             if isinstance(server, Network):
-                usual, nodes = serving_nodes(server), serving_nodes(server, self._instances_left(server))
+                usual = serving_nodes(server)
+                nodes = serving_nodes(server, self._instances_left(server))
             yield from short_of_connections(server, nodes, uses, self._instances_left, strained=nodes < usual)
 
     def _connection_use(self, call: Call, delays: Delays) -> ConnectionUse:
         """Return the call's rate, and the connections that it keeps busy now and before the loss."""
-        usual, (rates, answered) = self._load.of_call_at_least(call), self._call_rates(call.caller)
+        usual = self._load.of_call_at_least(call)
+        (rates, answered) = self._call_rates(call.caller)
         busy = math.fsum(rate * hold_time(route) for route, rate in answered.items() if carrier(route) is call)
         before = usual.value * hold_time((call, call.targets[0])) if isinstance(usual, Known) else 0.0
         held_for_others = math.fsum(
@@ -160,7 +167,8 @@ class Contention:
         return {network: self._network_occupancy(network, delays, hanging) for network in networks}
 
     def _network_occupancy(self, network: Network, delays: Delays, hanging: Hanging) -> Occupancy:
-        waiting_by_call, usual_slots = dict[Call, float](), 0.0
+        waiting_by_call = dict[Call, float]()
+        usual_slots = 0.0
         for call in (call for call in calls_at(network) if call.spec.phase == "runtime"):
             rate = 0.0 if self._answers.is_down(call.caller) else self._call_rates(call.caller)[0][call]
             waiting_by_call[call], usual_slots = (
@@ -196,7 +204,8 @@ class Contention:
 
     def _demand(self, service: Service) -> Demand | None:
         """Return the service's requests and call rates after the loss, or None if it has no working instance."""
-        count, requests = self._instances_left(service), self._request_rate(service)
+        count = self._instances_left(service)
+        requests = self._request_rate(service)
         if not count or self._answers.is_down(service):
             return None
         rates, answered = self._call_rates(service)
@@ -256,7 +265,8 @@ class Contention:
 
     def _mean_waits(self, hanging: Hanging) -> dict[Call, float]:
         """Return the mean wait in seconds of each call that waits. If flows differ, they are weighted by rate."""
-        figures, delays = self._figures, self._delays(hanging)
+        figures = self._figures
+        delays = self._delays(hanging)
         waits = {call: mean(wait) for call, wait in delays.of_call.items()}
         if any(seconds and restriction_of(call) for call, seconds in waits.items()):
             weighted: dict[Call, list[tuple[float, float]]] = {}

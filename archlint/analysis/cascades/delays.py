@@ -77,7 +77,11 @@ class Delays:
         hanging: Hanging | None = None,
     ) -> None:
         self._hanging = hanging or Hanging()
-        self._answers, self._ways, self._capacity, self._retries, self.flow = answers, ways, capacity, retries, flow
+        self._answers = answers
+        self._ways = ways
+        self._capacity = capacity
+        self._retries = retries
+        self.flow = flow
         self._entry = None if flow is None else flow.entry
         self._shared = shared
         self.of_component: dict[Component, Wait] = {}
@@ -149,7 +153,8 @@ class Delays:
             hung = max(hung, sum(map(self._is_hung, call.targets)) / len(call.targets))
         if not hung:
             return wait
-        (longest,), per_try = self._wait_of_hung_call(call), try_limit(call)
+        (longest,) = self._wait_of_hung_call(call)
+        per_try = try_limit(call)
         if isinstance(per_try, Known) and hung < 1:  # the next try may be answered
             longest = min(longest, per_try.value * rounds(call) / (1 - hung))
         return _merge_waits([(longest, hung), *((seconds, share * (1 - hung)) for seconds, share in wait.items())])
@@ -203,7 +208,8 @@ class Delays:
 
     def _wait_from_targets(self, call: Call) -> Wait:
         """Return the wait that the call inherits from its targets. A wait longer than one try uses up all tries."""
-        per_try, total_limit = try_limit(call), time_waited(call, self._retries)
+        per_try = try_limit(call)
+        total_limit = time_waited(call, self._retries)
         limit = per_try.value if isinstance(per_try, Known) else math.inf
         longest = total_limit.value if isinstance(total_limit, Known) else limit * rounds(call)
         working = [target for target in call.targets if not self._answers.is_down(target)]

@@ -46,7 +46,8 @@ def ejecting(component: Component) -> dict[Balancer, list[Flow | Call]]:
 
 def ejected(component: Component, count: int, delays: Delays, load: Load) -> Iterator[Ejected]:
     """Yield the ejection by each balancer of the component, unless all its requests are too late anyway."""
-    total, delays_of = load.at_least(component), cache(delays.for_flow)
+    total = load.at_least(component)
+    delays_of = cache(delays.for_flow)
     for balancer, arrivals in ejecting(component).items():
         late = math.fsum(
             _late_request_rate(arrival, component, balancer.timeout, delays_of, load) for arrival in arrivals

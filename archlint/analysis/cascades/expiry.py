@@ -38,7 +38,8 @@ class Timely:
     """The answers that reach the users of the entries while they still wait. All entries share the computation."""
 
     def __init__(self, figures: OutageModel, end: Cascade, entries: Iterable[Entry]) -> None:
-        self._figures, self._end = figures, end
+        self._figures = figures
+        self._end = end
         self.delays = delays_in(figures, end)
         shared = list(_expired_calls(self.delays, end.answers))
         deepest = _first_expiry_by_component(self.delays, shared, {})
@@ -63,7 +64,8 @@ class Timely:
 
     def _add_entry(self, entry: Entry, deepest: Mapping[Component, Expired | None]) -> None:
         """Record the entry's waits, its late answers, and where its answers expire first."""
-        (start, flow), answers = start_of(entry), self._end.answers
+        (start, flow) = start_of(entry)
+        answers = self._end.answers
         delays = self.of_entry[entry] = self.delays.for_flow(flow)
         if flow is not None:
             expired_by_call = {expired.call: expired for expired in _expired_calls(delays, answers)}

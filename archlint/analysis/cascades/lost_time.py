@@ -40,7 +40,8 @@ class LostTimes:
 
     def __init__(self, figures: OutageModel, fates: SharedFate, leaders: Set[Component] = frozenset()) -> None:
         self._leaders = leaders
-        self._figures, self._fates = figures, fates
+        self._figures = figures
+        self._fates = fates
         self._alone: dict[Element, Ends | None] = {}
         self._longer: dict[tuple[Element, float], float | None] = {}
 
@@ -55,7 +56,8 @@ class LostTimes:
         if len(downtimes) == 1:
             return downtimes[0]
         cause = stated_common_cause(self._figures, elements)
-        low, high = [ends.low for ends in downtimes], [ends.high for ends in downtimes]
+        low = [ends.low for ends in downtimes]
+        high = [ends.high for ends in downtimes]
         return Ends(all_lost(low, cause or 0.0), all_lost(high, USUAL_COMMON_CAUSE if cause is None else cause))
 
     def longer_than(self, elements: Sequence[Element], seconds: float) -> float | None:
@@ -127,7 +129,8 @@ class LostTimes:
 
     def _leader_availability(self, store: Component) -> float:
         """Return the availability of the store's leader, as far as `time_lost` doesn't include it."""
-        losses, parts = self._figures.losses, self._figures.parts
+        losses = self._figures.losses
+        parts = self._figures.parts
         serves_reads = store in losses.read_groups
         if parts.figure_of_whole(Own(store)) is not None or (serves_reads and store not in self._leaders):
             return 1.0
@@ -183,7 +186,9 @@ def time_lost(figures: OutageModel, element: Element) -> Ends | None:
         return None if figure.basis == "unknown" else Ends(1 - figure.usual, 1 - figure.usual)
     if not isinstance(part, Copies):
         return None
-    needed, copies, copy_availability = part.placement.needed, part.placement.copies, part.copy.usual
+    needed = part.placement.needed
+    copies = part.placement.copies
+    copy_availability = part.copy.usual
     causes = (0.0, USUAL_COMMON_CAUSE) if part.common.basis == "default" else (1.0 - part.common.usual,) * 2
     independent, common = (
         1.0 - redundant(needed, copies, copy_availability, cause) * part.takeover.usual for cause in causes

@@ -152,7 +152,8 @@ def _for_reader(stop: Stops, part: float) -> Stops:
 def _add_failovers(figures: OutageModel, sets: MinimalSets, stops_by_set: dict[_LossSet, list[Stops]]) -> None:
     """Let a loss count only until its failover ends, and add the places whose loss makes people fail over."""
     for component in [component for component in figures.losses.components if (component,) in stops_by_set]:
-        stops, targets = stops_by_set[(component,)], failover_targets(component)
+        stops = stops_by_set[(component,)]
+        targets = failover_targets(component)
         for domain in _places_of_manual_failover(figures, component):
             if sets.fates.of(domain) is domain:
                 is_whole = figures.losses.shares(component)[domain].whole
@@ -206,10 +207,12 @@ def _make_stops(entry: Entry, impact: _Impact) -> Stops:
 
 def _with_shared_tuples(stops_by_set: Mapping[_LossSet, list[Stops]]) -> Iterator[tuple[_LossSet, tuple[Stops, ...]]]:
     """Yield each set with its stops. Neighbours with equal stops share one tuple, so it is processed once."""
-    previous, shared = list[Stops](), tuple[Stops, ...]()
+    previous = list[Stops]()
+    shared = tuple[Stops, ...]()
     for elements, stops in stops_by_set.items():
         if stops != previous:
-            previous, shared = stops, tuple(stops)
+            previous = stops
+            shared = tuple(stops)
         yield elements, shared
 
 
@@ -219,7 +222,8 @@ class MinimalSets:
     def __init__(
         self, figures: OutageModel, fates: SharedFate, work: int, leaders: Set[Component] = frozenset()
     ) -> None:
-        self.fates, self.times = fates, LostTimes(figures, fates, leaders)
+        self.fates = fates
+        self.times = LostTimes(figures, fates, leaders)
         self._at_once = Stopping(figures, fates)
         self._work = work
         self._cached = CachedAnswers(figures.losses)
@@ -249,7 +253,8 @@ class MinimalSets:
 
         A large system is not solved for each `max_age`: a loss counts from the time at which requests first reach it.
         """
-        sets, ages = self._sets_at(self._at_once, entry), self._cached.ages(entry)
+        sets = self._sets_at(self._at_once, entry)
+        ages = self._cached.ages(entry)
         exposed_at = self._cached.asked(entry, ages[0]) if ages else {}
         is_large = len(ages) * len(exposed_at) > self._work
         for age in ages[-1:] if is_large else ages:
@@ -339,13 +344,15 @@ def _full_impact(impact: _Impact) -> _FullImpact:
 
 def _impact_after(times: LostTimes, elements: _LossSet, impact: _Impact, since: float) -> _FullImpact | None:
     """Return the impact of a set that counts only after `since` seconds; None if it almost never lasts so long."""
-    (share, least, _), uncovered = _full_impact(impact), times.longer_than(elements, since)
+    (share, least, _) = _full_impact(impact)
+    uncovered = times.longer_than(elements, since)
     return (share, least, uncovered) if uncovered is None or uncovered > RARE else None
 
 
 def _combine_impacts(first: _FullImpact, later: _FullImpact) -> _FullImpact:
     """Return one impact for a loss that fails some requests early in an outage, and more of them later."""
-    (early, _, early_uncovered), (share, least, uncovered) = first, later
+    (early, _, early_uncovered) = first
+    (share, least, uncovered) = later
     if early_uncovered is None or uncovered is None:
         return first
     return share, least, (early * early_uncovered + (share - early) * uncovered) / share
@@ -388,7 +395,8 @@ def failing_between(
     usual = failing_without(figures, entry, elements)
     if not 0 < usual < 1:
         return Ends(usual, usual)
-    answers, (start, flow) = figures.without[loss_of(elements)], start_of(entry)
+    answers = figures.without[loss_of(elements)]
+    (start, flow) = start_of(entry)
     stopped: _Stopped = dict(shared or {})
 
     @cache

@@ -120,7 +120,8 @@ class Occupancy:
 
 def occupancy(demand: Demand) -> Occupancy:
     """Return the slots that the demand needs, and the pools that are too small for the demand."""
-    usual, busy = _tries_in_flight(_rates_by_route(demand.rates)), _tries_in_flight(demand.answered)
+    usual = _tries_in_flight(_rates_by_route(demand.rates))
+    busy = _tries_in_flight(demand.answered)
     waiting = {call: _waiting_requests(call, seconds, demand) for call, seconds in demand.waits.items()}
     slower = [
         call
@@ -274,9 +275,11 @@ def _full_pools(
         hanging = _rates_by_route({call: demand.rates[call] for call in calls if waiting.get(call)})
         busy = _tries_in_flight(routes)
         used = {call: waiting.get(call, 0.0) + busy.get(call, 0.0) for call in calls}
-        needed, size = math.fsum(used.values()) + held_for_others, per_instance * demand.count
+        needed = math.fsum(used.values()) + held_for_others
+        size = per_instance * demand.count
         if exceeds(needed, size):
-            busiest, routes = max(calls, key=used.__getitem__), routes | hanging
+            busiest = max(calls, key=used.__getitem__)
+            routes = routes | hanging
             limit = stated(busiest.spec, "pool.acquire_timeout")
             wait = min(limit if isinstance(limit, float | int) else math.inf, request_limit_on(busiest))
             refused = 1.0 if wait == _bulkhead_places(calls, demand.count) == math.inf else 1.0 - size / needed

@@ -105,7 +105,8 @@ def _follow_path(
     start: Component, known: dict[Component, list[Component]], ranked: Callable[[Component], list[Component]]
 ) -> list[Component]:
     """Return the path from `start` that always takes the first ranked component that is not on it yet."""
-    path, last = {start: None}, start
+    path = {start: None}
+    last = start
     while True:
         for other in known[last] if last in known else ranked(last):
             if other not in path:

@@ -88,10 +88,12 @@ def _connection_limits(server: Component) -> Iterator[_Limit]:
     if is_pooler(server):
         for calls, size in server_pools(server):
             yield _Limit(calls, size, wait_for_a_connection(server), keeps_sessions(server))
-        calls, most = calls_at(server), stated(server.spec, "connections.clients")
+        calls = calls_at(server)
+        most = stated(server.spec, "connections.clients")
     else:
         direct = (call for store in (server, *server.hosted) for call in calls_to(store, at_the_primary=True))
-        calls, most = [call for call in direct if pooler_of(call) is None], stated(server.spec, "connections.max")
+        calls = [call for call in direct if pooler_of(call) is None]
+        most = stated(server.spec, "connections.max")
     if present(most):
         yield _Limit([call for call in calls if call.spec.phase == "runtime"], most, 0.0, counts_idle=True)
 
@@ -115,7 +117,8 @@ def short_of_connections(
         }
         if not strained and not any(exceeds(count, uses[call].usual) for call, count in connections.items()):
             continue
-        needed, size = connections_held(connections, instances, counts_idle=limit.counts_idle), limit.size * nodes
+        needed = connections_held(connections, instances, counts_idle=limit.counts_idle)
+        size = limit.size * nodes
         for call in connections if exceeds(needed, size) else ():
             if limit.wait or strained or connects_on_demand(call):
                 gives_up = min(call.timeout or math.inf, request_limit_on(call))

@@ -85,10 +85,12 @@ def _has_deadline_or_cancellation(storm: Storm, amplification: Amplification) ->
 
 def _overload_figures(target: Component, amplification: Amplification) -> tuple[Derived[float], ...]:
     """Return the fields of an Overload: first attempts, tries of each, capacity, longest wait and timeout."""
-    load, tries = amplification.capacity.load.requests(target), amplification.tries_at(target)
+    load = amplification.capacity.load.requests(target)
+    tries = amplification.tries_at(target)
     server = with_capacity(target)
     if server is not target:  # its other stores keep their usual load
-        store_load, load = load, amplification.capacity.load.requests(server)
+        store_load = load
+        load = amplification.capacity.load.requests(server)
         tries = combine(
             lambda store_tries, store_rate, server_rate: (
                 1 + (store_tries - 1) * store_rate / server_rate if server_rate else store_tries
@@ -107,7 +109,8 @@ def _overload_figures(target: Component, amplification: Amplification) -> tuple[
 
 def _capacity_and_wait_of_service(service: Service) -> tuple[Derived[float], Derived[float]]:
     """Return the capacity of a service at full scale, and the longest that a request waits and is served."""
-    rate, most = rate_of_one(service), greatest(service)
+    rate = rate_of_one(service)
+    most = greatest(service)
     service_time = stated(service.spec, "capacity.service_time") or 0.0
     capacity = combine(lambda per_replica, replicas: per_replica * replicas, rate, most)
     return capacity, combine(lambda wait: wait + service_time, queue_wait(service, rate, capacity))

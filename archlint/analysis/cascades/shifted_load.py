@@ -55,7 +55,8 @@ class ShiftedTraffic(TrafficMap):
         )
         moved = dict.fromkeys((*refusing, *repeated))
         for call in calls:
-            now, before = self.reached(call), super().reached(call)
+            now = self.reached(call)
+            before = super().reached(call)
             moved.update((component, None) for component, _ in (*now, *before) if now != before)
             moved.update((component, None) for component in call.through if self.sent(call) > 1)
         for component in (to_visit := list(moved)):
@@ -212,7 +213,8 @@ def shifted(
 
 def offered(healthy: Solution, component: Component, arriving: Amount, accepted: float = 1.0) -> Amount:
     """Return the component's healthy load plus the change in what arrives, times the `accepted` share."""
-    before, usual = healthy.arriving.get(component), healthy.handled.get(component)
+    before = healthy.arriving.get(component)
+    usual = healthy.handled.get(component)
     if before is None or usual is None:
         return arriving
     return Amount(

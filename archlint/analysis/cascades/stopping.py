@@ -85,7 +85,8 @@ class Stopping:
 
     def __init__(self, figures: OutageModel, fates: SharedFate) -> None:
         self.figures = figures
-        self._losses, self._fates = figures.losses, fates
+        self._losses = figures.losses
+        self._fates = fates
         self._bits = Bits[Element | _Substitute]()
         self._substitute_bits = 0
         self._fate_of_each: list[Element] = []
@@ -97,7 +98,9 @@ class Stopping:
 
     def singles(self, entry: Entry) -> dict[Element, float]:
         """Return the elements whose loss alone stops requests of the entry, with that share, the largest first."""
-        levels, alone, shares = self._levels_of(entry), self._single_loss_bits(entry), dict[Element, float]()
+        levels = self._levels_of(entry)
+        alone = self._single_loss_bits(entry)
+        shares = dict[Element, float]()
         for share, bits in levels:
             elements = chosen(self._fate_of_each, bits & alone)
             shares.update(dict.fromkeys(filterfalse(shares.__contains__, elements) if shares else elements, share))
@@ -108,8 +111,11 @@ class Stopping:
 
         Return None if there are too many pairs to try. Entries with equal pairs get the same mapping.
         """
-        levels, node, alone = self._levels_of(entry), self._entry_node(entry), self._single_loss_bits(entry)
-        spare, fates = self._stoppers.spare(node) & ~alone, self._fate_of_each
+        levels = self._levels_of(entry)
+        node = self._entry_node(entry)
+        alone = self._single_loss_bits(entry)
+        spare = self._stoppers.spare(node) & ~alone
+        fates = self._fate_of_each
         candidates = [
             (share, position)
             for share, bits in levels
@@ -118,7 +124,8 @@ class Stopping:
         ]
         if len(candidates) > MOST_FOR_PAIRS:
             return None
-        earlier, parts = 0, list[tuple[float, int, int]]()
+        earlier = 0
+        parts = list[tuple[float, int, int]]()
         for share, position in candidates:  # so that a pair has the smaller of its shares
             if partners := earlier and self._stoppers.beside(node, 1 << position) & earlier:
                 parts.append((share, position, partners))
@@ -158,11 +165,13 @@ class Stopping:
         """Return shares of the entry's requests, the largest first, each with the bits of the elements it needs."""
         if entry not in self._levels:
             start, flow = start_of(entry)
-            starts, graph = (start, *(passed_by(flow) if flow else ())), self._losses.graph
+            starts = (start, *(passed_by(flow) if flow else ()))
+            graph = self._losses.graph
             reached = list(
                 self._reach.levels(starts, lambda component: graph.asked(component, flow, entered=component in starts))
             )
-            seen, levels = sum(bits for _, bits in reached), []
+            seen = sum(bits for _, bits in reached)
+            levels = []
             for share, bits in reached:
                 substitutes = (
                     self._bits.of(*map(_unwrap_substitute, self._bits.named(bits & self._substitute_bits))) & ~seen
@@ -176,7 +185,8 @@ class Stopping:
 
     def _component_bits(self, component: Component) -> int:
         """Return the bits of the component, its substitutes and its domains, and record its fatal pairs of domains."""
-        losses, bit = self._losses, self._bits.of(component)
+        losses = self._losses
+        bit = self._bits.of(component)
         targets = {target for _, target in losses.graph.asked(component, None, entered=False)}
         named = (node for group in losses.groups_of(component, None) for node in group.alternatives)
         substitutes = self._bits.of(

@@ -26,7 +26,8 @@ def failing_over(figures: OutageModel, end: Cascade) -> Iterator[Component]:
 
     A primary without a stated place may be anywhere.
     """
-    losses, loss = figures.losses, end.loss
+    losses = figures.losses
+    loss = end.loss
     for store in end.answers.touched if loss.domains or loss.instances else ():
         size = losses.redundancy(store)
         has_primary = isinstance(size, Known) and (size.value.leader or (size.value.copies > 1 and has_standby(store)))
@@ -50,7 +51,8 @@ def cached_for(figures: OutageModel, end: Cascade) -> Iterator[tuple[Dependency,
 
 def scaling_up(figures: OutageModel, end: Cascade) -> Iterator[tuple[Service, Use]]:
     """Yield the services that are overloaded until autoscaling has added replicas, with their use meanwhile."""
-    load, unscaled_loss = figures.capacity.load, replace(end.loss, unscaled=True)
+    load = figures.capacity.load
+    unscaled_loss = replace(end.loss, unscaled=True)
 
     def offered(service: Component) -> Amount:
         return Amount(RunningSum(load.at_least(service) + end.added.get(service, 0.0)))

@@ -30,7 +30,8 @@ class Needed:
 
     @old_keyword("ways", now="graph")
     def __init__(self, graph: RequestGraph, among: Container[Component] | None = None) -> None:
-        self._graph, self._bits = graph, Bits[Component]()
+        self._graph = graph
+        self._bits = Bits[Component]()
         marks = (
             self._bits.of if among is None else lambda component: self._bits.of(component) if component in among else 0
         )

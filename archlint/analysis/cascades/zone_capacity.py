@@ -81,7 +81,8 @@ class ZoneLoss:
 
     def queue_holds(self, seconds: float) -> bool:
         """Return whether the queues can hold the excess requests for so many seconds, without timing out."""
-        depth, timeout = stated(self.service.spec, "queue.depth"), stated(self.service.spec, "queue.timeout")
+        depth = stated(self.service.spec, "queue.depth")
+        timeout = stated(self.service.spec, "queue.timeout")
         if not isinstance(depth, float) or not isinstance(timeout, float):
             return False
         excess = (self.offered - self.capacity) * seconds

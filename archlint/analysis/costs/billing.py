@@ -22,7 +22,8 @@ _USAGE_UNITS = ("million_requests", "request", "gb", "tib", "mb", "gb_second", "
 
 def billed_charges(spec: object, tariff: Tariff, count: Count) -> Iterator[Charge | Unpriced]:
     """Yield the charges for the `billing` items of a system, or of a component with `count` instances."""
-    total, most = stated(spec, "billing.total") or {}, stated(spec, "billing.up_to") or {}
+    total = stated(spec, "billing.total") or {}
+    most = stated(spec, "billing.up_to") or {}
     for name in {**total, **most}:
         least = total.get(name, 0)
         yield from _item_charges(name, least, max(least, most.get(name, least)), tariff)

@@ -53,7 +53,8 @@ def estimated_use(component: Component, analyses: Derived, lost_nodes: int = 0) 
     """
     if not states_only_machines(component):
         return None
-    software, loads = running(component), _peak_loads(component, analyses)
+    software = running(component)
+    loads = _peak_loads(component, analyses)
     if software is None or not any(loads.values()) or (cluster := _cluster_size(component, analyses)) is None:
         return None
     nodes = cluster.nodes - lost_nodes
@@ -68,7 +69,8 @@ def estimated_use(component: Component, analyses: Derived, lost_nodes: int = 0) 
     if not shares:
         return None
     kind = max(shares, key=lambda name: shares[name])
-    busy, at_best = sum(shares.values()), sum(_utilisation_by_kind(loads, best).values())
+    busy = sum(shares.values())
+    at_best = sum(_utilisation_by_kind(loads, best).values())
     return Estimate(kind, loads[kind], getattr(usual, kind), getattr(best, kind), busy, at_best, nodes, cluster.vcpu)
 
 

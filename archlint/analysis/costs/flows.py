@@ -45,7 +45,8 @@ class _SingleFlowTraffic(AssumedTraffic):
     def added_by(self, flow: Flow, usual: Mapping[Component, Traffic]) -> dict[Component, Traffic]:
         """Return the constant rates that the flow adds to each component. `usual` is the traffic with no flow."""
         assert flow.entry is not None
-        self.flow, added = flow, defaultdict[Component, Traffic](Traffic)
+        self.flow = flow
+        added = defaultdict[Component, Traffic](Traffic)
         if not self._flows_count(flow.entry):  # its clients count in its place
             for call in flow.entry.incoming_calls:
                 if isinstance(call.caller, Client):
@@ -122,7 +123,8 @@ class _LoadByFlow:
         )
         for component, amount in solved.arriving.items():
             for part in ("total", "reads", "writes"):
-                with_flow, usual = amount.part(part).value, self._usual[component].part(part).value
+                with_flow = amount.part(part).value
+                usual = self._usual[component].part(part).value
                 if not math.isclose(with_flow, usual, rel_tol=SETTLED):
                     yield component, part, with_flow - usual
 
@@ -169,7 +171,8 @@ class FlowShares:
         """Return the flows' shares at the nearest senders that have any, for a component with no load from flows."""
         # A stated rate of messages names no flow, so the messages belong to the flows of their sender.
         weights: dict[Flow, float] = {}
-        to_visit, seen = [component], {component}
+        to_visit = [component]
+        seen = {component}
         for receiver in to_visit:
             for item in _items_bringing_work(receiver):
                 sender = _sender(item)

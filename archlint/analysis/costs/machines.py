@@ -81,7 +81,8 @@ def credit_charges(component: Component, tariff: Tariff) -> Iterator[Dependent]:
 
     From T3 on, AWS bills for work above the baseline, unless `cpu_credits` is `standard` or `none`.
     """
-    listed, mode = stated(component.spec, "billing.total") or {}, (tariff.settings or {}).get("cpucredits")
+    listed = stated(component.spec, "billing.total") or {}
+    mode = (tariff.settings or {}).get("cpucredits")
     match = next(filter(None, map(_BURSTABLE.match, (named_machine(component) or "", *listed))), None)
     if match is None or (mode or ("standard" if match[2] == "2" else "unlimited")) != "unlimited":
         return
@@ -119,9 +120,11 @@ def _price_by_size(cpu: float, memory: float, tariff: Tariff) -> Price | None:
     The prices per vCPU and GiB count if there are any. Otherwise the instance pays its share of the cheapest machine.
     """
     label = ", ".join(text for text, size in ((f"{cpu:g} vCPU", cpu), (f"{memory / 2**30:.3g} GiB", memory)) if size)
-    cpu_prices, memory_prices = tariff.of("vcpu"), tariff.of("memory")
+    cpu_prices = tariff.of("vcpu")
+    memory_prices = tariff.of("memory")
     if cpu_prices and memory_prices:
-        price, usd = cpu_prices[0], cpu * cpu_prices[0].amount + memory * memory_prices[0].amount
+        price = cpu_prices[0]
+        usd = cpu * cpu_prices[0].amount + memory * memory_prices[0].amount
     elif machines := _general_purpose_machines(tariff.prices, tariff.provider):
         usd, price = min(
             ((_share_of_machine(cpu, memory, machine) * machine.amount, machine) for machine in machines),
@@ -153,8 +156,11 @@ def instances(component: Component, load: Load) -> Count:
     size = scale(component)
     if isinstance(size, Unknown):
         return Unknown(instances_field(component))
-    least, most, standby_count = size.value.least, size.value.most, standbys(component)
-    mean, instance_rate = load.mean_of(component), rate_of_one(component)
+    least = size.value.least
+    most = size.value.most
+    standby_count = standbys(component)
+    mean = load.mean_of(component)
+    instance_rate = rate_of_one(component)
     if least != most and isinstance(mean, Known) and isinstance(instance_rate, Known):
         at_mean_load = size.value.at(mean.value, instance_rate.value)
         if at_mean_load is not None:

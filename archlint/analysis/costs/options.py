@@ -56,7 +56,8 @@ def option_charges(component: Component, tariff: Tariff, load: Load) -> Iterator
                 yield Unpriced(f"{price.item} per node", nodes.fields[0], is_part=True)
                 continue
             count = nodes.value
-        least, most = max(0.0, least - price.included) * count[0], max(0.0, most - price.included) * count[1]
+        least = max(0.0, least - price.included) * count[0]
+        most = max(0.0, most - price.included) * count[1]
         if most:
             usd = tariff.here(price).of_units
             yield Charge(f"{shown_count(least, most)} x {price.item}", usd(least), usd(most), source_of(price))

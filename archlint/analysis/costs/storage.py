@@ -54,14 +54,16 @@ def _fits_on_local_disks(component: Component, tariff: Tariff, disk: float | Non
     local_bytes = tariff.machine.disk if tariff.machine else None
     if not local_bytes or any(price.when for price in tariff.of("storage")):
         return False
-    size, nodes = kept(component), stated(component.spec, "nodes") or 1
+    size = kept(component)
+    nodes = stated(component.spec, "nodes") or 1
     needed = disk or (size.value / nodes if isinstance(size, Known) else None)
     return needed is not None and needed <= local_bytes * LOCAL_SLACK
 
 
 def _storage_price(component: Component, tariff: Tariff) -> Price | None:
     """Return the storage price for the component. A price for its kind of machine wins over a general one."""
-    use, size = tariff.machine.use if tariff.machine else None, one_copy(component)
+    use = tariff.machine.use if tariff.machine else None
+    size = one_copy(component)
     gb = billed_bytes(size.value) / 1e9 if isinstance(size, Known) else 0.0
     fitting = (
         candidate
@@ -74,7 +76,8 @@ def _storage_price(component: Component, tariff: Tariff) -> Price | None:
 
 def _paid_size(component: Component, price: Price, disk: float | None) -> Known[float] | Unknown:
     """Return the bytes of storage that are billed, as the provider counts them."""
-    size, nodes = one_copy(component), stated(component.spec, "nodes")
+    size = one_copy(component)
+    nodes = stated(component.spec, "nodes")
     if price.all_copies:
         size = Known(disk) if disk else size
         return size if isinstance(size, Unknown) else Known(billed_bytes(size.value) * regions_of(component))
@@ -90,7 +93,8 @@ def backup_charges(component: Component, tariff: Tariff) -> Iterator[Charge | De
     if backup in (None, NONE) or all(stated(backup, name) in (None, NONE) for name in _BACKUP_FIELDS):
         return
     # A price of 0 means that backups are included.
-    price, size = next(iter(tariff.of("backup")), None), one_copy(component)
+    price = next(iter(tariff.of("backup")), None)
+    size = one_copy(component)
     if price is None:
         yield Unpriced("backups", "cost", is_part=True)
     elif price.usd and isinstance(size, Unknown):

@@ -104,7 +104,8 @@ class Tariff:
 
 
 def tariff_of(component: Component, prices: PriceList) -> Tariff:
-    software, settings = running(component), settings_of(component)
+    software = running(component)
+    settings = settings_of(component)
     product = stated(component.spec, "billing.product") or _PRODUCT_BY_KIND.get(stated(component.spec, "kind"))
     slugs = (*filter(None, [product]), *(software.lineage if software else ()))
     words = frozenset(map(word_of, (*_variant_words(settings), *slugs, *filter(None, [software and software.mode]))))

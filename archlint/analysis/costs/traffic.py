@@ -26,7 +26,8 @@ def delivered(component: Component, load: Load) -> Known[float] | Unknown:
     """Return the mean bytes a second that are read from a store or broker. Each consumer reads all messages."""
     if isinstance(component, Broker):
         return _published_bytes_per_second(component, load, to_consumers=True)
-    mean, size = load.mean_part(component, "reads"), least_size(component, "read")
+    mean = load.mean_part(component, "reads")
+    size = least_size(component, "read")
     if isinstance(mean, Unknown) or not mean.value:
         return mean
     return Unknown("calls.response") if size is None else Known(mean.value * size, "derived")
@@ -41,7 +42,8 @@ def least_size(store: Component, access: str) -> float | None:
 
 
 def _written_bytes_per_second(store: Component, load: Load) -> Known[float] | Unknown:
-    mean, size = load.mean_part(store, "writes"), least_size(store, "write")
+    mean = load.mean_part(store, "writes")
+    size = least_size(store, "write")
     if isinstance(mean, Unknown) or not mean.value:
         return mean
     return Unknown("calls.payload") if size is None else Known(mean.value * size, "derived")

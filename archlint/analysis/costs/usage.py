@@ -100,7 +100,8 @@ def _monthly_requests(component: Component, load: Load, price: Price) -> Amount:
     total = load.mean_of(component)
     if not isinstance(component, Datastore):
         return _per_month(total, times)
-    reads, writes = load.mean_part(component, "reads"), load.mean_part(component, "writes")
+    reads = load.mean_part(component, "reads")
+    writes = load.mean_part(component, "writes")
     if isinstance(reads, Known) and isinstance(writes, Known):
         return _per_month(Known(reads.value + writes.value), times)
     if isinstance(total, Known):
@@ -127,7 +128,8 @@ def _monthly_messages(component: Component, load: Load, price: Price) -> Amount:
 
 def _busy_resource_seconds(field: str, component: Component, load: Load, price: Price) -> Amount:
     """Return the byte-seconds or processor-seconds a month that requests use. `field` names the resource."""
-    size, time = _stated_amount(component, field), _stated_amount(component, "capacity.service_time")
+    size = _stated_amount(component, field)
+    time = _stated_amount(component, "capacity.service_time")
     mean = load.mean_of(component)
     if isinstance(size, Unknown) or isinstance(time, Unknown) or isinstance(mean, Unknown):
         return Unknown(*(name for part in (size, time, mean) if isinstance(part, Unknown) for name in part.fields))
@@ -141,7 +143,8 @@ def _busy_resource_seconds(field: str, component: Component, load: Load, price: 
 
 def _warm_resource_seconds(field: str, component: Component, load: Load, price: Price) -> Amount:
     """Return the byte-seconds or processor-seconds a month of the instances that are kept ready."""
-    ready, size = kept_ready(component), _stated_amount(component, field)
+    ready = kept_ready(component)
+    size = _stated_amount(component, field)
     if not ready:
         return Known(0.0)
     return size if isinstance(size, Unknown) else Known(ready * MONTH * size.value, "derived")
@@ -229,7 +232,8 @@ _UNIT_SIZES = {
 
 def kept(component: Component) -> Known[float] | Unknown:
     """Return the bytes on all disks: as provisioned, or else one logical copy times the number of copies."""
-    nodes, disk = stated(component.spec, "nodes"), stated(component.spec, "disk.size")
+    nodes = stated(component.spec, "nodes")
+    disk = stated(component.spec, "disk.size")
     if isinstance(disk, int | float) and isinstance(nodes, int):
         return Known(float(disk) * nodes)
     size = one_copy(component)

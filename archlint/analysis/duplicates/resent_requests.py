@@ -76,7 +76,8 @@ def _arrivals(flow: Flow) -> Iterable[_Arrival]:
 
     def repeats_behind(step: Step) -> bool:
         """Note where the request ends on this step, and return whether the next unit does its work again."""
-        item, link = step.item, step.link
+        item = step.item
+        link = step.link
         if link is None or step.kind != "link" or (request := _unguarded(step, link, requests[step.source])) is None:
             return False
         if isinstance(item, Publish) and is_deduplicated(item):

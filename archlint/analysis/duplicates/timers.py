@@ -143,7 +143,8 @@ def _taken_in_turn(lock: Lock, call: Call | None) -> Shortfall | None:
     """Return the shortfall of a lock that only keeps apart the runs of timers which each have their own phase."""
     if call is None:
         return None
-    hold, period = lock.spec.hold, call.spec.every
+    hold = lock.spec.hold
+    period = call.spec.every
     # Without a stated `none`, each holder may first look whether the work is done.
     if hold is None or period is None or hold >= period or call.spec.idempotency != NONE:
         return None

@@ -113,7 +113,8 @@ class Bounded:
         high, used = 1.0, 0
         for part, support in sorted(zip(parts, self.supports, strict=True), key=lambda pair: pair[0].high):
             if not used & support:
-                high, used = high * part.high, used | support
+                high = high * part.high
+                used = used | support
         return Interval(low, max(low, min(high, bounds.high)))
 
     def _bounds_by_two_failures(self, works: Sequence[float]) -> Interval:
@@ -121,7 +122,10 @@ class Bounded:
 
         All other states count as failed for the lower bound, and as working for the upper bound.
         """
-        none_down, one_down, two_down, odds = 1.0, 0.0, 0.0, list[float]()
+        none_down = 1.0
+        one_down = 0.0
+        two_down = 0.0
+        odds = list[float]()
         for members in self.levels:
             up = math.prod([works[position] for position in members])
             down = 1.0 - up

@@ -51,7 +51,8 @@ class Effort:
         """
         steps = min(round(share * 2**DIGITS), 2**DIGITS - 1)
         if self._last.get(variable, (None,))[0] != steps:
-            generator, bits = random.Random(self._seeds.setdefault(variable, len(self._seeds))), 0
+            generator = random.Random(self._seeds.setdefault(variable, len(self._seeds)))
+            bits = 0
             for digit in range(DIGITS):
                 random_bits = generator.getrandbits(SAMPLES)
                 bits = bits | random_bits if steps >> digit & 1 else bits & random_bits
@@ -69,7 +70,9 @@ class Chances(Generic[N]):
     def __init__(
         self, groups: Callable[[N], Sequence[Group[N]]], share: Callable[[N], float | None], effort: Effort
     ) -> None:
-        self._groups_of, self._share, self._effort = groups, share, effort
+        self._groups_of = groups
+        self._share = share
+        self._effort = effort
         self._groups: dict[N, Sequence[Group[N]]] = {}
         self._order: list[list[N]] = []
         self._extremes: dict[N, int] = {}
@@ -130,10 +133,12 @@ class Chances(Generic[N]):
 
     def _record_dependencies(self, cycle: Sequence[N]) -> None:
         """Record for each node of a cycle whether it is certain, or else its uncertain groups and variables."""
-        ends, variables = self._extremes, 0
+        ends = self._extremes
+        variables = 0
         for node in cycle:
             if ends[node] != _AT_BEST:
-                self._works[node], self._uncertain_groups[node] = float(bool(ends[node])), ()
+                self._works[node] = float(bool(ends[node]))
+                self._uncertain_groups[node] = ()
                 continue
             groups = (group.alternatives for group in self._groups[node])
             needed = (
@@ -169,7 +174,8 @@ class Chances(Generic[N]):
 
     def _probability_by_diagram(self, node: N) -> float:
         """Return the probability that a node works: exact by a diagram if the budget allows, else from samples."""
-        effort, count = self._effort, self._variables[node].bit_count()
+        effort = self._effort
+        count = self._variables[node].bit_count()
         if (effort.left > 0 and count <= MANY) or (count <= FEW and len(self._groups) <= SMALL):
             function = StructureFunction[N](node, self._uncertain_groups.__getitem__, self._is_variable, DIAGRAM)
             effort.left -= len(self._groups) + count * count
@@ -221,4 +227,5 @@ def _propagate_failures(
                 for alternative in group.alternatives:
                     any_works |= bits[alternative]
                 working &= any_works
-            changed, bits[node] = changed or (len(cycle) > 1 and working != bits[node]), working
+            changed = changed or (len(cycle) > 1 and working != bits[node])
+            bits[node] = working

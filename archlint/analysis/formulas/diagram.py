@@ -28,7 +28,8 @@ class Diagram:
     """
 
     def __init__(self, most: int) -> None:
-        self._most, self._most_steps = most, STEPS * most
+        self._most = most
+        self._most_steps = STEPS * most
         self._nodes: list[tuple[int, int, int]] = [(1 << 60, FALSE, FALSE), (1 << 60, TRUE, TRUE)]
         self._known: dict[tuple[int, int, int], int] = {}
         self._conjunctions: dict[int, int] = {}
@@ -80,13 +81,18 @@ class Diagram:
         key = left << 32 | right
         node = self._conjunctions.get(key)
         if node is None:
-            (level, low, high), (other_level, other_low, other_high) = self._nodes[left], self._nodes[right]
+            (level, low, high) = self._nodes[left]
+            (other_level, other_low, other_high) = self._nodes[right]
             if level == other_level:
-                low, high = self._conjunction(low, other_low), self._conjunction(high, other_high)
+                low = self._conjunction(low, other_low)
+                high = self._conjunction(high, other_high)
             elif level < other_level:
-                low, high = self._conjunction(low, right), self._conjunction(high, right)
+                low = self._conjunction(low, right)
+                high = self._conjunction(high, right)
             else:
-                level, low, high = other_level, self._conjunction(left, other_low), self._conjunction(left, other_high)
+                level = other_level
+                low = self._conjunction(left, other_low)
+                high = self._conjunction(left, other_high)
             node = self._conjunctions[key] = self._node(level, low, high)
             if len(self._conjunctions) > self._most_steps:
                 raise OverBudget
@@ -102,13 +108,18 @@ class Diagram:
         key = left << 32 | right
         node = self._disjunctions.get(key)
         if node is None:
-            (level, low, high), (other_level, other_low, other_high) = self._nodes[left], self._nodes[right]
+            (level, low, high) = self._nodes[left]
+            (other_level, other_low, other_high) = self._nodes[right]
             if level == other_level:
-                low, high = self._disjunction(low, other_low), self._disjunction(high, other_high)
+                low = self._disjunction(low, other_low)
+                high = self._disjunction(high, other_high)
             elif level < other_level:
-                low, high = self._disjunction(low, right), self._disjunction(high, right)
+                low = self._disjunction(low, right)
+                high = self._disjunction(high, right)
             else:
-                level, low, high = other_level, self._disjunction(left, other_low), self._disjunction(left, other_high)
+                level = other_level
+                low = self._disjunction(left, other_low)
+                high = self._disjunction(left, other_high)
             node = self._disjunctions[key] = self._node(level, low, high)
             if len(self._disjunctions) > self._most_steps:
                 raise OverBudget
@@ -116,7 +127,8 @@ class Diagram:
 
     def compiled(self, function: int) -> Compiled:
         """Return only the nodes of this function, in a form that is quick to evaluate many times."""
-        used, stack = {FALSE, TRUE}, [function]
+        used = {FALSE, TRUE}
+        stack = [function]
         while stack:
             node = stack.pop()
             if node not in used:

@@ -121,7 +121,8 @@ def postorder(roots: Iterable[N], neighbours: Callable[[N], Iterable[N]]) -> lis
         if root in seen:
             continue
         seen.add(root)
-        path, pending = [root], [iter(neighbours(root))]
+        path = [root]
+        pending = [iter(neighbours(root))]
         while path:
             for neighbour in pending[-1]:
                 if neighbour not in seen:

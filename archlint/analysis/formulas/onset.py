@@ -56,7 +56,8 @@ def _start_of_current_overload(use: Use, ends: Sequence[float]) -> float:
 def _start_of_next_overload(use: Use, ends: Sequence[float]) -> float | None:
     """Return the multiple at which the next lasting overload starts, or None. `ends` are the steps from 1 up."""
     for bottom, top in pairwise(ends):
-        first, last = bottom * (1 + _INSIDE), top * (1 - _INSIDE)
+        first = bottom * (1 + _INSIDE)
+        last = top * (1 - _INSIDE)
         if first < last and is_over(use(last)):
             start = bottom if is_over(use(first)) else crossing(use, first, last)
             later = start * (1 + BRIEF) * (1 + WIDTH)

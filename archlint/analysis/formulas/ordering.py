@@ -40,10 +40,12 @@ def _best_order(count: int, sets: Sequence[Sequence[int]]) -> list[int]:
     best_span, centres = _span_and_centres(order, sets)
     stale_rounds = 0
     for _ in range(ROUNDS):
-        before, order = order, _sorted_by_centres(order, centres, sets_of_node)
+        before = order
+        order = _sorted_by_centres(order, centres, sets_of_node)
         if order == before:
             break
-        (span, centres), stale_rounds = _span_and_centres(order, sets), stale_rounds + 1
+        (span, centres) = _span_and_centres(order, sets)
+        stale_rounds = stale_rounds + 1
         if span < best_span:
             best, best_span, stale_rounds = order, span, 0
         elif stale_rounds == PATIENCE:
@@ -64,7 +66,8 @@ def _sorted_by_centres(
     order: Sequence[int], centres: Sequence[float], sets_of_node: Sequence[Sequence[int]]
 ) -> list[int]:
     """Return the nodes sorted by the mean centre of the sets that each node is in."""
-    targets, centre = [0.0] * len(order), centres.__getitem__
+    targets = [0.0] * len(order)
+    centre = centres.__getitem__
     for position, node in enumerate(order):
         numbers = sets_of_node[node]
         targets[node] = sum(map(centre, numbers)) / len(numbers) if numbers else position

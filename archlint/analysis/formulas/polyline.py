@@ -16,7 +16,9 @@ class Polyline:
     """A piecewise linear function with the value `start` and `slope` at 0. `bends` maps x to a change of slope."""
 
     def __init__(self, start: float = 0.0, slope: float = 0.0, bends: Mapping[float, float] | None = None) -> None:
-        self.start, self.slope, self.bends = start, slope, bends or {}
+        self.start = start
+        self.slope = slope
+        self.bends = bends or {}
 
     @classmethod
     def through(cls, points: Sequence[tuple[float, float]]) -> Polyline:
@@ -29,9 +31,12 @@ class Polyline:
     @classmethod
     def sum(cls, terms: Iterable[tuple[Polyline, float]]) -> Polyline:
         """Return the sum of the lines, each times its factor. No factor may be negative."""
-        start, slope, bends = 0.0, 0.0, dict[float, float]()
+        start = 0.0
+        slope = 0.0
+        bends = dict[float, float]()
         for line, factor in terms:
-            start, slope = start + line.start * factor, slope + line.slope * factor
+            start = start + line.start * factor
+            slope = slope + line.slope * factor
             for x, change in line.bends.items():
                 bends[x] = bends.get(x, 0.0) + change * factor
         return cls(start, slope, bends)
@@ -66,7 +71,9 @@ class Polyline:
     @cached_property
     def _pieces(self) -> tuple[list[float], list[float], list[float]]:
         """Return three lists: the x at which each piece starts, the value there, and the slope."""
-        xs, values, slopes = [0.0], [self.start], [self.slope]
+        xs = [0.0]
+        values = [self.start]
+        slopes = [self.slope]
         slope = steepest = self.slope
         for x in sorted(self.bends):
             values.append(values[-1] + slopes[-1] * (x - xs[-1]))

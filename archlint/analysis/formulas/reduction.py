@@ -89,7 +89,8 @@ def _merge_private_dependencies(
     for node in list(groups):
         if node not in groups:
             continue
-        pending, remaining = groups[node], list[Group[N]]()
+        pending = groups[node]
+        remaining = list[Group[N]]()
         while pending:
             group = pending.pop()
             dependency = group.alternatives[0]

@@ -161,7 +161,8 @@ class Requirements(Generic[N]):
         The nodes of a component are ordered so that few sweeps settle it. Nodes that need nothing are left out, because
         they fail only by their own loss.
         """
-        groups, below = self._groups, dict[N, list[N]]()
+        groups = self._groups
+        below = dict[N, list[N]]()
 
         def inner_dependencies(node: N) -> list[N]:
             below[node] = [other for group in groups[node] for other in group.alternatives if groups[other]]

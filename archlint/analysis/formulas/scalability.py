@@ -92,7 +92,8 @@ class Usl:
         best = self.peak
         if best is None:
             return None
-        low, high = math.floor(best), math.ceil(best)
+        low = math.floor(best)
+        high = math.ceil(best)
         return high if self.capacity(high) > self.capacity(low) else low
 
     def most(self, instances: int) -> int:
@@ -110,7 +111,8 @@ class Usl:
             return 1
         if wanted > MOST or wanted * (1 - 1e-9) > self.capacity(self.most(MOST)):
             return None
-        a, c = self.beta * wanted, wanted * (1 - self.alpha)
+        a = self.beta * wanted
+        c = wanted * (1 - self.alpha)
         b = 1 - wanted * (self.alpha - self.beta)
         discriminant = b * b - 4 * a * c
         if b <= 0 or discriminant < 0:

@@ -38,18 +38,21 @@ _MAX_POWER = 997
 @lru_cache(maxsize=4096)
 def harmonic(keys: float, exponent: float) -> float:
     """Return H(n, s), the sum of k^-s over the ranks 1 to n, or 0 for no key. Relative error below 1e-12."""
-    n, s = math.floor(_checked_quantity(keys)), _checked_quantity(exponent)
+    n = math.floor(_checked_quantity(keys))
+    s = _checked_quantity(exponent)
     head = math.fsum(math.pow(k, -s) for k in range(1, min(n, HEAD) + 1))
     if n <= HEAD or s > STEEP:
         return head
-    first, last = float(HEAD), float(n)
+    first = float(HEAD)
+    last = float(n)
     thirds = s * (s + 1) * (s + 2) / 720 * (math.pow(first, -s - 3) - math.pow(last, -s - 3))
     return head + _partial_harmonic_sum(first, last, s) - thirds
 
 
 def _integral(low: float, high: float, s: float) -> float:
     """Return the integral of x^-s from `low` to `high`, in a form that is accurate near s = 1 too."""
-    power, span = 1 - s, math.log(high / low)
+    power = 1 - s
+    span = math.log(high / low)
     whole = span if abs(power * span) < 1e-12 else math.expm1(power * span) / power
     return math.pow(low, power) * whole
 
@@ -151,7 +154,8 @@ def fullest_share(keys: float, partitions: int) -> float:
     count = math.floor(_checked_quantity(keys))
     if count <= 0 or partitions <= 1:
         return 1.0 if count else 0.0
-    low, high = math.ceil(count / partitions), count
+    low = math.ceil(count / partitions)
+    high = count
     while low < high:
         middle = (low + high) // 2
         crowded = partitions * at_least_of(middle + 1, count, 1 / partitions) > 0.5

@@ -78,7 +78,8 @@ class StructureFunction(Generic[N]):
     @cached_property
     def blocks(self) -> list[Exact | Bounded]:
         """Return the solved blocks of groups that have a choice. They are solved on first use."""
-        solutions, budget = list[Exact | Bounded](), self._budget
+        solutions = list[Exact | Bounded]()
+        budget = self._budget
         for number, block in enumerate(self._choices):
             solved, used = block.solve(budget // (len(self._choices) - number))
             budget -= used
@@ -94,7 +95,8 @@ class StructureFunction(Generic[N]):
         """Return the probability that the entry works, as bounds that are equal if the result is exact."""
         low = high = math.prod(map(works.__getitem__, self.required))
         for part in self._block_probabilities(works) if high else ():
-            low, high = low * part.low, high * part.high
+            low = low * part.low
+            high = high * part.high
         return Interval(low, high)
 
     def _block_probabilities(self, works: Sequence[float]) -> list[Interval]:
@@ -149,7 +151,8 @@ def _number_nodes(
 ) -> tuple[list[N], Callable[[int], Sequence[Group[int]]]]:
     """Return a list that collects the nodes as they are found, and a function that gives groups by number."""
     # With numbers no record has to be hashed, which took half of the work.
-    nodes, numbers = [entry], {entry: 0}
+    nodes = [entry]
+    numbers = {entry: 0}
 
     def number_of(node: N) -> int:
         number = numbers.setdefault(node, len(nodes))
@@ -208,7 +211,8 @@ class _Block(Generic[N]):
         whole, used = self._try_diagram(self._choices, int(budget * WHOLE))
         if whole is not None:
             return whole, used
-        groups, supports = list[Exact | Alternatives](), list[int]()
+        groups = list[Exact | Alternatives]()
+        supports = list[int]()
         for number, choice in enumerate(self._choices):
             share = (budget - used) // (len(self._choices) - number)
             exact, group_used = self._try_diagram([choice], share)
@@ -305,7 +309,8 @@ class _Block(Generic[N]):
             while changed:
                 changed = False
                 for node in cycle:
-                    before, groups = functions[node], self._reduced.groups[node]
+                    before = functions[node]
+                    groups = self._reduced.groups[node]
                     functions[node] = diagram.all_of((variables[node], _groups_function(diagram, groups, functions)))
                     changed = changed or (functions[node] != before and len(cycle) > 1)
         return functions

@@ -188,7 +188,9 @@ def quantiles_of(element: Element, field: str = "latency") -> Quantiles:
 
     A measured p99 counts if no other p99 is stated.
     """
-    latency, known, mean = stated(element.spec, field), dict[float, float](), 0.0
+    latency = stated(element.spec, field)
+    known = dict[float, float]()
+    mean = 0.0
     if latency is not None and latency != NONE:
         points = [(q, getattr(latency, name, None)) for name, q in NAMES.items()]
         known = {q: float(value) for q, value in points if isinstance(value, (float, int))}

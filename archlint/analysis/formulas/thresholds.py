@@ -125,12 +125,14 @@ def fewest(enough: Callable[[int], bool], start: int, most: int = 10**6) -> int 
 
     A larger count must never be worse.
     """
-    low, step = max(start, 0), 1
+    low = max(start, 0)
+    step = 1
     if enough(low):
         return low
     high = low + step
     while not enough(high):
-        low, step = high, step * 2
+        low = high
+        step = step * 2
         high = low + step
         if high > most:
             return None
@@ -145,7 +147,8 @@ def nearest_start(holds: Callable[[float], bool], step: float = 1.02) -> float:
 
     Return 0 if the condition always holds, and infinity if it never does.
     """
-    holds_today, multiple = holds(1.0), 1.0
+    holds_today = holds(1.0)
+    multiple = 1.0
     # With autoscaling a condition changes back and forth, replica by replica, so take small steps first.
     step = 1 / step if holds_today else step
     while holds(multiple * step) == holds_today:

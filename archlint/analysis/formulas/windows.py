@@ -71,7 +71,8 @@ def _chance_with_one_kind(count: float, room: float) -> float:
     failures = math.exp(-count)
     total = failures
     # That n times fit: 1 - e^-room x the sum of room^k / k! below n.
-    term, fits = math.exp(-room), 1.0
+    term = math.exp(-room)
+    fits = 1.0
     n = 0
     while n < count + 12 * math.sqrt(count) + 60:
         n += 1
@@ -96,9 +97,12 @@ def _chance_with_many_kinds(kinds: tuple[Failing, ...], window: float, budget: f
         )
         return -transform.real if number % 2 else transform.real
 
-    sums, estimate, previous = [term(0) / 2], -1.0, math.inf
+    sums = [term(0) / 2]
+    estimate = -1.0
+    previous = math.inf
     while len(sums) < STEPS and abs(estimate - previous) > 10 ** -(DIGITS + 1):
         for _ in _EULER:
             sums.append(sums[-1] + term(len(sums)))
-        previous, estimate = estimate, math.fsum(map(mul, _EULER, sums[-len(_EULER) :]))
+        previous = estimate
+        estimate = math.fsum(map(mul, _EULER, sums[-len(_EULER) :]))
     return min(1.0, max(0.0, round(estimate, DIGITS)))

@@ -177,7 +177,8 @@ class Geography:
         """Return the share of the component's instances in each of its stated zones."""
         names = stated(component.spec, "zones")
         host = served_at(component.host) if names is None else component
-        names, members = stated(host.spec, "zones"), stated(host.spec, "replication.members")
+        names = stated(host.spec, "zones")
+        members = stated(host.spec, "replication.members")
         if names is None and isinstance(members, list):
             return _member_shares(members, "zone")
         if isinstance(names, dict):
@@ -335,5 +336,6 @@ def commit_time(geography: Geography, leader: str, held: Mapping[str, int], quor
     reached, longest = 0, 0.0
     for time, count in sorted(times) if quorum > 0 else ():
         if reached < quorum and count:
-            reached, longest = reached + count, time
+            reached = reached + count
+            longest = time
     return longest

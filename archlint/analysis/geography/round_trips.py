@@ -49,7 +49,8 @@ class Request:
 
 def trips_of(service: Service, geography: Geography) -> tuple[list[Trip], list[str]]:
     """Return the trips of the service's calls that leave their region, and the fields missing to judge others."""
-    trips, missing = list[Trip](), list[str]()
+    trips = list[Trip]()
+    missing = list[str]()
     for call in (*service.calls, *service.implied_waits):
         if call.follows_request and call.spec.per_request and call.targets:
             trip = _slowest_trip(call, geography)
@@ -62,7 +63,8 @@ def trips_of(service: Service, geography: Geography) -> tuple[list[Trip], list[s
 
 def _slowest_trip(call: Call, geography: Geography) -> Trip | Unknown | None:
     """Return the call's trip from the region that waits longest, or None if every region can answer locally."""
-    origins, ends = geography.regions(call.caller), set[str]()
+    origins = geography.regions(call.caller)
+    ends = set[str]()
     for target in call.targets:
         answering = geography.answering(call, target)
         if not answering:
@@ -116,7 +118,8 @@ def _latency_limits(service: Service, geography: Geography) -> Iterator[tuple[La
     The limits are the service's own, those of the flows that enter it, and the strictest p99 of the flows that only
     need it.
     """
-    graph, calls = RequestGraph(), [*service.calls, *service.implied_waits]
+    graph = RequestGraph()
+    calls = [*service.calls, *service.implied_waits]
     yield from ((limit, calls) for limit in limits_of(service, stated(service.spec, "slo")))
     for flow in service.entered_by:
         flow_calls = graph.calls_of(service, flow, entered=True)

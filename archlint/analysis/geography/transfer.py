@@ -143,7 +143,8 @@ class Transfers:
 
     def of(self, system: System, scope: Scope) -> Moved:
         """Return what the system's own components move between regions or between zones, at their mean load."""
-        priced, missing = list[Transfer](), dict[str, None]()
+        priced = list[Transfer]()
+        missing = dict[str, None]()
         for transfer in self._all_transfers(system, scope):
             if isinstance(transfer, Unknown):
                 missing.update(dict.fromkeys(transfer.fields))
@@ -172,7 +173,8 @@ class Transfers:
         calls = store.incoming_calls
         if not store.spec.growth or any(call.writes and call.spec.payload is not None for call in calls):
             return
-        label, sizes = _replication_label(store), {"growth": store.spec.growth}
+        label = _replication_label(store)
+        sizes = {"growth": store.spec.growth}
         yield from self._priced_transfers(
             store, "growth", label, self._crossings_to_copies(store, "region"), Known(1.0), sizes, ()
         )
@@ -195,14 +197,16 @@ class Transfers:
 
     def _cache_miss_transfers(self, call: Call, cache: Cache) -> Iterator[Transfer | Unknown]:
         """Yield what the cache fetches from its store in another region when the call misses."""
-        store, hits = cache.backed_by, cache.spec.hit_ratio
+        store = cache.backed_by
+        hits = cache.spec.hit_ratio
         if store is None or hits is None:
             return
         # If the caller also reads the store, that call already represents the misses.
         if any(sibling.target is store and sibling.may_read for sibling in call.caller.calls):
             return
         if crossings := list(self._crossings(self._places(cache), self._places(store), "region")):
-            label, sizes = f"{cache.label} -> {store.label}", {"response": call.spec.response or cache.spec.entry_size}
+            label = f"{cache.label} -> {store.label}"
+            sizes = {"response": call.spec.response or cache.spec.entry_size}
             yield from self._priced_transfers(
                 call, "response", label, crossings, _scaled_rate(self.mean_of_call(call), 1 - hits), sizes, ()
             )
@@ -213,7 +217,8 @@ class Transfers:
             return
         crossings = self._crossings_to_copies(store, scope)
         if crossings:
-            label, sizes = _replication_label(store), {"payload": call.spec.payload}
+            label = _replication_label(store)
+            sizes = {"payload": call.spec.payload}
             ends = _billed_for_replication(store) if scope == "zone" else ()
             yield from self._priced_transfers(call, "payload", label, crossings, self.mean_of_call(call), sizes, ends)
 
@@ -244,7 +249,8 @@ class Transfers:
         if publish.topic is not None:
             crossings = list(self._crossings(self._places(publish.owner), self._places(publish.topic), scope))
             if crossings:
-                label, sizes = f"{publish.owner.label} -> {publish.topic.label}", {"size": _message_size(publish)}
+                label = f"{publish.owner.label} -> {publish.topic.label}"
+                sizes = {"size": _message_size(publish)}
                 ends = (publish.owner, publish.topic)
                 yield from self._priced_transfers(
                     publish, "size", label, crossings, self.mean_of_publish(publish), sizes, ends
@@ -265,7 +271,8 @@ class Transfers:
             for origin, end in pairs
             if self._is_in_scope(origin, end, scope)
         ]
-        label, sizes = _replication_label(topic), {"size": _message_size(publish)}
+        label = _replication_label(topic)
+        sizes = {"size": _message_size(publish)}
         yield from self._priced_transfers(
             publish, "size", label, crossings, self.mean_of_publish(publish), sizes, (topic.broker,)
         )
@@ -282,7 +289,8 @@ class Transfers:
             crossings = [(origin, end, share * copies_read(consume)) for origin, end, share in crossings]
         if crossings:
             label = f"{consume.topic.label} -> {consume.owner.label}"
-            ends, topic_rate = (consume.topic, consume.owner), stated(consume.topic.spec, "load.mean")
+            ends = (consume.topic, consume.owner)
+            topic_rate = stated(consume.topic.spec, "load.mean")
             if topic_rate is not None and (size := consume.topic.spec.message_size) is not None:
                 yield from self._priced_transfers(
                     consume, "from", label, crossings, Known(topic_rate), {"message_size": size}, ends
@@ -313,7 +321,8 @@ class Transfers:
             yield mean
             return
         for origin, end, share in crossings:
-            price, source = self.geography.price(origin, end), ""
+            price = self.geography.price(origin, end)
+            source = ""
             list_price = self._list_price(ends) if price is None and self._is_in_scope(origin, end, "zone") else None
             if list_price is not None:
                 price, source = list_price

@@ -42,7 +42,8 @@ def sampled(solve: Callable[[float], Sample], bends: Iterable[float], top: float
         for multiple in (top, *sorted((multiple for multiple in bends if FIRST < multiple < top), reverse=True))
     ]
     while pending:
-        left, right = samples[-1], pending[-1]
+        left = samples[-1]
+        right = pending[-1]
         if right.multiple < left.multiple * (1 + 2 * WIDTH) or left.state == right.state:
             samples.append(pending.pop())
         else:
@@ -52,7 +53,8 @@ def sampled(solve: Callable[[float], Sample], bends: Iterable[float], top: float
 
 def _samples_between(solve: Callable[[float], Sample], left: Sample, right: Sample) -> list[Sample]:
     """Return new samples between two: around the next limit that the slope predicts, or else in the middle."""
-    low, high = left.multiple, right.multiple
+    low = left.multiple
+    high = right.multiple
     if all((before > 0) == (after > 0) for before, after in zip(left.excess, right.excess, strict=True)):
         return [solve(math.sqrt(low * high))]
     near = solve(low + max((high - low) / 1000, low * WIDTH))

@@ -43,8 +43,10 @@ def replica_steps(component: Component | None, growing: GrowingAnalyses) -> list
     size, rate = (None, None) if component is None else (scale(component), rate_of_one(component))
     if component is None or not isinstance(size, Known) or not isinstance(rate, Known):
         return []
-    target_rate, requests = rate.value * (size.value.target or 0.0), growing.at_peak.handled(component).part("total")
-    steps, count = [requests.known_above], size.value.least
+    target_rate = rate.value * (size.value.target or 0.0)
+    requests = growing.at_peak.handled(component).part("total")
+    steps = [requests.known_above]
+    count = size.value.least
     while (
         target_rate
         and count < size.value.most

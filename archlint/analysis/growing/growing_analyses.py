@@ -27,7 +27,9 @@ class GrowingAnalyses:
     """The analyses of a run at any multiple up to `top`. The systems of `today` must follow the multiplier."""
 
     def __init__(self, today: Analyses, dial: LoadMultiplier, top: float) -> None:
-        self.today, self._dial, self.top = today, dial, top
+        self.today = today
+        self._dial = dial
+        self.top = top
         self._steady = {name: getattr(today, name) for name in STEADY}
         # Several checks ask for the same multiple.
         self._demanded_load_at = lru_cache(maxsize=32)(self._solve_demanded_load)
@@ -121,8 +123,10 @@ class _GrownLoad(Load):
     def __init__(self, growing: GrowingAnalyses, multiple: float) -> None:
         today = growing.today.load
         super().__init__(today.systems)
-        self._growing, self._multiple = growing, multiple
-        self._map, self._states_means = today._map, today._states_means
+        self._growing = growing
+        self._multiple = multiple
+        self._map = today._map
+        self._states_means = today._states_means
 
     @cached_property
     def _solved(self) -> Solution:

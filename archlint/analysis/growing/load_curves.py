@@ -30,7 +30,9 @@ class LoadCurves:
     """The load `arriving` at each component, up to the multiple `top`. The systems must follow the multiplier."""
 
     def __init__(self, traffic: TrafficMap, handled: Handled, cut: Cut, dial: LoadMultiplier, top: float) -> None:
-        self._rule, self._dial, self._top = handled, dial, top
+        self._rule = handled
+        self._dial = dial
+        self._top = top
         with dial.at(1.0):
             self._traffic = traffic.collect()
         with dial.at(2.0):

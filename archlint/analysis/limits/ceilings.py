@@ -39,7 +39,8 @@ def use_of(component: Component, ceiling: Any, analyses: HasLoad) -> Use | Unkno
     """
     if ceiling.use is None:
         return Unknown("ceilings.use")
-    today, grows_with = float(ceiling.use), (ceiling.grows_with or "").lower()
+    today = float(ceiling.use)
+    grows_with = (ceiling.grows_with or "").lower()
     largest = _largest_scale(component, grows_with, analyses)
     if largest is None or exceeds(today, float(ceiling.max)):
         return Use(today)

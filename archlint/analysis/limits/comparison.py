@@ -126,7 +126,8 @@ class Breach(NamedTuple):
     @property
     def larger_plan(self) -> Limit | None:
         """Return the same limit of the next larger plan in which the figure gets no finding, or None."""
-        technology, limit = self.subject.technology, self.bound.limit
+        technology = self.subject.technology
+        limit = self.bound.limit
         if self.bound.said:
             return None
         names = technology.plans.names
@@ -141,7 +142,8 @@ class Breach(NamedTuple):
     @property
     def plan_without_the_limit(self) -> str | None:
         """Return the next larger plan for which the catalogue has no such limit, or None."""
-        technology, limit = self.subject.technology, self.bound.limit
+        technology = self.subject.technology
+        limit = self.bound.limit
         names = technology.plans.names
         entries = technology.limits_named(limit.id)
         if limit.condition.tier not in names or self.bound.said or not all(entry.condition.tier for entry in entries):
@@ -211,7 +213,8 @@ class Measures:
         """Return the measures of the same systems at another load, sharing settings and accounts."""
         measures = Measures(inputs)
         measures._settings = self._settings
-        measures.involved, measures._accounts = self.involved, self._accounts
+        measures.involved = self.involved
+        measures._accounts = self._accounts
         return measures
 
     def compare(self, component: Component) -> Comparison | None:
@@ -357,7 +360,8 @@ class Measures:
 
     def _subject_for(self, component: Component, limits: TechnologyLimits, protocol: str = "") -> Subject:
         """Return the component as a subject of these limits, with the defaults that its settings do not replace."""
-        owners, defaults = (component, component.host), limits.defaults
+        owners = (component, component.host)
+        defaults = limits.defaults
         # A default no longer counts once its key is set, even to an unknown value.
         if set_keys := {key for owner in owners for key in self.settings_by_key(owner, limits.technology)}:
             replaced = {default.field for default in limits.technology.defaults if default.key in set_keys}
@@ -370,7 +374,8 @@ class Measures:
 
         Returns None if the technology is unknown.
         """
-        running_as, technology = running(platform or component), self._technology_of(platform or component)
+        running_as = running(platform or component)
+        technology = self._technology_of(platform or component)
         if running_as is None or technology is None:
             return None
         owners = [component, component.host]

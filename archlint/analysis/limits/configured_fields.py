@@ -70,7 +70,8 @@ def fill_from_settings(configured: Iterable[Component], catalogue: Catalogue) ->
 def _cap_replicas_at_partitions(consumer: Service) -> None:
     """Lower the consumer's `replicas.max` to the number of partitions, if `allowIdleConsumers` is off."""
     # KEDA then starts no more replicas than a topic has partitions.
-    allows_idle, max_replicas = named_setting(consumer, "allowIdleConsumers"), stated(consumer.spec, "replicas.max")
+    allows_idle = named_setting(consumer, "allowIdleConsumers")
+    max_replicas = stated(consumer.spec, "replicas.max")
     if allows_idle is None or flag(allows_idle.value) is not False or max_replicas is None:
         return
     partitions = [(consume.topic and consume.topic.spec.partitions) or max_replicas for consume in consumer.consumes]
@@ -87,7 +88,8 @@ def _timeout_is_only_heartbeat(server: Component, technology: Technology, settin
     if technology.key_named("worker_class") is None:
         return False
     # A worker with threads or an event loop reports that it is alive even while a request hangs.
-    kind, slots = settings.find(server, technology, "worker_class"), stated(server.spec, "capacity.concurrency") or 1
+    kind = settings.find(server, technology, "worker_class")
+    slots = stated(server.spec, "capacity.concurrency") or 1
     return (kind is not None and kind.value != "sync") or bool(slots > of_processes(server))
 
 
@@ -152,7 +154,8 @@ def figures_of_settings(owner: Component) -> Iterator[tuple[Setting, str, float]
         for setting in settings_for("connections", owner):
             if str(setting.value).isdecimal() and int(setting.value):
                 yield setting, "connections.max", int(setting.value)
-    technology, settings = known_technology(owner), StatedSettings()
+    technology = known_technology(owner)
+    settings = StatedSettings()
     if technology is None:
         return
     for key in technology.settings:

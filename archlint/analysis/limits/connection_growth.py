@@ -113,7 +113,8 @@ def crowded(store: Component, load: Load, to: float, measures: Measures | None =
             callers,
         )
     full_at = nearest_start(lambda multiple: _open_connections(callers, multiple) > most, step=2.0)
-    before, after = full_at * (1 - 1e-6), full_at * (1 + 1e-6)
+    before = full_at * (1 - 1e-6)
+    after = full_at * (1 + 1e-6)
     largest = max(
         callers,
         key=lambda caller: (caller.replicas(after) > caller.replicas(before), caller.size * caller.replicas(after)),
@@ -170,7 +171,8 @@ def _callers_with_pools(store: Component, load: Load) -> Iterator[Caller]:
 
 def _scaling_caller(call: Call, service: Service, size: int, load: Load) -> Iterator[Caller]:
     """Yield the service's pool as a Caller whose replicas follow the load; nothing if their number is unknown."""
-    count, rate = scale(service), rate_of_one(service)
+    count = scale(service)
+    rate = rate_of_one(service)
     if not isinstance(count, Known):
         return
     if not isinstance(rate, Known) or load.only_consumes(service):

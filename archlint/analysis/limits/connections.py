@@ -257,7 +257,9 @@ def pool_of_caller(call: Call) -> Pool:
 
     A client holds one connection, unless it states a pool.
     """
-    caller, size, processes = call.caller, present(stated(call.spec, "pool.size")), of_processes(call.caller)
+    caller = call.caller
+    size = present(stated(call.spec, "pool.size"))
+    processes = of_processes(call.caller)
     if isinstance(caller, Client):
         clients = caller.spec.concurrent
         return Pool(call, caller, size or 1, int(clients or 0), missing=("clients.*.concurrent",) * (clients is None))
@@ -284,7 +286,8 @@ def _concurrency(caller: Component) -> float | None:
 
 def _in_flight_in_process(call: Call) -> int | None:
     """Return the most connections of the call's pool that one process can use at once, or None if unknown."""
-    slots, calls = _concurrency(call.caller), sharing_pool(call)
+    slots = _concurrency(call.caller)
+    calls = sharing_pool(call)
     # Work that no request waits for runs in its own threads, so the slots do not limit it.
     if not slots or not all(pool_call.follows_request for pool_call in calls):
         return None

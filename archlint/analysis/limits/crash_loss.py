@@ -85,17 +85,16 @@ def crash_loss(component: Component, analyses: HasMeasures) -> CrashLoss | Unkno
 
 def _loss_with_provider_snapshots(component: Component, analyses: HasMeasures) -> CrashLoss | Unknown | None:
     """Return the crash loss under a provider's snapshot settings, or None if Redis's own `save` decides."""
-    technology, setting_of = known_technology(component), analyses.measures.setting
+    technology = known_technology(component)
+    setting_of = analyses.measures.setting
     if (
         technology is None
         or setting_of(component, "save")
         or not any(default.key in _SNAPSHOT_SWITCHES for default in technology.defaults)
     ):
         return None
-    switch, period = (
-        setting_of(component, *_SNAPSHOT_SWITCHES),
-        setting_of(component, "rdb_snapshot_period", "rdb_backup_frequency"),
-    )
+    switch = setting_of(component, *_SNAPSHOT_SWITCHES)
+    period = setting_of(component, "rdb_snapshot_period", "rdb_backup_frequency")
     is_off = period is None if switch is None else flag(switch.value) is False
     if is_off:
         return CrashLoss(math.inf, math.inf, "appendonly", said=switch is not None, managed=True)

@@ -39,7 +39,8 @@ def disk_use(store: Datastore, size_if_unknown: float | None = None) -> Known[Di
     Shards and copies spread the data over the nodes. Without them, each node has all of it.
     """
     spec = store.spec
-    disk, growth = disk_of(store), spec.growth
+    disk = disk_of(store)
+    growth = spec.growth
     data = size_if_unknown if spec.size is None else spec.size
     missing = [name for name, value in (("disk.size", disk), ("size", data), ("growth", growth)) if value is None]
     if disk is None or data is None or growth is None:
@@ -71,7 +72,8 @@ def _bytes_at_retention_limit(store: Datastore, rate: float) -> float:
 
     `rate` is what the node adds, in bytes a second.
     """
-    time, size = seconds_in(setting_for("data-retention", store)), bytes_in(setting_for("data-size", store))
+    time = seconds_in(setting_for("data-retention", store))
+    size = bytes_in(setting_for("data-size", store))
     return min((bound for bound in (rate * (time or 0), size or 0) if bound > 0), default=math.inf)
 
 

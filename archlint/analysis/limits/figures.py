@@ -226,7 +226,8 @@ def of_field(field: str, means: str, unit: str = "", *, needed: bool = False) ->
 
     def measure(subject: Subject) -> Found:
         """Yield the stated value of the field as a figure, or Unknown if it is needed and missing."""
-        component, value = subject.component, stated(subject.component.spec, field)
+        component = subject.component
+        value = stated(subject.component.spec, field)
         if isinstance(value, int | float):
             yield Figure(float(value), component, field, means, relation=Relation(unit=unit))
         elif value is None and needed:
@@ -272,7 +273,8 @@ def divisor(subject: Subject, over: str) -> tuple[float, str, tuple[str, ...]]:
     """
     if over:
         return float(max(1, stated(subject.component.spec, over) or 1)), over, ()
-    field, nodes = instances_field(subject.component), greatest(subject.component)
+    field = instances_field(subject.component)
+    nodes = greatest(subject.component)
     if isinstance(nodes, Unknown):
         return 1.0, field, nodes.fields
     if not isinstance(stated(subject.component.spec, field), int):

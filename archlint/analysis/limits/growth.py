@@ -93,7 +93,8 @@ def growth_of(component: Component, measure: str) -> Growth | Unknown | None:
         return None
     if measure in OF_ONE_VALUE and key_of(component).grows == "each-period":
         return None  # new data has new values
-    added, size = component.spec.growth, component.spec.size
+    added = component.spec.growth
+    size = component.spec.size
     if added is None or not size:
         return Unknown("growth" if added is None else "size")
     return Growth(float(added) * MONTH / float(size), False, "growth")

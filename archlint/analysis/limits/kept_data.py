@@ -47,11 +47,9 @@ def kept_by(subject: Subject) -> Kept | Unknown | None:
     topic = subject.component
     if not isinstance(topic, Topic) or is_compacted(topic, subject.others):
         return None
-    retention, bound, copy_count = (
-        _retention(subject, topic),
-        _size_limit(topic, subject.others),
-        copies(topic, subject.others),
-    )
+    retention = _retention(subject, topic)
+    bound = _size_limit(topic, subject.others)
+    copy_count = copies(topic, subject.others)
     inflow = Inflow(subject, topic)
     if not inflow.bytes or (retention is None and bound == math.inf):
         missing = inflow.lacks_bytes if retention is not None else ("topics.*.retention",)
@@ -89,7 +87,9 @@ def grows_by(topic: Topic, figures: HasLoad, settings: HasSettings) -> Known[flo
     local = configured_retention(topic, LOCAL, settings)
     if local is not None and local.value != "unlimited":  # older messages move to object storage
         return None
-    inflow, copy_count, mean = Inflow(figures, topic), copies(topic, settings), figures.load.mean_of_topic(topic)
+    inflow = Inflow(figures, topic)
+    copy_count = copies(topic, settings)
+    mean = figures.load.mean_of_topic(topic)
     if _missing_for_byte_rate(inflow, mean) or not inflow.messages or isinstance(mean, Unknown):
         return Unknown(*(inflow.lacks_bytes or ("services.*.publishes.mean",)))
     factor = copy_count.value if copy_count is not None else least_default_copies(topic.broker)

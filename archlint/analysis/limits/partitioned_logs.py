@@ -22,7 +22,8 @@ REPLICATION_KEY = "default.replication.factor"
 IN_SYNC_KEY = "min.insync.replicas"
 UNCLEAN_KEY = "unclean.leader.election.enable"
 
-_TRUE, _FALSE = frozenset({"true", "1"}), frozenset({"false", "0"})
+_TRUE = frozenset({"true", "1"})
+_FALSE = frozenset({"false", "0"})
 _ACKS = {"all": "all", "-1": "all", "1": "leader", "0": "none"}
 _IMPLY_ACKS_ALL = ("enable.idempotence", "transactional.id")
 """Settings of a producer that require `acks: all`, and so imply it."""

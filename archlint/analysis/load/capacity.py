@@ -37,7 +37,8 @@ class Capacity:
             return size
         if size.value.is_fixed or self.load.is_lower_bound:
             return Known(size.value.most)
-        load, rate = self.load.requests(component), rate_of_one(component)
+        load = self.load.requests(component)
+        rate = rate_of_one(component)
         at_least = load.value if isinstance(load, Known) else self.load.at_least(component)
         missing = [name for figure in (load, rate) if isinstance(figure, Unknown) for name in figure.fields]
         if isinstance(rate, Known):

@@ -51,7 +51,8 @@ class Group:
 
 def sharing(consume: Consume) -> list[Consume]:
     """Return the consumers that divide the messages with this one: its group, or all readers of an SQS queue."""
-    topic, group = consume.topic, consume.spec.group
+    topic = consume.topic
+    group = consume.spec.group
     if topic is None or consume.spec.broadcast or (group is None and not behaves(topic, "has-no-consumer-groups")):
         return [consume]
     return [member for member in topic.consumers if member.spec.group == group and not member.spec.broadcast]
@@ -138,7 +139,8 @@ def _is_fifo(topic: Topic, *consumers: Component) -> bool:
 
 def parallelism(consume: Consume) -> Parallelism | None:
     """Return the tightest limit on the consumers that can work at once, or None if nothing stated limits them."""
-    topic, limits = consume.topic, list[Parallelism]()
+    topic = consume.topic
+    limits = list[Parallelism]()
     if topic is None:
         return None
     partitions = topic.spec.partitions
@@ -381,7 +383,8 @@ def may_batch(consume: Consume) -> bool:
 
 def _takes_one_at_a_time(consume: Consume) -> bool:
     """Return whether the consumer reads a partitioned log, and its service states no way to work in parallel."""
-    service, topic = consume.consumer, consume.topic
+    service = consume.consumer
+    topic = consume.topic
     if topic is None or stated(service.spec, "capacity.concurrency") is not None:
         return False
     if _is_worker(service) and stated(service.spec, "capacity.per_replica") is not None:
@@ -505,7 +508,9 @@ def most_handled(consume: Consume) -> float:
 
     Further messages wait in the topic, and cause no calls yet.
     """
-    pace, count, limit = pace_of(consume), consumers(consume), parallelism(consume)
+    pace = pace_of(consume)
+    count = consumers(consume)
+    limit = parallelism(consume)
     # What is assumed of the batches of a function is no upper bound.
     if pace is None or isinstance(count, Unknown) or (pace.fastest.assumes and is_function(consume.consumer)):
         return math.inf

@@ -91,7 +91,8 @@ def scale(component: Component) -> Known[Scale] | Unknown:
     count = getattr(component.spec, instances_field(component), None)
     if isinstance(count, int):
         return _fixed_scale(count)
-    least, most = fewest(component), greatest(component)
+    least = fewest(component)
+    most = greatest(component)
     if isinstance(least, Unknown):
         return least
     if isinstance(most, Unknown):
@@ -253,11 +254,9 @@ def longest_in_queue(service: Component) -> float:
     """Return the most seconds that a request waits in a replica's queue; infinity if no bound is stated."""
     if stated(service.spec, "queue") == NONE:
         return 0.0
-    depth, timeout, rate = (
-        stated(service.spec, "queue.depth"),
-        stated(service.spec, "queue.timeout"),
-        rate_of_one(service),
-    )
+    depth = stated(service.spec, "queue.depth")
+    timeout = stated(service.spec, "queue.timeout")
+    rate = rate_of_one(service)
     drain = depth / rate.value if depth is not None and isinstance(rate, Known) and rate.value else math.inf
     return float(min(drain, math.inf if timeout is None else timeout))
 

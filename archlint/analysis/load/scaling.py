@@ -64,7 +64,8 @@ def best_case_of(service: Service) -> Model:
         rates.setdefault(1, float(per_replica))
     serial = stated(service.spec, "capacity.serial_fraction")
     if len(rates) == 1 and serial and stated(service.spec, "capacity.usl") is None:
-        law, (size, rate) = Usl(float(serial), 0.0), rates.popitem()
+        law = Usl(float(serial), 0.0)
+        (size, rate) = rates.popitem()
         return Model(law, Fit(law, rate / law.capacity(size), size, 0.0))
     if len(rates) != 2 or not all(rates.values()) or stated(service.spec, "capacity.usl") is not None:
         return model_of(service)

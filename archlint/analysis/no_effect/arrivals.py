@@ -127,7 +127,8 @@ def _has_several_backends(fact: Fact) -> bool:
 
 def _sends_no_messages(fact: Fact) -> bool:
     """Return whether the call writes to a broker, and neither it nor its caller publishes to a topic there."""
-    call, broker = fact.element, fact.named
+    call = fact.element
+    broker = fact.named
     if not isinstance(call, Call) or not isinstance(broker, Broker):
         return False
     # Without topics, a call may only say that the broker is needed.

@@ -93,7 +93,8 @@ def missing_data(alarm: AlarmSpec) -> Flaw | None:
 
 def _wrong_dimension(dimensions: Mapping[str, str], metric: _Metric) -> Flaw | None:
     """Return the flaw of an unknown or missing dimension, or of a value in the wrong form, or None."""
-    short_name, valid = metric.name.rpartition("/")[2], [name.removesuffix("?") for name in metric.dimensions]
+    short_name = metric.name.rpartition("/")[2]
+    valid = [name.removesuffix("?") for name in metric.dimensions]
     invalid = [name for name in dimensions if name not in valid and valid != ["*"]]
     absent = " and ".join(f"`{name}`" for name in metric.dimensions if name.isalpha() and name not in dimensions)
     if invalid:
@@ -115,7 +116,8 @@ def _wrong_dimension(dimensions: Mapping[str, str], metric: _Metric) -> Flaw | N
 
 def unreachable_threshold(alarm: AlarmSpec) -> Flaw | None:
     """Return the flaw of a threshold that the metric never crosses, or crosses too late, or None."""
-    metric, threshold = _metric_of(alarm), alarm.threshold
+    metric = _metric_of(alarm)
+    threshold = alarm.threshold
     short_name = metric.name.rpartition("/")[2]
     if threshold is None or alarm.fires is None:
         return None
@@ -132,7 +134,8 @@ def unreachable_threshold(alarm: AlarmSpec) -> Flaw | None:
     largest = metric.largest or alarm.metric_max
     if largest is None or alarm.statistic is None or alarm.statistic in _SUMS:
         return None
-    is_time, is_above = metric.unit.lower().endswith("seconds"), alarm.fires == "above"
+    is_time = metric.unit.lower().endswith("seconds")
+    is_above = alarm.fires == "above"
     reached = largest * OVERRUN if is_time else largest
     if threshold < reached or (threshold == reached and not is_above):
         return None

@@ -131,7 +131,8 @@ def length_of(topic: Topic) -> float | None:
         configured := setting_for("queue-length", topic) or setting_for("queue-length", topic.broker)
     ):
         length = configuration.size(configured.value)
-    size, message = topic.spec.max_size, topic.spec.message_size
+    size = topic.spec.max_size
+    message = topic.spec.message_size
     if length is None and isinstance(size, float | int) and message and not does(topic, "keeps-partitions"):
         length = size // message
     return float(length) if isinstance(length, float | int) and length >= 0 else None
@@ -196,7 +197,8 @@ def refuses_when_full(topic: Topic, settings: HasSettings) -> bool:
 def outages_of(broker: Component) -> list[Outage]:
     """Return the outages of the broker that the manifest implies, the shortest first."""
     outages = []
-    takeover, promised = node_failover_time(broker), stated(broker.spec, "rto")
+    takeover = node_failover_time(broker)
+    promised = stated(broker.spec, "rto")
     if takeover is not None:
         outages.append(Outage(takeover.seconds, "a failover takes", usual=True))
     outages += manual_recovery(broker.system)

@@ -154,7 +154,8 @@ def _failovers(figures: OutageModel, initial: Cascade) -> Iterator[Event]:
         time = failover_time(component)
         automatic = is_automatic(component)
         if _stays_within_region(figures, component, initial):
-            time, automatic = node_failover_time(component), True
+            time = node_failover_time(component)
+            automatic = True
         if any(map(initial.answers.is_down, failover_controllers(component))):
             automatic = False
         if automatic is False and stated(component.spec, "failover.automatic") is not False:

@@ -177,9 +177,11 @@ def starved_probe(component: Component, probe: Any, *, scheduled: bool) -> Starv
 
 def _interval_and_failures(probe: Any, *, scheduled: bool) -> tuple[float | None, int | None]:
     """Return the probe's interval in seconds and its failure count. If `scheduled`, Kubernetes defaults apply."""
-    interval, failures = probe.interval, probe.failures
+    interval = probe.interval
+    failures = probe.failures
     if scheduled:
-        interval, failures = INTERVAL if interval is None else interval, FAILURES if failures is None else failures
+        interval = INTERVAL if interval is None else interval
+        failures = FAILURES if failures is None else failures
     return (None if interval is None else float(interval), None if failures is None else int(failures))
 
 

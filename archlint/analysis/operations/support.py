@@ -116,7 +116,8 @@ def support_of_runtime(host: str, runtime: str) -> tuple[str, Support] | None:
         return (runtime, support) if support else None
     if (match := _RUNTIME.fullmatch(runtime)) is None:
         return None
-    slug, version = NAMES.get(match[1], (match[1],))[0], match[2] or ""
+    slug = NAMES.get(match[1], (match[1],))[0]
+    version = match[2] or ""
     name = next((name for row_slug, name, _ in rows_of("runtimes.tsv") if row_slug == slug), None)
     support = support_of(slug, "", _parse_release(version))
     return (f"{name} {version}".strip(), support) if name and support else None

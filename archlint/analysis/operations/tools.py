@@ -21,7 +21,8 @@ def needed_by_users(system: System) -> dict[Component, None]:
 
     Without flows, users need what clients call, and the services that have an objective.
     """
-    graph, entries = shared_graph(), list[Entry](flow for flow in system.flows.values() if flow.entry is not None)
+    graph = shared_graph()
+    entries = list[Entry](flow for flow in system.flows.values() if flow.entry is not None)
     if not entries:
         entries += [service for service in system.services.values() if is_stated(service.spec.slo)]
         entries += [used for used in graph.needed_by(system.clients.values()) if not isinstance(used, Client)]

@@ -14,7 +14,8 @@ _NON_TENANT_KEYS = ("ip", "ip-address", "client-ip", "source-ip", "connection", 
 
 def is_limited_by_tenant(component: Component) -> bool:
     """Return whether every path to the component, by calls or messages, passes a limit that counts by tenant."""
-    seen, stack = {component}, [component]
+    seen = {component}
+    stack = [component]
     while stack:
         current = stack.pop()
         if _counts_by_tenant(current):

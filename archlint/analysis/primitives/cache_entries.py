@@ -21,14 +21,16 @@ def memory_of(cache: Cache, settings: HasSettings) -> float | None:
     if (total := stated(cache.spec, "memory.size")) is not None:
         return float(total)
     # `maxmemory` is for one node. At best, each shard or node holds different entries.
-    maxmemory, parts = settings.setting(cache, "maxmemory"), replication_of(cache).most_nodes_per_copy
+    maxmemory = settings.setting(cache, "maxmemory")
+    parts = replication_of(cache).most_nodes_per_copy
     per_node = None if maxmemory is None else size(maxmemory.value)
     return per_node * parts if per_node and parts else None
 
 
 def working_set_of(cache: Cache) -> float | None:
     """Return the bytes of the cache's working set: as stated, else keys x entry size, else its size; or None."""
-    spec, used = cache.spec, stated(cache.spec, "memory.working_set")
+    spec = cache.spec
+    used = stated(cache.spec, "memory.working_set")
     if used is None:
         used = spec.size if spec.keys is None or spec.entry_size is None else spec.keys * spec.entry_size
     return None if used is None else float(used)
@@ -36,7 +38,8 @@ def working_set_of(cache: Cache) -> float | None:
 
 def reads_of(cache: Cache, load: Load) -> Known[float] | Unknown:
     """Return the cache's reads a second at peak. Load that is no stated write, such as a flow's, counts as reads."""
-    reads, requests = load.reads(cache), load.requests(cache)
+    reads = load.reads(cache)
+    requests = load.requests(cache)
     if isinstance(reads, Known) or isinstance(requests, Unknown):
         return reads
     return Known(requests.value - load.access_at_least(cache, "writes"), "derived")

@@ -66,7 +66,8 @@ def copies_survive(cache: Cache, loss: str, nodes: int) -> bool | None:
     """Return whether a copy of each entry survives the loss of an instance or a zone; None if not stated."""
     if nodes == 1 or runs(cache, "memcached"):
         return False
-    replicated, automatic = _is_replicated(cache), _fails_over_automatically(cache)
+    replicated = _is_replicated(cache)
+    automatic = _fails_over_automatically(cache)
     if replicated is False or automatic is False:
         return False
     if replicated is None or automatic is None:
@@ -115,7 +116,8 @@ def serving_misses(cache: Cache, reads: Known[float] | Unknown, capacity: Capaci
         return origin
     from archlint.analysis.primitives.forwarding import only_call
 
-    call, origin_limit = only_call(origin, "read"), read_limit(origin, capacity)
+    call = only_call(origin, "read")
+    origin_limit = read_limit(origin, capacity)
     store = call and call.target and _holder_of_read_capacity(call.target)
     if call is None or not isinstance(store, Datastore) or stated(store.spec, "capacity.reads") is None:
         return origin
@@ -133,7 +135,8 @@ def _holder_of_read_capacity(store: Component) -> Component:
 def read_limit(store: Component, capacity: Capacity) -> Known[tuple[str, float]] | Unknown | None:
     """Return the field that limits the reads a second of what backs a cache, and the limit; None if none can."""
     if isinstance(store, Service):
-        count, rate = capacity.most_at_peak(store), rate_of_one(store)
+        count = capacity.most_at_peak(store)
+        rate = rate_of_one(store)
         if isinstance(count, Known) and isinstance(rate, Known):
             return Known(("replicas", count.value * rate.value))
         return Unknown("services.*.capacity.per_replica", "services.*.replicas")
@@ -220,7 +223,9 @@ def keeps_serving(cache: Cache, store: Component, capacity: float) -> bool:
 
 def pools_of_misses(cache: Cache, lost: float, capacity: Capacity) -> Iterator[FullPool]:
     """Yield the pools of the cache's readers that become too small once the share `lost` of its entries is gone."""
-    store, hits, load = cache.backed_by, cache.spec.hit_ratio, capacity.load
+    store = cache.backed_by
+    hits = cache.spec.hit_ratio
+    load = capacity.load
     if store is None or not hits or cache.spec.strategy not in (None, "aside"):
         return
     for reader in dict.fromkeys(call.caller for call in calls_to(cache) if call.may_read):

@@ -36,7 +36,9 @@ def last_read(call: Call) -> Call:
 
 def readers_of(store: Component) -> list[Call]:
     """Return the calls that get their data from a store, directly or through services that pass reads on."""
-    readers, stack, seen = [], [store], {store}
+    readers = []
+    stack = [store]
+    seen = {store}
     while stack:
         for call in stack.pop().incoming_calls:
             readers.append(call)

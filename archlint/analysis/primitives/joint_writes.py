@@ -232,7 +232,8 @@ def _gets_requests(caller: Caller) -> bool:
 
 def _polls(call: Call) -> bool:
     """Return whether the call reads a store constantly: on a short timer, or as nothing else starts the work."""
-    caller, system = call.caller, call.system
+    caller = call.caller
+    system = call.system
     interval = caller.spec.every if isinstance(caller, Job) else call.spec.every
     if interval is not None:
         return bool(interval <= POLL)

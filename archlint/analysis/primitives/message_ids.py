@@ -103,7 +103,8 @@ def can_skip_acknowledgements(topic: Topic) -> bool:
 
 def _is_surely_redelivered(consume: Consume) -> bool:
     """Return whether a message comes again after a crash in its work, whatever the settings of the broker are."""
-    topic, spec = consume.topic, consume.spec
+    topic = consume.topic
+    spec = consume.spec
     if topic is None or spec.max_deliveries == 1 or spec.commit == "before-work":
         return False
     if topic.spec.delivery is not None:

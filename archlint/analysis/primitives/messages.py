@@ -63,7 +63,8 @@ def least_redelivery(consume: Consume, measures: Others) -> float:
     from archlint.analysis.primitives.deliveries import deliveries_of, lease_of
     from archlint.analysis.timing.retries import time_of_deliveries
 
-    spec, topic = consume.spec, consume.topic
+    spec = consume.spec
+    topic = consume.topic
     if topic is None or topic.spec.delivery == "at-most-once":
         return 0.0
     count = deliveries_of(consume)

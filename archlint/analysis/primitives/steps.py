@@ -36,7 +36,8 @@ _DECLINABLE_VERBS = frozenset({"authorise", "authorize", "book", "charge", "debi
 def calls_for(transaction: Transaction, step: Any) -> list[Call]:
     """Return the orchestrator's calls to the component that performs the step."""
     components = transaction.system.components
-    orchestrator, target = components.get(transaction.spec.orchestrator or ""), components.get(step.on)
+    orchestrator = components.get(transaction.spec.orchestrator or "")
+    target = components.get(step.on)
     return [call for call in orchestrator.calls if target in call.targets] if isinstance(orchestrator, Caller) else []
 
 
@@ -78,7 +79,8 @@ def can_be_declined(transaction: Transaction, step: Any) -> bool:
 
 def lifetime_of(system: System, reservation: Any) -> float | str | None:
     """Return the `ttl` of a reservation, or else that of the cache that keeps it; None if neither states one."""
-    ttl, cache = reservation.ttl, system.caches.get(reservation.store or "")
+    ttl = reservation.ttl
+    cache = system.caches.get(reservation.store or "")
     lifetime: float | str | None = ttl if isinstance(ttl, float) or cache is None else cache.spec.ttl or ttl
     return lifetime
 
@@ -112,7 +114,8 @@ def total_time(transaction: Transaction, *, with_endless: bool = False) -> float
     """
     stages: dict[object, dict[str, float]] = {}
     for index, step in enumerate(transaction.steps):
-        time, calls = longest_time(transaction, step), calls_for(transaction, step)
+        time = longest_time(transaction, step)
+        calls = calls_for(transaction, step)
         if time is None or (time == math.inf and not with_endless):
             continue
         has_stage = len(calls) == 1 and calls[0].spec.stage is not None
@@ -173,7 +176,8 @@ def changed_by(transaction: Transaction, step: Any) -> list[Component]:
 
 def effects_of(component: Component) -> Iterator[tuple[Call | Publish, Component]]:
     """Yield each publish and possible write with its target: the component's, then those of services it writes to."""
-    reached, seen = [component], {component}
+    reached = [component]
+    seen = {component}
     for caller in reached:
         if not isinstance(caller, Caller):
             continue

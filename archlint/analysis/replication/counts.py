@@ -78,13 +78,15 @@ class Replication:
 def replication_of(store: Component) -> Replication:
     """Return the nodes, shards and copies of a datastore, cache or broker. A logical store has its server's."""
     store = served_at(store)
-    nodes, shards = least_instances(store), present(stated(store.spec, "shards")) or None
+    nodes = least_instances(store)
+    shards = present(stated(store.spec, "shards")) or None
     return Replication(store, nodes, shards, *_copies_and_field(store, nodes, shards or 1))
 
 
 def _copies_and_field(store: Component, nodes: Known[int] | Unknown, shards: int) -> tuple[Known[int] | Unknown, str]:
     """Return the number of copies of one record, and the field that gives or would give that number."""
-    mode, factor = stated(store.spec, "replication.mode"), stated(store.spec, "replication.factor")
+    mode = stated(store.spec, "replication.mode")
+    factor = stated(store.spec, "replication.factor")
     if mode == NONE:
         return Known(1), "replication.mode"
     if isinstance(factor, int):
@@ -137,11 +139,13 @@ def _implied_voters(replication: Replication) -> Voters | None:
 
     The nodes of each shard vote among themselves. Return None if no voting is implied, or each node runs alone.
     """
-    store, nodes = replication.store, replication.nodes
+    store = replication.store
+    nodes = replication.nodes
     if replication.copies_field == "replication.mode" or not isinstance(nodes, Known):
         return None
     if not behaves(store, "lets-each-node-vote") and not pauses_a_minority(store):
-        technology, factor = stated(store.spec, "technology"), present(stated(store.spec, "replication.factor"))
+        technology = stated(store.spec, "technology")
+        factor = present(stated(store.spec, "replication.factor"))
         by_mode = not technology and stated(store.spec, "replication.mode") == "quorum"
         by_mode = by_mode and stated(store.spec, "replication.write_quorum") is None
         has_arbiters = runs(store, "mongodb")  # which vote, and keep no copy

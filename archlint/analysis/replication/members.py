@@ -195,7 +195,8 @@ def commits_by_majority(store: Component) -> bool:
 
 def write_quorum(store: Component, present: int) -> Known[int] | Unknown:
     """Return how many copies a write waits for, including the leader's. `present` is the copies that vote."""
-    stated_quorum, mode = stated(store.spec, "replication.write_quorum"), replication_mode(store)
+    stated_quorum = stated(store.spec, "replication.write_quorum")
+    mode = replication_mode(store)
     voters = stated(store.spec, "replication.voters") or present
     if stated_quorum == NONE:
         return Known(1)

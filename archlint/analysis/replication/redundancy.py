@@ -130,7 +130,8 @@ def _known_redundancy(copies: int, needed: int, *, leader: bool = False) -> Know
 
 def _store_redundancy(store: Component, nodes: int) -> Known[Redundancy] | Unknown:
     spec = store.spec
-    mode, factor = stated(spec, "replication.mode"), replication_of(store).most_copies or nodes
+    mode = stated(spec, "replication.mode")
+    factor = replication_of(store).most_copies or nodes
     if factor == 1:
         return _known_redundancy(nodes, nodes)
     if awaited := _copies_without_a_spare(store):

@@ -73,10 +73,8 @@ class StrongWrites:
         origins = self._geography.regions(call.caller)
         if origins and len({*origins, *self._leaders, *self._copies_by_region, *self._standbys}) == 1:
             return None
-        quorum, limit = (
-            write_quorum(self._store, sum(self._copies_by_region.values())),
-            _tightest_time_limit(call, self._geography, self._objectives),
-        )
+        quorum = write_quorum(self._store, sum(self._copies_by_region.values()))
+        limit = _tightest_time_limit(call, self._geography, self._objectives)
         if isinstance(quorum, Unknown) and self._standbys:
             quorum = Known(1)
         missing = [name for figure in (quorum, limit) if isinstance(figure, Unknown) for name in figure.fields]

@@ -132,7 +132,8 @@ class RequestGraph:
         periodic calls. `with_alternatives` adds alternatives where any one is enough. The traversal skips components in
         `besides`, and only takes edges that `follows` accepts.
         """
-        starts, needed = list(entries), self._needed
+        starts = list(entries)
+        needed = self._needed
         needed_for: dict[Component, Entry] = {}
         seen: set[tuple[Component, Flow | None]] = set()
         for entry in starts:
@@ -186,7 +187,8 @@ class RequestGraph:
 
     def stopped_flows(self, flows: Iterable[Flow], components: Collection[Component]) -> list[Flow]:
         """Return the flows whose requests fail if the components fail together."""
-        flows, lost = list(flows), set(components)
+        flows = list(flows)
+        lost = set(components)
         if not any(lost.isdisjoint(_arrival_points(flow)) for flow in flows):
             return flows  # without a walk through all their callers
         stopped_for_some = self.stopped_by(components)
@@ -345,7 +347,8 @@ def reach(sources: Iterable[tuple[Component, Flow | None]], graph: RequestGraph)
 
 def _healthy_targets(edge: Dependency) -> Iterable[Component]:
     """Return the components that requests reach along the edge while all is well: a cache, not its store."""
-    options, served_by = alternatives(edge), edge.served_by
+    options = alternatives(edge)
+    served_by = edge.served_by
     if options is served_by:
         return options
     cached = [store for target in served_by for store in _stores_behind(target)]

@@ -447,7 +447,8 @@ def accompanies(other: Send, send: Send) -> bool:
     names = restriction_of(send)
     if not restriction_of(other) or (names and set(names) <= set(other.made_for)):
         return True
-    sure, possible = causes_of(other).sure, causes_of(send).possible
+    sure = causes_of(other).sure
+    possible = causes_of(send).possible
     return bool(possible) and not any(origins & ~sure.get(via, 0) for via, origins in possible.items())
 
 

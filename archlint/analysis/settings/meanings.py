@@ -124,12 +124,14 @@ def defaults_of(component: Component) -> dict[str, float | str | bool]:
 
     A default no longer counts once its key is set, even to a value that is not understood.
     """
-    technology, software = known_technology(component), running(component)
+    technology = known_technology(component)
+    software = running(component)
     if technology is None or software is None:
         return {}
     from archlint.analysis.settings.stated_settings import StatedSettings
     from archlint.knowledge import conditions
 
-    settings, defaults = StatedSettings(), technology.defaults_in(conditions.Setting(software.mode, software.version))
+    settings = StatedSettings()
+    defaults = technology.defaults_in(conditions.Setting(software.mode, software.version))
     unchanged = (default for default in defaults if settings.find(component, technology, default.key) is None)
     return {default.field: default.value for default in unchanged if default.field}

@@ -90,7 +90,8 @@ def _is_typo(written: str, known: str) -> bool:
         return False
     start = _common_prefix_length(written, known)
     end = _common_prefix_length(written[start:][::-1], known[start:][::-1])
-    written_part, known_part = written[start : len(written) - end], known[start : len(known) - end]
+    written_part = written[start : len(written) - end]
+    known_part = known[start : len(known) - end]
     is_small = max(len(written_part), len(known_part)) == 1 or (
         len(written_part) == 2 and written_part == known_part[::-1]
     )

@@ -87,7 +87,8 @@ class Balancer:
         notices = not hangs or self.timeout < deadline
         if notices and self.ejection is not None and self.ejects_on(failure):
             ejected = min(lost, math.floor(self.ejection.max_share * instances + 1e-9))
-            instances, lost = instances - ejected, lost - ejected
+            instances = instances - ejected
+            lost = lost - ejected
         tries = self.tries(instances) if notices and self.changes_instance and self.retries_on(failure, writes) else 1
         if hangs and tries > 1 and deadline < math.inf:
             tries = min(tries, math.ceil(deadline / self.timeout))
@@ -197,7 +198,8 @@ def as_balancer(network: Component, route: Call | None = None) -> Balancer | Non
     """
     if not isinstance(network, Network) and not (isinstance(network, Service) and is_proxy(network)):
         return None
-    defaults, technology = defaults_of(network), known_technology(network)
+    defaults = defaults_of(network)
+    technology = known_technology(network)
     specs = _balancer_specs(network) if route is None else (route.spec, *_balancer_specs(network))
     states_any = any(stated(spec, field) is not None for field in BALANCER_FIELDS for spec in _balancer_specs(network))
     catalogue_defaults = () if technology is None else technology.defaults
@@ -222,7 +224,8 @@ def as_balancer(network: Component, route: Call | None = None) -> Balancer | Non
 
 def assumed_of(network: Component, *fields: str) -> str:
     """Return the text for `Finding.assumes` if a technology's defaults supply one of these fields, or else ""."""
-    technology, defaults = known_technology(network), defaults_of(network)
+    technology = known_technology(network)
+    defaults = defaults_of(network)
     if technology is None or all(
         _first_stated(_balancer_specs(network), name) is not None or name not in defaults for name in fields
     ):

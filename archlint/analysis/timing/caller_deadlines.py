@@ -18,7 +18,8 @@ def caller_deadlines(systems: Mapping[str, System]) -> dict[Component, Derived[f
     The time is computed twice, with every unstated timeout as endless and as zero. It is known if both results agree.
     """
     paths = _WidestPaths(systems)
-    high, low = paths.solve(math.inf), paths.solve(0.0)
+    high = paths.solve(math.inf)
+    low = paths.solve(0.0)
     return {
         component: Known(longest, "derived") if longest == low[component] else NO_TIMEOUT
         for component, longest in high.items()

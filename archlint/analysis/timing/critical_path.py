@@ -285,7 +285,8 @@ class Paths:
         transit: Callable[[Call], Transit] = lambda _: DIRECT,
     ) -> None:
         self._starts = [*entries, *components]
-        self._seen, self._transit = seen_by_caller, transit
+        self._seen = seen_by_caller
+        self._transit = transit
         self._graph = shared_graph()
         self._below: dict[_Key, tuple[Way, ...]] = {}
         self._of_targets: dict[tuple[_Key, ...], Below] = {}
@@ -296,7 +297,8 @@ class Paths:
     def of(self, entry: Component, flow: Flow | None) -> Path:
         """Return the critical path of the flow's requests from the entry. A flow of None means any flow."""
         entry_key = self._key(entry, flow, entered=True)
-        stack, calls = [entry_key], dict[_Key, _Calls]()
+        stack = [entry_key]
+        calls = dict[_Key, _Calls]()
         while stack:
             key = stack[-1]
             if key not in calls:

@@ -65,7 +65,8 @@ class Latencies:
         limit = longest_wait.value if isinstance(longest_wait, Known) else math.inf
         if not call.targets:
             return Quantiles(longest=limit)
-        latency, hedge = one_of([self.quantiles(target) for target in call.targets]), call.spec.hedge
+        latency = one_of([self.quantiles(target) for target in call.targets])
+        hedge = call.spec.hedge
         if is_stated(hedge) and works(hedge):
             latency = latency.hedged(hedge.after or 0.0)
         return latency.no_longer_than(limit)
@@ -75,7 +76,8 @@ class Latencies:
 
         Return None if only a mean latency above the timeout shows that many do.
         """
-        limit, tries = try_limit(call), tries_of_slow(call)
+        limit = try_limit(call)
+        tries = tries_of_slow(call)
         latency = one_of([self.quantiles(target) for target in call.targets])
         if not isinstance(limit, Known) or not isinstance(tries, Known):
             return 0.0

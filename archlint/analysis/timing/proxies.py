@@ -72,7 +72,8 @@ def _technology_timeout(network: Component) -> float:
     if technology is None or stated(network.spec, "timeout") is not None:
         return math.inf
     limits = limits_in_plan(network, "upstream_wait")
-    idle, raised = stated(network.spec, "idle_timeout"), stated(network.spec, "limits") or {}
+    idle = stated(network.spec, "idle_timeout")
+    raised = stated(network.spec, "limits") or {}
     if idle is not None and any(limit.id == "idle_timeout" for limit in limits):
         return idle if isinstance(idle, float) else math.inf
     if _configures_a_timeout(network):

@@ -45,7 +45,8 @@ class Retries:
 
         An unknown propagated deadline is ignored, so the result is then an upper bound.
         """
-        tries, one_try = attempts(call), try_limit(call)
+        tries = attempts(call)
+        one_try = try_limit(call)
         cap = self.cap(call)
         limit = cap.value if isinstance(cap, Known) else math.inf
         full = combine(longest_duration, tries, one_try, waits(call))
@@ -230,7 +231,8 @@ def redelivery(consume: Consume) -> Derived[float]:
 
 def _time_until_dead_letter(consume: Consume) -> Derived[float]:
     """Return the seconds that all deliveries of one failing message take."""
-    count, lease = consume.spec.max_deliveries, consume.spec.lease
+    count = consume.spec.max_deliveries
+    lease = consume.spec.lease
     if lease is None and consume.spec.retry_delay is not None:
         lease = 0.0  # the consumer reports a failure, and waits for no lease
     if count == 1:
@@ -249,7 +251,8 @@ def time_of_deliveries(consume: Consume, count: int, lease: float) -> float:
 
 def _time_in_dead_letters(consume: Consume) -> Derived[float]:
     """Return how long a message can wait in the dead letter topic before it is redriven, or 0 without redrive."""
-    letters, redrive = consume.spec.dead_letter, consume.spec.redrive
+    letters = consume.spec.dead_letter
+    redrive = consume.spec.redrive
     if letters is None or letters == NONE or redrive is False:
         return Known(0.0)
     return Unknown("consumes.*.redrive") if redrive is None else _retention(consume.dead_letter)

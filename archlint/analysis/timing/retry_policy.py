@@ -49,7 +49,8 @@ def longest_waits(
     Decorrelated jitter draws each wait from base to three times the last. Source: M. Brooker, "Exponential
     Backoff and Jitter", AWS Architecture Blog, 2015.
     """
-    waits, cap = attempts - 1, math.inf if longest is None else longest
+    waits = attempts - 1
+    cap = math.inf if longest is None else longest
     if backoff == NONE or waits <= 0 or base <= 0 or cap <= 0:
         return 0.0
     if jitter == "decorrelated":
@@ -104,7 +105,8 @@ def layers_below(call: Call) -> Sequence[RetryLayerSpec]:
 
 def retried_on(call: Call) -> Sequence[str]:
     """Return the failures after which the call's policy, or a lower layer, retries; `any` if one names none."""
-    policy, below = present(call.spec.retries), layers_below(call)
+    policy = present(call.spec.retries)
+    below = layers_below(call)
     if policy is None:
         return ()
     layers: Sequence[RetriesSpec | RetryLayerSpec] = below if below and policy.attempts == 1 else (policy, *below)
@@ -138,7 +140,8 @@ def _widest_wait(call: Call) -> float:
     Return 0 if neither is stated, or the call does not back off.
     """
     policy = call.spec.retries
-    longest, tries = stated(policy, "max"), stated(policy, "attempts")
+    longest = stated(policy, "max")
+    tries = stated(policy, "attempts")
     bounds = [longest] if isinstance(longest, float | int) else []
     if isinstance(tries, int) and stated(policy, "base"):
         bounds.append(total_wait(policy, tries))
@@ -174,7 +177,8 @@ def try_limit(call: Call) -> Derived[float]:
 
     Infinite if the timeout is stated to be absent and no network states one.
     """
-    caller_limit, network_limit = own_limit(call), path_limit(call)
+    caller_limit = own_limit(call)
+    network_limit = path_limit(call)
     if network_limit == math.inf:
         return caller_limit
     return _cached_known(network_limit if isinstance(caller_limit, Unknown) else min(caller_limit.value, network_limit))
@@ -188,7 +192,8 @@ def longest_try(call: Call) -> Derived[float]:
     limit = try_limit(call)
     if not call.through or not isinstance(limit, Known):
         return limit
-    per_try, balancer = min(limit.value, default_wait(call)[0]), balancer_of(call)
+    per_try = min(limit.value, default_wait(call)[0])
+    balancer = balancer_of(call)
     if balancer is None or per_try < balancer.timeout:
         return _cached_known(per_try)
     outer = (longest_wait(network) for network in call.through if network is not balancer.network)
@@ -197,7 +202,8 @@ def longest_try(call: Call) -> Derived[float]:
 
 def given_up_after(call: Call) -> tuple[float, Component] | None:
     """Return the seconds after which a try is abandoned, and the component that ends it; None if unknown."""
-    limit, by_default = try_limit(call), default_wait(call)
+    limit = try_limit(call)
+    by_default = default_wait(call)
     if isinstance(limit, Known) and limit.value <= by_default[0]:
         return limit.value, first_to_give_up(call)
     return by_default if by_default[0] < math.inf else None
@@ -251,7 +257,8 @@ def path_limit(call: Call) -> float:
 
 def first_to_give_up(call: Call) -> Component:
     """Return the component that ends a try: the caller, or a network on the path with a shorter time limit."""
-    limit, caller_limit = path_limit(call), own_limit(call)
+    limit = path_limit(call)
+    caller_limit = own_limit(call)
     if limit == math.inf or (isinstance(caller_limit, Known) and caller_limit.value <= limit):
         return call.caller
     return next(network for network in call.through if stated(network.spec, "timeout") == limit)
@@ -265,13 +272,15 @@ def _cached_known(value: float) -> Known[float]:
 @once
 def waits(call: Call) -> Derived[float]:
     """Return the largest sum of the waits between the tries of a call, in seconds."""
-    tries, policy = attempts(call), call.spec.retries
+    tries = attempts(call)
+    policy = call.spec.retries
     if policy is None or policy == NONE or policy.backoff == NONE or tries == ONE_TRY:
         return Known(0.0)
     missing = [name for name in ("backoff", "base") if getattr(policy, name) is None]
     if missing:
         return Unknown(*(f"retries.{name}" for name in missing))
-    backoff, base = given(policy.backoff), given(policy.base)
+    backoff = given(policy.backoff)
+    base = given(policy.base)
     return combine(lambda count: longest_waits(count, backoff, base, policy.max, policy.jitter), tries)
 
 

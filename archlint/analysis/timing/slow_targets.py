@@ -63,7 +63,9 @@ def _least_time_held(call: Call, retries: Retries) -> Derived[float]:
     full_time = time_held(call, retries)
     if isinstance(full_time, Known):
         return full_time
-    tries, per_try, cap = tries_of_slow(call), longest_try(call), retries.cap(call)
+    tries = tries_of_slow(call)
+    per_try = longest_try(call)
+    cap = retries.cap(call)
     if isinstance(tries, Unknown) or isinstance(per_try, Unknown):
         return full_time
     return Known(min(tries.value * per_try.value, cap.value if isinstance(cap, Known) else math.inf), "derived")
@@ -77,7 +79,8 @@ def rounds(call: Call) -> int:
 @once
 def time_waited(call: Call, retries: Retries) -> Derived[float]:
     """Return the seconds that a request which makes the call waits for a slow target, with all repeats."""
-    per_round, repeated = _least_time_held(call, retries), rounds(call)
+    per_round = _least_time_held(call, retries)
+    repeated = rounds(call)
     if repeated == 1 or isinstance(per_round, Unknown):
         return per_round
     total = per_round.value * repeated
@@ -135,7 +138,8 @@ def _slow_targets_of(waited: list[tuple[Call, float]]) -> SlowTargets:
 
 def waited_for(calls: Iterable[Call], retries: Retries) -> tuple[list[tuple[Call, float]], list[str]]:
     """Return the calls that a request waits for with the longest time of each, and the fields that are missing."""
-    timed_calls, missing = list[tuple[Call, float]](), list[str]()
+    timed_calls = list[tuple[Call, float]]()
+    missing = list[str]()
     for call in calls:
         if not call.follows_request:
             continue

@@ -59,7 +59,9 @@ class Below(Sequence[Way]):
         self, whole: tuple[Way, ...], answers: int, share: float = 1.0, others: dict[float, Below] | None = None
     ) -> None:
         """Scale `whole`, the ways if every request gets there, to a share. `others` caches other shares."""
-        self._whole, self._answers, self.share = whole, answers, share
+        self._whole = whole
+        self._answers = answers
+        self.share = share
         self._others = {share: self} if others is None else others
 
     def at(self, share: float) -> Below:
@@ -105,6 +107,7 @@ class Below(Sequence[Way]):
         return [tuple(tuple(map(self._scaled_step, stage)) for stage in way) for way in self._whole]
 
     def _scaled_step(self, step: Step) -> Step:
-        part, share = step.part, self.share * step.part.share
+        part = step.part
+        share = self.share * step.part.share
         below = step.ways.at(share) if step.ways else ()
         return Step(step.call, LatencyTerm(part.latency, share, part.count, part.parallel), below, step.transit)

@@ -115,7 +115,8 @@ def readers(store: Component, nodes: int) -> int:
 
     A replica replaces a lost primary, and the last node answers alone.
     """
-    source, primaries = _source_of_reads(store), int(stated(store.spec, "shards") or 1)
+    source = _source_of_reads(store)
+    primaries = int(stated(store.spec, "shards") or 1)
     if source == "any" or runs(store, "memcached"):
         return nodes
     return max(min(nodes, primaries), nodes - primaries) if source == "replicas" else min(nodes, 1)

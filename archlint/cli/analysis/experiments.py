@@ -79,7 +79,8 @@ def _record_in_manifest(file: str, results: list[Result], is_applied: bool, say:
     old_text = source.content.decode(encoding_of(source.content), "replace")
     say("".join(map(without_credentials, unified_diff(old_text.splitlines(True), text.splitlines(True), file, file))))
     for result in unrecorded:
-        outcome, route = "passed" if result.works else "failed", result.path.rpartition(".")[0]
+        outcome = "passed" if result.works else "failed"
+        route = result.path.rpartition(".")[0]
         to_stderr(f"`{route}` {outcome} on {result.date}, but the manifest has no matching entry; add it by hand")
     if is_applied and text != old_text:
         refuse_read_only(file)

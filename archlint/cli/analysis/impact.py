@@ -135,7 +135,9 @@ def _loss_of_names(analyses: Analyses, names: list[str], kind: str | None, *, sl
         for component in losses.components:
             by_name[component.name] = component
             by_name[component.label] = component
-    components, domains, instances = list[Any](), list[Any](), dict[Any, int]()
+    components = list[Any]()
+    domains = list[Any]()
+    instances = dict[Any, int]()
     for text in names:
         name, colon, count = (text, "", "") if text in by_name or kind else text.partition(":")
         element = by_name.get(name)

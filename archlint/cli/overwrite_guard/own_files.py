@@ -55,7 +55,9 @@ class Folder:
         refuse_link_out(path)
         if os.path.lexists(path) and not os.path.isdir(path):
             raise UsageError(f"cannot write to {path}: not a folder")
-        self.path, self.command, self.force = path, command, force
+        self.path = path
+        self.command = command
+        self.force = force
         self.index = os.path.join(path, INDEX)
         self._inputs = manifests
         self._root = root_of(os.curdir)

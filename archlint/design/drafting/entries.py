@@ -133,8 +133,10 @@ def _rerouting_fields(plan: Plan) -> Fields:
 
 def _balancer_billing_fields(plan: Plan) -> Fields:
     """Return the fields that name the balancer's product, with the capacity units that the provider bills."""
-    load, balancer = plan.load, plan.cloud.balancer
-    open_connections, bytes_per_second = load.connections * load.mean_share, load.peak * load.mean_share * load.record
+    load = plan.load
+    balancer = plan.cloud.balancer
+    open_connections = load.connections * load.mean_share
+    bytes_per_second = load.peak * load.mean_share * load.record
     # AWS and Azure bill a unit for 3,000 or 2,500 open connections, and Azure also for 2.22 Mbit/s.
     if plan.offers.provider == "azure":
         units = max(open_connections / 2500, bytes_per_second / (2.22e6 / 8)) / len(plan.layout.regions)
@@ -155,7 +157,8 @@ def _page_cdn(plan: Plan) -> Fields:
 
 def _cdn(plan: Plan, purpose: str, rate: float, size: float) -> Fields:
     """Return the manifest fields of a CDN that serves `rate` responses a second of `size` bytes for a `purpose`."""
-    cdn, highest_rate = plan.cloud.cdn, rate * max(plan.load.most, plan.asked.surge or 1.0)
+    cdn = plan.cloud.cdn
+    highest_rate = rate * max(plan.load.most, plan.asked.surge or 1.0)
     return {
         "description": f"{cdn.name}. {purpose}",
         "owner": owner(plan, 2),

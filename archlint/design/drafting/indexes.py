@@ -27,7 +27,8 @@ _NO_RETRIES = {"deadline": "propagated", "retries": "none", "idempotency": "natu
 
 def index(plan: Plan, size: StoreSize) -> Fields:
     """Return the manifest fields of the search index."""
-    load, latency = plan.load, search_latency(plan.load)
+    load = plan.load
+    latency = search_latency(plan.load)
     search = plan.cloud.search
     assert size.machine is not None
     capacity = {"reads": written(size.reads, "rate"), "writes": written(size.writes, "rate")}

@@ -121,7 +121,8 @@ def _flows(plan: Plan) -> Iterator[tuple[str, Fields]]:
 
 def _flow(plan: Plan, through: list[str], rate: float) -> Fields:
     """Return the manifest fields of a flow with this peak rate that enters at `api`, with the required SLO."""
-    objective, latency = objective_of(plan.asked), plan.asked.latency_p99
+    objective = objective_of(plan.asked)
+    latency = plan.asked.latency_p99
     slo = {} if objective is None else {"availability": f"{100 * objective:.10g}%"}
     slo |= {} if latency is None else {"latency_p99": exact(latency, "duration")}
     return {

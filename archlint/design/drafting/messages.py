@@ -154,7 +154,8 @@ def drops_key(plan: Plan, consumers: ConsumerGroup) -> bool:
 
 def _topic(plan: Plan, consumers: ConsumerGroup) -> Fields:
     """Return the manifest fields of the topic that a consumer group reads."""
-    load, needs_total_order = plan.load, "TotalOrder" in plan.load.needs
+    load = plan.load
+    needs_total_order = "TotalOrder" in plan.load.needs
     key = partition_key_fields(plan, _largest_key_share(consumers))
     order = {"key": load.key, "partition_key": key, "ordering": "total" if needs_total_order else "per-key"}
     if drops_key(plan, consumers):

@@ -83,7 +83,8 @@ def _gateway(plan: Plan, size: Size) -> Fields:
 
 def _serving_fields(size: Size, slots: int, drain: float) -> Fields:
     """Return the queue, health check, deploy and idle timeout of a service. `drain` is in seconds."""
-    surge, time = max(1, size.count // 20), written(drain, "duration")
+    surge = max(1, size.count // 20)
+    time = written(drain, "duration")
     return {
         "queue": {"depth": slots, "timeout": "200ms", "on_full": "reject"},
         "health_check": {"kind": "readiness", "deep": False, "interval": "5s", "failures": 3, "startup_grace": "60s"},
@@ -94,7 +95,8 @@ def _serving_fields(size: Size, slots: int, drain: float) -> Fields:
 
 def store_connections(plan: Plan) -> int:
     """Return the connections that all instances together may open to the store, including those of a deploy."""
-    size, load = plan.service, plan.load
+    size = plan.service
+    load = plan.load
     per_instance = sum(
         _pool_size(plan, name, size.each * rate / load.peak) for name, rate in _flows_to_store(plan).items()
     )
@@ -128,7 +130,8 @@ def _function_fields(plan: Plan, size: Size, service_time: float) -> Fields:
 
     Each instance handles one request at a time, and no instance runs without load.
     """
-    functions, start = plan.cloud.functions, written(COLD_START, "duration")
+    functions = plan.cloud.functions
+    start = written(COLD_START, "duration")
     scaling = {"metric": "rate", "target": written_share(FUNCTIONS_BUSY), "reaction": "0s", "startup": start}
     time = Assumed(written(service_time, "duration"), "processing time plus mean dependency latency")
     return {
@@ -171,7 +174,8 @@ def _instance_fields(plan: Plan, size: Size, service_time: float, slots: int) ->
 
 def _api(plan: Plan) -> Fields:
     """Return the manifest fields of the service `api`."""
-    size, needs = plan.service, plan.load.needs
+    size = plan.service
+    needs = plan.load.needs
     slots = _slots(size, plan.held) + sum(_bulkhead_size(plan, external) for external in plan.asked.waited)
     # A slow log or search engine must leave slots for the other requests.
     slots += concurrent_searches(plan) + math.ceil(size.each * PUBLISH_TIMEOUT) * plan.load.streamed

@@ -51,7 +51,9 @@ def datastores(plan: Plan) -> Iterator[tuple[str, Fields]]:
 
 def _store(plan: Plan) -> Fields:
     """Return the manifest fields of the main store."""
-    store, size, load = plan.choice.store, plan.store, plan.load
+    store = plan.choice.store
+    size = plan.store
+    load = plan.load
     latency = plan.offers.latency(store.technology)
     times = {"mean": latency.mean, "p99": latency.p99, "p999": latency.at(0.001)}
     capacity = {
@@ -113,7 +115,8 @@ def _mode(plan: Plan) -> str | None:
 
 def _size(plan: Plan) -> object:
     """Return the store's `size` as a manifest value, marked if it is assumed."""
-    load, size = plan.load, stored_bytes(plan.choice.store, plan.load)
+    load = plan.load
+    size = stored_bytes(plan.choice.store, plan.load)
     if size < load.data:
         return Assumed(written(size, "bytes"), "with columnar compression; measure it")
     if load.file and plan.asked.files is None:
@@ -123,7 +126,8 @@ def _size(plan: Plan) -> object:
 
 def _settings(plan: Plan) -> Iterator[tuple[str, object]]:
     """Yield the store's settings, including those that the technology needs to meet the requirements."""
-    store, load = plan.choice.store, plan.load
+    store = plan.choice.store
+    load = plan.load
     if store.machines and plan.store.machine is not None:
         yield "instance_type", plan.store.machine.item
         if ".t4g." in plan.store.machine.item:
@@ -173,7 +177,8 @@ def _connections(plan: Plan) -> Fields | None:
 
 def _limits(plan: Plan) -> Fields:
     """Return a `limits` field that raises the quotas which the store comes near, or nothing."""
-    size, units = plan.store, 1 + plan.load.record // 1024
+    size = plan.store
+    units = 1 + plan.load.record // 1024
     return raised_limits(
         plan,
         plan.choice.store.technology,
@@ -192,8 +197,11 @@ def _has_nodes(plan: Plan) -> bool:
 
 def _replication_fields(plan: Plan) -> Fields:
     """Return the store's fields for replication, consistency and durability."""
-    choice, copies, layout = plan.choice, plan.store.copies, plan.layout
-    store, lag = choice.store, Assumed(written(LAG, "duration"), MEASURE)
+    choice = plan.choice
+    copies = plan.store.copies
+    layout = plan.layout
+    store = choice.store
+    lag = Assumed(written(LAG, "duration"), MEASURE)
     is_strong = not choice.from_replicas and (store.writes != "anywhere" or (choice.is_strong and plan.load.fresh))
     level = "serializable" if "SerializableTransaction" in plan.load.needs else "linearizable"
     consistency: Fields = {
@@ -239,7 +247,9 @@ def _members(plan: Plan) -> list[Fields]:
 
 def _recovery(plan: Plan) -> Fields:
     """Return the store's fields for recovery: `rto`, `rpo` and failover."""
-    store, requirements, layout = plan.choice.store, plan.asked, plan.layout
+    store = plan.choice.store
+    requirements = plan.asked
+    layout = plan.layout
     stated: Fields = {
         "rto": {layout.group: exact(round(2 * plan.rto) if requirements.rto is None else requirements.rto, "duration")},
         "rpo": {layout.group: exact(plan.rpo if requirements.rpo is None else requirements.rpo, "duration")},
@@ -271,7 +281,8 @@ def _backup(plan: Plan) -> Fields:
 
 def caches(plan: Plan) -> Fields:
     """Return the manifest's `caches` section: the one cache, or nothing."""
-    size, load = plan.cache, plan.load
+    size = plan.cache
+    load = plan.load
     if size is None:
         return {}
     capacity = written(size.count * size.each, "rate")

@@ -56,7 +56,8 @@ def full_neighbourhood(file_count: int) -> Neighbourhood:
 
 def find_neighbourhoods(outlines: Sequence[Outline]) -> list[Neighbourhood]:
     """Return the neighbourhood of each file, in the order of the outlines. A file with errors depends on all files."""
-    graph, all_files = _WorkspaceGraph(outlines), full_neighbourhood(len(outlines))
+    graph = _WorkspaceGraph(outlines)
+    all_files = full_neighbourhood(len(outlines))
     if graph.is_ambiguous:
         return [all_files] * len(outlines)
     file_sets = graph.files_needed_by_each()
@@ -103,7 +104,8 @@ class _WorkspaceGraph:
             for source, target in edges
             if source in self._file_by_component and target in self._file_by_component
         ]
-        down, up = Graph(self._file_by_component, edges), Graph(self._file_by_component, (edge[::-1] for edge in edges))
+        down = Graph(self._file_by_component, edges)
+        up = Graph(self._file_by_component, (edge[::-1] for edge in edges))
         lowest_first = list(strongly_connected_components(down))
         self._downstream = _reachable_files(lowest_first, down, self._file_by_component)
         self._upstream = _reachable_files(lowest_first[::-1], up, self._file_by_component)
@@ -304,6 +306,7 @@ class _SharedFacts:
 
     def _witnesses_and_digest(self, name: str) -> tuple[set[int], str]:
         """Return the first and last file that state each fact of this name, and a digest of these facts in order."""
-        last, first = dict(self._stated[name]), dict(reversed(self._stated[name]))
+        last = dict(self._stated[name])
+        first = dict(reversed(self._stated[name]))
         has_several_systems = [first[fact] != index for fact, index in last.items() if fact == SYSTEM]
         return {*first.values(), *last.values()}, digest((name, list(first), list(last), has_several_systems))

@@ -110,7 +110,8 @@ def outline_of(loaded: Loaded, catalogue: Catalogue) -> Outline:
     if system is None:
         return Outline(system_name_in(document.data), False, tuple(facts))
     read_settings(workspace, catalogue)
-    sound, losses = not workspace.problems[document.name], Losses(workspace.systems, ())
+    sound = not workspace.problems[document.name]
+    losses = Losses(workspace.systems, ())
     failures = Failures(catalogue, losses.topologies)
     default_loss = given(failures.of_domain(Domain("region", "")))
     region_losses = (given(failures.of_domain(Domain("region", name))) for name in declared_regions(system))
@@ -147,7 +148,8 @@ def _max_entry_count(system: System) -> int:
 
     A component may count because it has an objective, is critical, or is in a draft.
     """
-    promises, components = SloScope({system.name: system}), system.components.values()
+    promises = SloScope({system.name: system})
+    components = system.components.values()
     needed = promises.graph.needed_by(promises.flows, with_alternatives=True)
     extra_entries = (
         component
@@ -219,7 +221,8 @@ def _message_links(system: System) -> Iterator[Link]:
     Consumers do not lead to each other, unless they divide the messages as one group.
     """
     for publish in system.publishes:
-        publisher, topic = _qualified_name(publish.publisher), _qualified_topic(publish)
+        publisher = _qualified_name(publish.publisher)
+        topic = _qualified_topic(publish)
         yield from (Link(publisher, (topic,), True), Link(publisher, (_broker_of_topic(topic),), False))
     for consume in system.consumes:
         consumer = _qualified_name(consume.consumer)

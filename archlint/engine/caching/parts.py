@@ -80,12 +80,16 @@ def parts_of(
     report: Report, linked: Linked, checker: SystemChecker, settings_of: SettingsOf, admitted: Admitted, files: set[str]
 ) -> Iterator[ReportPart]:
     """Yield one part of the report for each of the checked `files`."""
-    findings, subsumed = _group_by_file(report.findings), _group_by_file(report.subsumed)
+    findings = _group_by_file(report.findings)
+    subsumed = _group_by_file(report.subsumed)
     systems = {system.document.name: system for system in linked.workspace.systems.values()}
-    unevaluated, route, questions = group_by_system(report.scope.unevaluated), cache(subject_route), report.questions
+    unevaluated = group_by_system(report.scope.unevaluated)
+    route = cache(subject_route)
+    questions = report.questions
     assert isinstance(questions, Questions)
     for document in (loaded.document for loaded in linked.files if loaded.document.name in files):
-        system, verdict = systems.get(document.name), None
+        system = systems.get(document.name)
+        verdict = None
         if system is not None:
             groups = unevaluated.get(system, {}).items()
             is_own = not system.is_other
@@ -105,7 +109,8 @@ def parts_of(
                 dated_facts=linked.dated_facts([system], settings_of) if is_own else (),
             )
         ties = tuple(sorted(other.document.name for source, other in checker.ties if source is system))
-        file, name = document.name, system_name_in(document.data)
+        file = document.name
+        name = system_name_in(document.data)
         notes = tuple(note for note in report.note_records if note.file == file)
         yield ReportPart(file, name, tuple(findings[file]), tuple(subsumed[file]), verdict, ties, report.faults, notes)
 

@@ -106,8 +106,11 @@ class ReportCache:
         settings_of: SettingsOf,
         registry: Registry,
     ) -> None:
-        self._check_side, self._sources, self._request = check_side, sources, request
-        self._settings_of, self._registry = settings_of, registry
+        self._check_side = check_side
+        self._sources = sources
+        self._request = request
+        self._settings_of = settings_of
+        self._registry = registry
         is_cacheable = not (registry.has_plugins or request.is_what_if or request.stdin)
         memory = memory_for(request) if is_cacheable and (request.revision is None or request.revision.commit) else None
         self._memory = memory if memory is not None and memory.store is not None else None
@@ -209,7 +212,8 @@ class ReportCache:
 
     def _depends_only_on_files(self, checked: _CheckedSide) -> bool:
         """Return whether every run on these files gives this report, whatever it compares with or allows."""
-        side, report = checked.side, checked.side.report
+        side = checked.side
+        report = checked.side.report
         checks = all_checks(self._settings_of(source.name) for source in self._sources)
         change_codes = {check.code for check in checks if check.subject in CHANGE_SUBJECTS}
         is_joined = len(side.drafts) == sum(map(is_live, self._sources))
@@ -221,7 +225,9 @@ class ReportCache:
         return not is_compared and is_repeatable and set(checked.standings.values()) <= {"old"}
 
     def _to_cache_entry(self, checked: _CheckedSide) -> _CachedReport:
-        side, report, scope = checked.side, checked.side.report, checked.side.report.scope
+        side = checked.side
+        report = checked.side.report
+        scope = checked.side.report.scope
         sources = tuple((name, bool(text)) for name, text in report.sources.items())
         questions = None if self._request.shows_only_new else tuple(report.questions)
         return _CachedReport(
@@ -245,7 +251,8 @@ class ReportCache:
 
     def _report_for_both_sides(self) -> Report | None:
         """Return the cached report if it is valid for this run and for its older revision, if any; else None."""
-        revision, reads = self._request.revision, Recording(self._request.tree)
+        revision = self._request.revision
+        reads = Recording(self._request.tree)
         cached = self._load_entry(self._key, reads, set(revision.changed) if revision and self._key else ())
         if cached is None or not self._is_valid_today(cached):
             return None
@@ -278,7 +285,8 @@ class ReportCache:
         """
         if not request.is_older_side or not (key := self._key_of(sources, request)):
             return None
-        drafts, reads = _draft_live_manifests(sources, request), Recording(request.tree)
+        drafts = _draft_live_manifests(sources, request)
+        reads = Recording(request.tree)
         reads.answers = _file_reads(drafts)
         cached = self._load_entry(key, reads)
         if cached is None or cached.day != request.today.isoformat():  # what only the date brings must not look new

@@ -55,8 +55,11 @@ class _Run:
     def __init__(
         self, sources: Sequence[Source], request: Request, settings_of: SettingsOf, registry: Registry, admits: Admits
     ) -> None:
-        self._sources, self._request, self._settings_of = sources, request, settings_of
-        self._registry, self._admits = registry, admits
+        self._sources = sources
+        self._request = request
+        self._settings_of = settings_of
+        self._registry = registry
+        self._admits = admits
         self._positions = {source.name: index for index, source in enumerate(sources)}
         self._loaded: dict[int, Loaded] = {}
         self.store: Store | None = None
@@ -122,7 +125,8 @@ class _Run:
         Files stay in order, because adjacent files often have the same neighbours.
         """
         ends = list(accumulate(len(self._sources[index].content) for index in files))
-        size, count = ends[-1] if ends else 0, self.processes(files)
+        size = ends[-1] if ends else 0
+        count = self.processes(files)
         shares: dict[int, list[int]] = {}
         for index, end in zip(files, ends, strict=True):
             shares.setdefault(end * count // (size + 1), []).append(index)

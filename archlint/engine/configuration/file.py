@@ -145,9 +145,11 @@ def _syntax_error(name: str, text: str, message: str, is_quoted: bool) -> UsageE
     """Turn the error message of tomllib into a UsageError with line and column."""
     position = re.search(_TOML_POSITION, message)
     if position is not None:
-        line, column = int(position["line"]), int(position["column"])
+        line = int(position["line"])
+        column = int(position["column"])
     else:  # "(at end of document)"
-        line, column = text.count("\n") + 1, len(text) - (text.rfind("\n") + 1) + 1
+        line = text.count("\n") + 1
+        column = len(text) - (text.rfind("\n") + 1) + 1
     reason = message[: position.start()] if position else message.removesuffix(" (at end of document)")
     place = Place(line, column, line, column + 1)
     return _build_error(name, text if is_quoted else "", [(place, f"invalid TOML: {reason[:1].lower()}{reason[1:]}")])

@@ -15,7 +15,8 @@ def metrics_of(configuration: Configuration) -> MetricMapping:
 
     Raises UsageError for an unknown convention.
     """
-    mapping, entries = built_in_mapping(), configuration.entries("metrics")
+    mapping = built_in_mapping()
+    entries = configuration.entries("metrics")
     conventions = [convention.name for convention in mapping.conventions if not convention.failures]
     if "convention" in entries:
         _refuse_unknown_convention(entries["convention"].value, conventions, entries["convention"])

@@ -98,7 +98,8 @@ def _convert_value(value: Any, hint: Any) -> Any:
 
 def _describe_type(hint: Any) -> str:
     """Return a type hint in plain words, such as "a list, each item a string"."""
-    origin, arguments = get_origin(hint), get_args(hint)
+    origin = get_origin(hint)
+    arguments = get_args(hint)
     if origin is Literal:
         return "one of " + ", ".join(map(str, arguments))
     if origin in (Union, UnionType):

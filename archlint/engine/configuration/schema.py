@@ -55,7 +55,8 @@ def _options_schema(check: Check) -> Schema:
 
 def _type_schema(hint: Any) -> Schema:
     """Return the JSON Schema of an option's type hint, or {} for a type that has none."""
-    origin, arguments = get_origin(hint), get_args(hint)
+    origin = get_origin(hint)
+    arguments = get_args(hint)
     if origin is Literal:
         return {"enum": list(arguments)}
     if origin in (Union, UnionType):

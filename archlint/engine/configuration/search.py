@@ -105,7 +105,10 @@ class Configurations:
     def __init__(
         self, only: str | None = None, isolated: bool = False, places: Iterable[str] = (), files: Files = DISK
     ) -> None:
-        self._only, self._isolated, self._places, self._files = only, isolated, (os.curdir, *places), files
+        self._only = only
+        self._isolated = isolated
+        self._places = (os.curdir, *places)
+        self._files = files
         self._by_folder: dict[str, Configuration] = {}
         self.left_out: list[str] = []
         """Lines on files that may configure archlint and are not read."""

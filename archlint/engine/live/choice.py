@@ -15,7 +15,8 @@ def configured_choice(configuration: Configuration) -> Choice:
 
     Raises UsageError for a folder of `applications` that does not exist, unless an older revision names it.
     """
-    env, folders = configuration.stated("env"), configuration.entries("applications")
+    env = configuration.stated("env")
+    folders = configuration.entries("applications")
     for name, stated in folders.items():
         if not stated.file.label and not os.path.isdir(stated.located(stated.value)):
             raise stated.error(f"the source path `{stated.value}` for '{name}' is not a folder")

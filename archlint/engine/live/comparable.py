@@ -32,7 +32,8 @@ def import_comparable(
 
     def read(sources: Sequence[Asked], choice: Choice) -> Imported:
         """Import these sources, or reuse the older import if none of the files that it read has changed."""
-        stdin, tree = request.stdin if request.stand_in else None, request.tree
+        stdin = request.stdin if request.stand_in else None
+        tree = request.tree
         if older is not None and older.question == (list(sources), choice) and older.reads.holds_for(tree):
             older.reads.tree = tree  # what is read from now on is for the newer revision
             return older
@@ -59,7 +60,8 @@ def import_comparable(
         except UsageError:  # the environment is new
             return read([], Choice())
     imported, notes = read(sources, choice), []
-    before, after = older and older.inventory, imported.inventory
+    before = older and older.inventory
+    after = imported.inventory
     if before and after and before.has_deployment and before.is_production != after.is_production:
         environment = PRODUCTION if before.is_production else before.environments[0]
         notes.append(

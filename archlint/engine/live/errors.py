@@ -10,4 +10,5 @@ class JoinError(Exception):
 
     def __init__(self, problems: list[Problem], is_unread: bool = False) -> None:
         super().__init__(problems[0].message)
-        self.problems, self.is_unread = problems, is_unread
+        self.problems = problems
+        self.is_unread = is_unread

@@ -522,7 +522,8 @@ def _setter(subject: Subject, *, is_native: bool) -> str:
     origin = subject.origin
     if not subject.is_stated or _opens_mapping(origin):
         return ""
-    key, excerpt = key_path(origin), excerpt_of(origin).strip("\"'")
+    key = key_path(origin)
+    excerpt = excerpt_of(origin).strip("\"'")
     if subject.field == "settings.image":  # it stands at the tag, and the name is what has to change
         key = _TAG.sub(lambda match: "newName" if match[0] == "newTag" else "repository", key)
     if is_native:

@@ -75,7 +75,8 @@ class FileIgnores:
         self, file: SourceFile, comments: Sequence[Comment], paths: Mapping[int, Path], report: Report
     ) -> Report:
         """Return the report with one file's ignore comments applied, and with the findings about these comments."""
-        request, settings_of = self.request, self.settings_of
+        request = self.request
+        settings_of = self.settings_of
         workspace = empty_system(self.draft.system_name, file.name)
         systems = workspace.systems.values()
         catalogue = Catalogue(request.technologies)

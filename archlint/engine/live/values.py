@@ -27,7 +27,9 @@ class DraftValues:
     """The `Values` of `archlint.manifest.layering`."""
 
     def __init__(self, manifest: Document, draft: Document, imported: Imported) -> None:
-        self._written, self._draft, self._finished = manifest, draft, imported.finished
+        self._written = manifest
+        self._draft = draft
+        self._finished = imported.finished
         files = {
             name for source, names in imported.sources.items() if source not in _AUTHORITATIVE_SOURCES for name in names
         }
@@ -54,7 +56,8 @@ class DraftValues:
         """Return whether the manifest states a technology more exactly than the draft: by version or by variant."""
         if written[-1] != "technology":
             return False
-        manifest_value, drafted = value_at(self._written.data, written), value_at(self._draft.data, source)
+        manifest_value = value_at(self._written.data, written)
+        drafted = value_at(self._draft.data, source)
         if equal(manifest_value, drafted, "technology"):
             return len(manifest_value.partition("@")[2]) > len(drafted.partition("@")[2])
         return self._is_variant(manifest_value, drafted)

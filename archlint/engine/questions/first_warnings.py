@@ -98,7 +98,8 @@ def _moved(stake: Stake, starts: list[tuple[float, Raised]], unit: str) -> Stake
 
 def _effect_of(raised: Raised) -> str | None:
     """Return the consequence that a finding on a limit, margin or partition warns of, or None for any other."""
-    check, source = raised.check, raised.finding.source
+    check = raised.check
+    source = raised.finding.source
     if check.limit_kind:
         limit = f"the `{source.limit}` limit" if source and source.limit else "a limit"
         return f"it is close to {limit}" if check.limit_kind == "near" else f"it may exceed {limit}"

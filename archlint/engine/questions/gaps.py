@@ -243,7 +243,8 @@ class GapFinder:
         for load in open_loads(self._system, self._analyses, self._checks):
             if not self._scope.includes(load.at):
                 continue
-            path, importance = concrete_path(load.at, load.field), self._reach(load.at)
+            path = concrete_path(load.at, load.field)
+            importance = self._reach(load.at)
             question = question_at(self._system, path, load.words, importance, load.codes)
             question = replace(question, in_short=question.matters_at)
             weight = _weight(load.words, importance)

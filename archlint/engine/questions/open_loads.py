@@ -76,7 +76,8 @@ def _calls_without_access(system: System, analyses: Analyses, codes: Sequence[st
 
         writes = open_writes(store, analyses.measures)
         if writes is not None and writes.rate > writes.most and writes.at.system is system:
-            most, rate = show(writes.most, "/s"), show(writes.rate, "/s")
+            most = show(writes.most, "/s")
+            rate = show(writes.rate, "/s")
             stake = f"'{store.label}' is saturated if writes make up more than {most} of the {rate} load."
             route = "datastores.*.load.writes" if writes.at is store else "services.*.calls.*.access"
             words = replace(field_questions()[route], stake=stake)

@@ -49,7 +49,8 @@ def _beyond_some_plan(component: Component, analyses: Analyses) -> list[Breach]:
 
 def _question(component: Component, breach: Breach, checks: Sequence[Check]) -> Question:
     technology = breach.subject.technology
-    plans, stake = technology.plans, _stake(breach)
+    plans = technology.plans
+    stake = _stake(breach)
     example = _usual_plan(breach)
     text = f"which {technology.name} {plans.key.replace('_', ' ')} does {{name}} use?"
     kind = f"plan {technology.slug}"
@@ -77,5 +78,6 @@ def _stake(breach: Breach) -> str:
     unit = _SYMBOLS.get(limit.bounds.dimension, "") if limit.bounds else ""
     allowed = "lower (and unpublished)" if limit.is_set_by_account else show(breach.bound.usable, unit)
     needed = show(breach.measured.value, unit)
-    what, name = limit.id.replace("_", " "), breach.subject.component.label
+    what = limit.id.replace("_", " ")
+    name = breach.subject.component.label
     return f"'{name}' needs {needed}, but the {what} limit on the {limit.condition.tier} plan is {allowed}."

@@ -45,7 +45,8 @@ def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Ana
         "threshold": "" if threshold is None else show(threshold, unit_of(answer.value)),
         "flows": _stopped_flows(finding, path, analyses) if "{flows}" in answer.stake else "",
     }
-    template, effect = answer.stake, _EFFECT_BY_FIELD.get(answer.field, "you may get a finding")
+    template = answer.stake
+    effect = _EFFECT_BY_FIELD.get(answer.field, "you may get a finding")
     if answer.risky_side and is_about_a_row(system, path):
         template, effect = _ONE_ROW, "writes may queue up for the row lock"
     sentence = template.format_map(words)

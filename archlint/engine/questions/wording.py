@@ -54,7 +54,9 @@ def question_at(
 ) -> Question:
     """Return the question for the field at `path`, with the names of its component and target in the wording."""
     document = system.document
-    name, target, work = _name_in_words(system, path), target_in_words(system, path), work_at(system, path)
+    name = _name_in_words(system, path)
+    target = target_in_words(system, path)
+    work = work_at(system, path)
     return Question(
         file=document.name,
         line=document.spans.nearest(path)[1].line,

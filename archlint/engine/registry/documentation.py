@@ -61,5 +61,6 @@ def _section_text(lines: list[str]) -> str:
 
 
 def _join_and_dedent(lines: list[str]) -> str:
-    head, rest = lines[:1], inspect.cleandoc("\n".join(["", *lines[1:]]))
+    head = lines[:1]
+    rest = inspect.cleandoc("\n".join(["", *lines[1:]]))
     return "\n".join([*head, rest]).strip()

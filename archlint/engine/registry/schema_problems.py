@@ -46,7 +46,9 @@ def _most_relevant_error(error: Any) -> Any:
 
 def _describe_error(error: Any) -> Iterator[tuple[Path, On, str]]:
     """Yield the path, "key" or "value", and a readable message for each problem in a jsonschema error."""
-    path, expected, actual = tuple(error.absolute_path), error.validator_value, error.instance
+    path = tuple(error.absolute_path)
+    expected = error.validator_value
+    actual = error.instance
     if error.validator == "additionalProperties" and expected is False:
         known_keys = list(error.schema.get("properties", {}))
         for key in _unexpected_keys(error):
@@ -90,7 +92,8 @@ def _unexpected_keys(error: Any) -> list[str]:
     """Return the keys of the invalid mapping that its schema does not allow."""
     import re
 
-    properties, patterns = error.schema.get("properties", {}), error.schema.get("patternProperties", {})
+    properties = error.schema.get("properties", {})
+    patterns = error.schema.get("patternProperties", {})
     return [
         key
         for key in error.instance

@@ -227,7 +227,8 @@ def code_system_and_route(raised: Raised) -> tuple[str, str, str]:
 
 def _system_and_route_of_risk(raised: Raised) -> tuple[str, str]:
     """Return the element that the check visited. For a system or a broker, return the part that the finding is at."""
-    visited, place = raised.subject, raised.finding.at
+    visited = raised.subject
+    place = raised.finding.at
     is_at_topic = isinstance(place, Component) and place.host is visited
     element = place if visited.component is None or is_at_topic else visited
     return element.system.name, route_of(element)
@@ -243,7 +244,8 @@ def _shorten_queue_names(text: str, system: System) -> str:
 
 def _to_reported_finding(raised: Raised) -> ReportedFinding:
     """Return a check's finding with its place, causes and priority. The fingerprint is still empty."""
-    check, finding = raised.check, raised.finding
+    check = raised.check
+    finding = raised.finding
     located = locate(finding.at, finding.field)
     component = finding.at.component
     harm = check.harm if finding.harm is None else finding.harm

@@ -54,7 +54,8 @@ _RepeatFilter = Callable[[ReportedFinding, ReportedFinding], bool]
 
 def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
     """Return the keys of the causes that a finding may share with other findings."""
-    check, finding = raised.check, raised.finding
+    check = raised.check
+    finding = raised.finding
     system = finding.at.system.name
     stated_cause = finding.caused_by
     causes: list[Cause] = (

@@ -42,7 +42,8 @@ def _impossible_edit(alternative: Alternative, place: Element, settable: Settabl
     for edit in alternative.edits:
         if edit.from_top:
             continue
-        element, field = edit.at or place, edit.field
+        element = edit.at or place
+        field = edit.field
         if (element, field) not in settable:
             settable[element, field] = can_be_set(element, field) or stated(element.spec, field) is not None
         if not settable[element, field]:

@@ -141,7 +141,8 @@ def _read_steps(tokens: list[Token], index: int, variable_offset: int) -> tuple[
     parts: list[str] = []
     places = [variable_offset]
     while True:
-        current, following = tokens[index], tokens[index + 1]
+        current = tokens[index]
+        following = tokens[index + 1]
         if current.text == "." and following.kind == "name":
             parts.append(following.text)
             places.append(following.start)

@@ -221,7 +221,8 @@ def _syntax_error(source: str, text: str) -> ExpressionError:
     if match is None:
         return ExpressionError(text)
     lines = source.split("\n")
-    line, column = int(match[1]), int(match[2])
+    line = int(match[1])
+    column = int(match[2])
     index = sum(len(earlier_line) + 1 for earlier_line in lines[: line - 1]) + column - 1
     message = match[3].partition(" expecting ")[0].replace("mismatched input '<EOF>'", "unexpected end of expression")
     return ExpressionError(f"invalid CEL: {message}", min(index, max(len(source) - 1, 0)))

@@ -110,7 +110,8 @@ class _RuleReader:
         self._note_unknown_field(rule, path, variable_types)
         if len(self.mistakes) > mistakes_before or condition is None:
             return None
-        name, line = self.document.name, self.document.spans.place_of((*path, "condition"), "key").line
+        name = self.document.name
+        line = self.document.spans.place_of((*path, "condition"), "key").line
         return check_of(rule, where, condition, message, f"{name}:{line}")
 
     def _note_clashes(self, rule: Mapping[str, Any], path: Steps) -> None:
@@ -187,7 +188,8 @@ class _RuleReader:
         """Record a mistake at the character `index` of the string at `path`."""
         place = _place_within(self.document, path, text, index)
         if place is None:
-            line, column = text.count("\n", 0, index) + 1, index - (text.rfind("\n", 0, index) + 1) + 1
+            line = text.count("\n", 0, index) + 1
+            column = index - (text.rfind("\n", 0, index) + 1) + 1
             self._note(path, f"{message} (line {line}, column {column} of the string)")
         else:
             self.mistakes.append(_Mistake(place, message))

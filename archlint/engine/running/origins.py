@@ -148,7 +148,8 @@ class Origins:
         for element, field in [*places, *((related.at, related.field) for related in finding.related)]:
             if not field:
                 continue
-            path, origins = concrete_path(element, field), self._by_system.get(element.system, {})
+            path = concrete_path(element, field)
+            origins = self._by_system.get(element.system, {})
             overlapping = [
                 origin
                 for figure_path, origin in origins.items()
@@ -332,7 +333,8 @@ def _figure_route(figure: Figure) -> str:
 def _short_route(figure: Figure, finding: Finding) -> str:
     """Return the route of a figure, relative to the finding's call, consumer or component if it belongs to that."""
     system, origin = figure
-    route, element_path = _figure_route(figure), concrete_path(finding.at, "")
+    route = _figure_route(figure)
+    element_path = concrete_path(finding.at, "")
     for holder in (element_path, _holder_path(element_path)) if system is finding.at.system else ():
         if holder and origin.path[: len(holder)] == holder:
             return route.removeprefix(f"{format_route(holder, system.document.data, system.ordinals)}.")

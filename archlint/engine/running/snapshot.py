@@ -105,7 +105,8 @@ def _is_unchanged(saved: _Saved) -> bool:
 
 
 def _restore_contents(saved: _Saved) -> None:
-    container, contents = saved.container, saved.held
+    container = saved.container
+    contents = saved.held
     if isinstance(container, list):
         container[:] = contents
     elif isinstance(container, dict | set):
@@ -123,7 +124,8 @@ def _restore_contents(saved: _Saved) -> None:
 
 def _describe_change(saved: _Saved) -> str:
     """Return a phrase that names the changed container and what has changed in it."""
-    container, before = saved.container, saved.held
+    container = saved.container
+    before = saved.held
     after = _copy_contents(container)
     if isinstance(container, Element):
         return f"{container.kind} `{container.name}` ({_describe_changed_keys(before, after)})"

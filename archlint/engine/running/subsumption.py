@@ -22,7 +22,8 @@ def without_subsumed(outcomes: Outcomes) -> Outcomes:
                 replacing.setdefault((code, place_of(element)), []).append(raised)
     if not replacing:
         return outcomes
-    remaining, subsumed = list[Raised](), list(outcomes.subsumed)
+    remaining = list[Raised]()
+    subsumed = list(outcomes.subsumed)
     for raised in outcomes.raised:
         code = raised.check.code
         candidates = (
@@ -48,6 +49,7 @@ def place_of(element: Element) -> Place:
 
 def _explains(other: Raised, raised: Raised) -> bool:
     """Return whether `other` is at least as severe as `raised`, and explains its key or all keys."""
-    key, keys = raised.finding.key, other.finding.explains
+    key = raised.finding.key
+    keys = other.finding.explains
     # A finding without a key is the only finding of its check on an element.
     return (not key or not keys or key in keys) and other.severity >= raised.severity

@@ -82,7 +82,8 @@ class _BaselineReader:
     """Parses a baseline with the standard JSON decoder. It computes offsets only for error messages."""
 
     def __init__(self, file: str, content: bytes, name: str, registry: Registry) -> None:
-        self.file, self.name = file, name
+        self.file = file
+        self.name = name
         self._registry = registry
         try:
             self.text = content.decode(encoding_of(content))

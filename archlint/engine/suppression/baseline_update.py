@@ -81,7 +81,8 @@ def written(comparison: Comparison, reason: str | None = None) -> Update:
 
     Existing reasons stay. `reason` is for the entries that have none.
     """
-    match, report = comparison.match, comparison.report
+    match = comparison.match
+    report = comparison.report
     entries = [_entry_for(finding, comparison, reason) for finding in _acceptable_findings(report)]
     shown = {(finding.system, finding.fingerprint) for finding in report.findings}
     hidden = (finding for finding in report.subsumed if (finding.system, finding.fingerprint) not in shown)
@@ -137,7 +138,8 @@ def _entry_for(finding: ReportedFinding, comparison: Comparison, reason: str | N
 
 def _placed(entry: Entry, finding: ReportedFinding, comparison: Comparison) -> Entry:
     """Return the entry with the project, the production and the file of its finding."""
-    projects, system = comparison.match.projects, comparison.report.deciding_system(finding)
+    projects = comparison.match.projects
+    system = comparison.report.deciding_system(finding)
     site = projects.sites[system]
     return replace(
         entry,

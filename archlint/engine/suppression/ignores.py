@@ -128,7 +128,8 @@ class Ignores:
         for ignored in self._matching_names(finding):
             ignored.used = True
             if ignored.standing in COUNTING_STANDINGS:
-                ignore, is_new = ignored.ignore, ignored.standing == "new"
+                ignore = ignored.ignore
+                is_new = ignored.standing == "new"
                 file = ignore.system.document.name
                 use = IgnoreUse(file, ignore.place, ignore.path, ignored.comment, ignored.name, ignore.reason, finding)
                 self.uses.append(use)
@@ -138,7 +139,8 @@ class Ignores:
 
     def _shared_file(self, ignore: Ignore, system: str) -> str:
         """Return the file of an ignore if it also acts outside this system's project or production, else ""."""
-        file, site = ignore.system.document.name, self._sites.get(system)
+        file = ignore.system.document.name
+        site = self._sites.get(system)
         return file if site is not None and is_shared(file, site, self._sites.values()) else ""
 
     def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:

@@ -43,7 +43,8 @@ class Reach:
         """Return whether a name means the production that the site is."""
         from archlint.importers.selection.environments import PRODUCTION, is_same_production, production_of, read_path
 
-        own, is_default = site.production, site.is_default
+        own = site.production
+        is_default = site.is_default
         # `--from auto envs/prod-us` and `--from auto . --env prod-us` read one production. Only the second names it.
         if self.project is not None and not name and not is_inside(site.project, self.project):
             names = filter(None, (own, *site.other_environments))
@@ -53,7 +54,8 @@ class Reach:
             if name and production_of(below, [name]):
                 return True
             if label := read_path(below).label:
-                own, is_default = label.name, is_same_production(label.name, PRODUCTION)
+                own = label.name
+                is_default = is_same_production(label.name, PRODUCTION)
         if is_same_production(name, own):
             return True
         # A team names its production only when it gets a second one. The first is then what it had.

@@ -96,7 +96,8 @@ class Waivers:
     def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
         """Yield an evidence row if a waiver covers the finding but does not count, or accepts a lower exposure."""
         for scope in self._matching_scopes(finding):
-            waiver, accepted = scope.waiver, scope.waiver.spec.at
+            waiver = scope.waiver
+            accepted = scope.waiver.spec.at
             if waiver.holds and scope.standing not in COUNTING_STANDINGS:
                 yield not_counted_row("waived", scope.standing)
                 return
@@ -107,7 +108,8 @@ class Waivers:
     def settle(self, report: Report) -> None:
         """Mark each waiver without a match as unused, if the run would have found what it names."""
         for scope in (scope for scopes in self._scopes.values() for scope in scopes):
-            waiver, prefix = scope.waiver, _prefix_before_wildcard(scope.route)
+            waiver = scope.waiver
+            prefix = _prefix_before_wildcard(scope.route)
             if not waiver.matches and scope.is_only_here:
                 waiver.unused = self._targets.decided(scope.target, waiver.system, prefix, report)
 
@@ -117,9 +119,11 @@ class Waivers:
 
     def _register_waiver(self, waiver: Waiver) -> Waiver:
         """Resolve the waiver's check and route, note its mistake, register its scope if it is valid, and return it."""
-        target, route = self._targets.waived(waiver.name), _parse_waiver_route(waiver)
+        target = self._targets.waived(waiver.name)
+        route = _parse_waiver_route(waiver)
         waiver.mistake = next((parsed for parsed in (target, route) if isinstance(parsed, Mistake)), None)
-        spec, system = waiver.spec, waiver.system
+        spec = waiver.spec
+        system = waiver.system
         site = self._sites[system.name]
         reach = Reach(productions=tuple(map(with_slashes, spec.productions or ())))
         waiver.unknown_productions = tuple(name for name in reach.productions if is_unknown_production(name, site))

@@ -56,7 +56,8 @@ class RepositoryManifests:
             for old in self._older
             if os.path.realpath(old.file) not in self._own_paths and os.path.realpath(old.file) not in self._changed
         ]
-        tree, exclusion = self._request.tree, TrackedExclusion(self._request.exclude)
+        tree = self._request.tree
+        exclusion = TrackedExclusion(self._request.exclude)
         for path in sorted(self._changed - self._own_paths):
             is_manifest = (
                 is_discovered(self._revision.from_root(path)) and tree.is_file(path) and not tree.is_link(path)

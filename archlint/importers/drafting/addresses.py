@@ -160,7 +160,8 @@ def _split_at_path(rest: str) -> tuple[str, str, str]:
 def _parse_host_and_port(host: str, scheme: str) -> Address | None:
     try:
         parts = urlsplit("//" + _VARIABLE_PORT.sub("", host))
-        name, port = (parts.hostname or "").rstrip("."), parts.port
+        name = (parts.hostname or "").rstrip(".")
+        port = parts.port
     except ValueError:
         return None
     if not name or not _HOST_NAME.fullmatch(name):

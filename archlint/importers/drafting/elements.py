@@ -69,7 +69,8 @@ class Elements:
 
     def relate(self, source: str | None, target: str | None, origin: Origin, **stated: Any) -> None:
         """Record that the source calls the target. Calls to clients and within one component are dropped."""
-        caller, callee = self.find(source), self.find(target)
+        caller = self.find(source)
+        callee = self.find(target)
         if caller and callee and caller.section == "brokers" and callee.section != "brokers":
             caller, callee = callee, caller  # a bus that delivers to a reader: the reader needs the bus
         if caller is None or callee is None or caller.name == callee.name or callee.section == "clients":

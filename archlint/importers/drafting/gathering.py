@@ -44,8 +44,11 @@ class Search:
     """The search for the files of all sources of one import. A folder is walked once, and a file is read once."""
 
     def __init__(self, draft: Draft, inventory: Inventory, opened: Files, exclude: Sequence[Rules] = ()) -> None:
-        self.opened, self.inventory, self.tree = opened, inventory, opened.tree
-        self._draft, self._exclude = draft, exclude
+        self.opened = opened
+        self.inventory = inventory
+        self.tree = opened.tree
+        self._draft = draft
+        self._exclude = exclude
         self._repositories: dict[tuple[str, bool], Repository] = {}
         self._refused: dict[SourceError, bool] = {}
         """What could not be read, and whether that is an error."""

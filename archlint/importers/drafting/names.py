@@ -34,7 +34,8 @@ def slug(text: str) -> str:
 
 
 def common_prefix(names: Sequence[str]) -> str:
-    first, last = min(names), max(names)
+    first = min(names)
+    last = max(names)
     length = next(
         (index for index, pair in enumerate(zip(first, last, strict=False)) if pair[0] != pair[1]), len(first)
     )

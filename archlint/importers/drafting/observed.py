@@ -79,7 +79,8 @@ class Graph:
             for key, (value, origin) in observed.facts.items():
                 component.state(key, value, origin)
         for (source, target), call in self.calls.items():
-            caller, callee = draft.find(source), draft.find(target)
+            caller = draft.find(source)
+            callee = draft.find(target)
             if caller is None or callee is None or caller.name == callee.name or callee.section == "clients":
                 continue
             stated = caller.call(callee.name, call.origin.noted(call.note) if call.note else call.origin)
@@ -97,7 +98,8 @@ class Graph:
             if is_load_generator(name):
                 observed.section = "clients"
             elif name not in callers and (store := store_by_name(name)) is not None:
-                observed.section, observed.technology = store.section, store.slug
+                observed.section = store.section
+                observed.technology = store.slug
                 observed.origin = observed.origin.noted("its name suggests a datastore")
 
 

@@ -20,7 +20,8 @@ class References:
     """A resolver that follows each reference once, and reports each broken reference once."""
 
     def __init__(self, sources: Sources, draft: Draft) -> None:
-        self._sources, self._draft = sources, draft
+        self._sources = sources
+        self._draft = draft
         self._resolved: dict[_Key, Part] = {}
         self._in_progress: dict[_Key, None] = {}
         self._reported: set[str] = set()

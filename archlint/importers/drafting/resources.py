@@ -241,7 +241,8 @@ def arn_names(arn: str) -> tuple[str, str] | None:
     matched = _ARN.fullmatch(arn)
     if not matched or matched[1] not in _TYPE_BY_ARN_SERVICE:
         return None
-    service, rest = matched[1], matched[4]
+    service = matched[1]
+    rest = matched[4]
     if service == "rds" and rest.startswith("cluster:"):
         return "aws_rds_cluster", rest.removeprefix("cluster:")
     if service == "dynamodb":

@@ -329,6 +329,7 @@ def state_moving_tag(component: Component, image: str | None, origin: Origin, *,
         moves = tag == "latest" or (tag in _MOVING_TAGS and pulls)
     else:
         has_major = any(word.isdigit() for word in name.split("-"))  # as `postgresql-15`: only its patches move
-        moves, tag = (set(tag.split("-")) <= _MOVING_TAGS | _VARIANTS or not colon) and not has_major, tag or "latest"
+        moves = (set(tag.split("-")) <= _MOVING_TAGS | _VARIANTS or not colon) and not has_major
+        tag = tag or "latest"
     if moves:
         component.state("deploy.moving_tag", tag, origin)

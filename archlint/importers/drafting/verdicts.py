@@ -43,7 +43,8 @@ def state_alarms(draft: Draft, verdicts: AlarmVerdicts[Resource]) -> None:
             queue.component.topic(topic_name(queue), queue.origin).state("alert", False, origin)
     for database in verdicts.unwatched_disks():
         if database.component is not None:
-            origin, max_storage = database.get("allocated_storage").origin, database.get("max_allocated_storage")
+            origin = database.get("allocated_storage").origin
+            max_storage = database.get("max_allocated_storage")
             database.component.state("disk.alert_at", "none", origin.without("an alarm on FreeStorageSpace"))
             database.component.entry(
                 "settings", "MaxAllocatedStorage", 0, max_storage.origin if max_storage else origin
@@ -62,7 +63,8 @@ def _origin_of_dimension(broken: BrokenAlarm, dimension: str) -> Origin:
 def _state_alarm(alarms: Statement, name: str, broken: BrokenAlarm) -> None:
     series = broken.series
     for field, *_ in MODELS["AlarmSpec"][0]:
-        value, fact = series.values.get(field), getattr(series.spec, field)
+        value = series.values.get(field)
+        fact = getattr(series.spec, field)
         origin = value.origin if value else broken.resource.origin
         if field == "dimensions" and fact is not None:
             entry = alarms.mapping(name, field, origin)

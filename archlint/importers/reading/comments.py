@@ -38,11 +38,13 @@ def _scalar_bounds(text: str) -> tuple[list[int], list[int]]:
     """Return the start indexes and the end indexes of the YAML scalars in a text."""
     starts: list[int] = []
     ends: list[int] = []
-    next_event, previous = LOADER(text).get_event, ""
+    next_event = LOADER(text).get_event
+    previous = ""
     try:
         while not isinstance(event := next_event(), StreamEndEvent):
             if isinstance(event, ScalarEvent):
-                key, previous = previous, event.value
+                key = previous
+                previous = event.value
                 if event.style == "|" and key in _KEYS_WITH_YAML:
                     continue
                 marks: Any = event

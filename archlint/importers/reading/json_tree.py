@@ -48,7 +48,8 @@ def _is_json_sequence(error: json.JSONDecodeError, text: str) -> bool:
     """Return whether the text is several JSON values in a row, as tools write them line by line."""
     if error.msg != "Extra data":
         return False
-    decoder, index = json.JSONDecoder(parse_int=float), 0
+    decoder = json.JSONDecoder(parse_int=float)
+    index = 0
     try:
         while index < len(text):
             index = decoder.raw_decode(text, index)[1]
@@ -80,7 +81,8 @@ class _ValueBuilder:
     """Builds values from tokens that are known to be JSON."""
 
     def __init__(self, file: SourceFile, tokens: Iterator[_Token]) -> None:
-        self._file, self._tokens = file, tokens
+        self._file = file
+        self._tokens = tokens
 
     def value(self, token: _Token, depth: int) -> tuple[Any, Span]:
         """Return the value that starts with `token`, and its span. This consumes the rest of the value's tokens."""

@@ -89,7 +89,8 @@ class Packer:
             raise LookupError
         if (key := (id(value), file)) in self._packed_at:
             return ["same", self._packed_at[key]]
-        entries, targets = [self._entry(*entry) for entry in value.entries(file)], getattr(value, "targets", None)
+        entries = [self._entry(*entry) for entry in value.entries(file)]
+        targets = getattr(value, "targets", None)
         self._packed_at[key] = len(self._collections)
         self._collections.append(value)
         if isinstance(value, Items):
@@ -128,11 +129,15 @@ class Packer:
     def _unpack_fields(
         self, entries: list[Any], targets: object, is_open: bool, repeated: list[str], templates: Any
     ) -> Fields:
-        fields, places = Fields() if targets is None else LinkedFields(), self._places
-        fields.is_open, fields.repeated, fields.files = is_open, tuple(repeated), {}
+        fields = Fields() if targets is None else LinkedFields()
+        places = self._places
+        fields.is_open = is_open
+        fields.repeated = tuple(repeated)
+        fields.files = {}
         for key, key_at, value_at, value in entries:
             fields[key] = self._unpack_value(*value) if type(value) is list else value
-            (fields.files[key], fields.keys_at[key]), fields.values_at[key] = places[key_at], places[value_at][1]
+            (fields.files[key], fields.keys_at[key]) = places[key_at]
+            fields.values_at[key] = places[value_at][1]
         if templates:
             fields.templates = {key: Origin(places[number][0], *places[number][1]) for key, number in templates.items()}
         return fields

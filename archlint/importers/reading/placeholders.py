@@ -160,14 +160,16 @@ def _mark_unknown(value: object, blocks: Sequence[Span], holes: list[int], seen:
     starts = _child_starts(value)
     entries: Any = value
     keys = list(entries if isinstance(value, Fields) else range(len(value)))
-    is_open, trailing_holes = any(hole < starts[0] for hole in holes), []
+    is_open = any(hole < starts[0] for hole in holes)
+    trailing_holes = []
     for key, start, end in zip(keys, starts, [*starts[1:], None], strict=True):
         entry_holes = [hole for hole in holes if start < hole and (end is None or hole < end)]
         child = entries[key]
         if any(block_start <= start < block_end for block_start, block_end in blocks) or (
             entry_holes and child is None
         ):
-            entries[key], trailing_holes = UNKNOWN, entry_holes
+            entries[key] = UNKNOWN
+            trailing_holes = entry_holes
         else:
             trailing_holes = _mark_unknown(child, blocks, entry_holes, seen)
         is_open = is_open or bool(trailing_holes)

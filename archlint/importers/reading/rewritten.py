@@ -37,7 +37,8 @@ def read_edited(file: SourceFile, edits: Iterable[Edit]) -> tuple[Part, ...]:
         length += start - copied_to
         starts += length, length + len(text)
         originals += (start, end), (end, len(file.text))
-        copied_to, length = end, length + len(text)
+        copied_to = end
+        length = length + len(text)
 
     def original_index(index: int) -> int:
         """Return the index in the file for an index in the edited text."""
@@ -56,7 +57,8 @@ def embedded(part: Part) -> tuple[Part, ...]:
     """
     if not isinstance(part.value, str):
         return ()
-    block, key = part.value_origin, part.origin
+    block = part.value_origin
+    key = part.origin
     lines = part.value.split("\n")
     source_lines = block.file.text[block.start : block.end].split("\n")
     starts, originals, index, original = [], [], 0, block.start + len(source_lines[0]) + 1

@@ -86,7 +86,8 @@ class _DeploymentTreeBuilder:
         kind = type(event)
         if kind is ScalarEvent:
             value: Any = self._plain[event.value] if event.implicit[0] else event.value
-            start, end = event.start_mark.index, event.end_mark.index
+            start = event.start_mark.index
+            end = event.end_mark.index
             if event.anchor is not None or event.tag is not None:
                 value = self._apply_tag_and_anchor(event, value)
             return value, (start, end)

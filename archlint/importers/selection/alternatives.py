@@ -43,7 +43,8 @@ def other_deployers(candidates: Candidates[Deployer]) -> Found[Deployer]:
     One file or generator may deploy several environments. A name alone shows an environment only next to its twin. So
     does a path of Flux, which applies only to its own cluster: `apps/dev` there is a namespace of production.
     """
-    layout, wanted = candidates.layout, candidates.layout.wanted
+    layout = candidates.layout
+    wanted = candidates.layout.wanted
     folder_label = read_path(layout.folder).label
     twins: dict[object, dict[Deployer, Label | None]] = {}
     for deployer in candidates.left:

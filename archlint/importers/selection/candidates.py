@@ -29,7 +29,8 @@ class Evidence:
         """Return whether two paths are known to share at most half of what they deploy."""
         if self.contents is None:
             return False
-        first, second = self.contents(path), self.contents(other)
+        first = self.contents(path)
+        second = self.contents(other)
         return 2 * len(first & second) <= min(len(first), len(second))
 
 
@@ -40,7 +41,9 @@ class Candidates(Generic[C]):
     """The candidates of one selection. `left` are the paths or records that no rule has set aside so far."""
 
     def __init__(self, layout: Layout, left: Iterable[C], evidence: Evidence = NO_EVIDENCE) -> None:
-        self.layout, self.left, self.evidence = layout, list(left), evidence
+        self.layout = layout
+        self.left = list(left)
+        self.evidence = evidence
         self.set_aside: Mapping[C, Entry] = {}
         self.environments: dict[C, str] = {}
         """Of those whose names show the environment that is read: how they spell it."""

@@ -47,7 +47,8 @@ def same_applications(candidates: Candidates[str]) -> Found[str]:
 
     Next to `fly.production.toml`, `fly.toml` is for another environment, whatever it calls its application.
     """
-    wanted, applications = candidates.layout.wanted, candidates.evidence.applications
+    wanted = candidates.layout.wanted
+    applications = candidates.evidence.applications
     paths = sorted((path for path in candidates.left if path in applications), key=wanted.rank)
     replaced = {read_path(path).rest for path in paths if wanted.matches(path)}
     deployed: set[object] = set()
@@ -147,7 +148,8 @@ def built_already(candidates: Candidates[PlainFile]) -> Found[PlainFile]:
 
 def repeated_roots(candidates: Candidates[Built]) -> Found[Built]:
     """Yield the roots that mostly repeat the workloads of earlier roots. Each is another cluster."""
-    layout, deployed = candidates.layout, _Deployed()
+    layout = candidates.layout
+    deployed = _Deployed()
     first_roots: dict[tuple[str, str], str] = {}
     for root in candidates.left:
         # The importer reports duplicates in plain files.

@@ -56,7 +56,8 @@ def _stage_of(layout: Layout, path: str) -> str | None:
 
 def stage_namespaces(candidates: Candidates[PlainFile]) -> Found[PlainFile]:
     """Yield the files whose namespaces are all stages such as `dev`, if something else is deployed too."""
-    wanted, files = candidates.layout.wanted, (*candidates.left, *candidates.set_aside)
+    wanted = candidates.layout.wanted
+    files = (*candidates.left, *candidates.set_aside)
     staged = [
         plain_file
         for plain_file in files

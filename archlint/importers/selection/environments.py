@@ -257,7 +257,8 @@ class Wanted:
 
     def is_named_by(self, path: str) -> bool:
         """Return whether a path contains the exact words of the environment that the user named."""
-        words, size = [word for segment in path.split("/") for word in words_of(segment)], len(self._words)
+        words = [word for segment in path.split("/") for word in words_of(segment)]
+        size = len(self._words)
         return self._is_exact and any(tuple(words[start : start + size]) == self._words for start in range(len(words)))
 
     def matches(self, path: str) -> bool:

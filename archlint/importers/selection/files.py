@@ -38,7 +38,9 @@ class Files:
         known: Iterable[SourceFile] = (),
     ) -> None:
         self._known = {file.path: file for file in known if type(file) is ParsedFile}
-        self._stdin, self.tree, self.memory = stdin, tree or Recording(DISK), memory
+        self._stdin = stdin
+        self.tree = tree or Recording(DISK)
+        self.memory = memory
         self._files: dict[str, SourceFile | SourceError] = {}
 
     def __iter__(self) -> Iterator[SourceFile]:
@@ -78,7 +80,8 @@ class Files:
         if content.startswith((_GIT_CRYPT, _VAULT)):
             raise EncryptedError(name, "the file is encrypted")
         try:
-            text, earlier = decode(name, content), self._known.get(str(path))
+            text = decode(name, content)
+            earlier = self._known.get(str(path))
             return earlier if earlier is not None and earlier.text == text else ParsedFile(name, text, str(path))
         except SourceError as error:
             no_text = NoTextError(name, str(error), error.place)

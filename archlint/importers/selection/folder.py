@@ -77,13 +77,17 @@ class Folder:
     """A searched folder. `named_as` is its path as the user gave it. Hidden folders count only `with_hidden`."""
 
     def __init__(self, folder: str, opened: Files, exclude: Sequence[Rules], *, with_hidden: bool) -> None:
-        self.tree, self.memory = opened.tree, opened.memory
+        self.tree = opened.tree
+        self.memory = opened.memory
         self.root = root_of(folder, tree=self.tree)
         self.left_out: dict[str, None] = {}
         """A line for each link that leads out of the repository."""
         self.closed: list[SourceError] = []
         """Folders that cannot be read."""
-        self.named_as, self.opened, self.exclude, self._with_hidden = folder, opened, exclude, with_hidden
+        self.named_as = folder
+        self.opened = opened
+        self.exclude = exclude
+        self._with_hidden = with_hidden
         self.links = FolderLinks(self.root, self.tree)
         self.unfollowed: dict[str, str] = {}
         """The links in the listed folders that are not followed, each with the reason."""
@@ -336,7 +340,8 @@ class Folder:
             listing = self._listings[folder] = _Listing()
             real_folder = self.links.followed(folder)
             self._linked_folder_count += real_folder != folder
-            absolute, spelled = self._absolute(real_folder), os.path.abspath(self._spelled(folder))
+            absolute = self._absolute(real_folder)
+            spelled = os.path.abspath(self._spelled(folder))
             entries = self._entries(folder)
             if GIT in entries and folder not in ("", self.folder) and is_second_worktree(self._absolute(folder)):
                 self._skipped.add(folder)

@@ -64,11 +64,9 @@ def in_isolation(
     What it reports is passed on to `whole`. `facts` are all its inputs besides the repository. `kinds` are the classes
     in its result.
     """
-    memory, question, kinds = (
-        whole.memory,
-        (whole.question, folder, facts),
-        (Origin, Entry, UnreadInput, UnreadPart, *kinds),
-    )
+    memory = whole.memory
+    question = (whole.question, folder, facts)
+    kinds = (Origin, Entry, UnreadInput, UnreadPart, *kinds)
     if memory is not None and (entry := memory.get_with_reads(question, whole.tree, quotes_files=True)) is not None:
         debug("cache: hit for %s", folder or ".")
         paths, packed = entry

@@ -37,7 +37,8 @@ class Layout(Folder):
         self, folder: str, opened: Files, inventory: Inventory, exclude: Sequence[Rules] = (), *, chooses: bool = True
     ) -> None:
         super().__init__(folder, opened, exclude, with_hidden=chooses)
-        self.inventory, self.chooses = inventory, chooses
+        self.inventory = inventory
+        self.chooses = chooses
         self.pipelines = Pipelines(self)
         self.likeliest: dict[str, str | None] = {}
         """For each folder of clusters, the one that is read. All formats must agree on it."""
@@ -112,7 +113,8 @@ class Layout(Folder):
 
     def named_steps(self, path: str) -> Iterator[tuple[str, str]]:
         """Yield the parent folder and the name of each step of a path below `top_of`."""
-        steps, top = path.split("/"), self.top_of(path)
+        steps = path.split("/")
+        top = self.top_of(path)
         return (("/".join(steps[:index]), steps[index]) for index in range(top.count("/") + bool(top), len(steps)))
 
     def stage_of(self, path: str) -> str | None:
@@ -150,7 +152,8 @@ class Layout(Folder):
 
         `--env qa` reads `qa/` although its role is another environment, and skips `blue-prod/` although it deploys.
         """
-        choice, wanted = self.inventory.choice, Wanted(self.inventory.choice.environment)
+        choice = self.inventory.choice
+        wanted = Wanted(self.inventory.choice.environment)
         if choice.environment == choice.configured_environment:
             return True
         is_named = wanted.is_named_by(statement.place) or (
@@ -165,7 +168,8 @@ class Layout(Folder):
         while path:
             if stated.rules.verdict(os.path.join(self.root, *path.split("/")), is_folder):
                 yield Statement(stated.role, path)
-            path, is_folder = posixpath.dirname(path), True
+            path = posixpath.dirname(path)
+            is_folder = True
 
     def _is_stated_name(self, name: str) -> bool:
         """Return whether a name is an existing path that the configuration says deploys."""

@@ -27,7 +27,8 @@ def folder_behind_text_link(path: str, tree: Recording) -> str | None:
     if tree.is_link(path) or not tree.is_file(path):
         return None
     root = root_of(os.path.dirname(path) or os.curdir, tree=tree)
-    links, link = FolderLinks(root, tree), relative_path(tree.real(path), root)
+    links = FolderLinks(root, tree)
+    link = relative_path(tree.real(path), root)
     return relative_path(os.path.join(root, links.followed(link))) if links.is_link(link) else None
 
 
@@ -35,7 +36,8 @@ class FolderLinks:
     """The links to folders below `root`, whether they are real links or text files."""
 
     def __init__(self, root: str, tree: Recording) -> None:
-        self._root, self._tree = root, tree
+        self._root = root
+        self._tree = tree
         self._followed: dict[str, str] = {"": ""}
         self._faults: dict[str, str] = {}
         self._chain_length = 0

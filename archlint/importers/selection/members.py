@@ -23,7 +23,8 @@ from archlint.importers.selection.evidence import Member
 
 def beside_production(candidates: Candidates[Member]) -> Iterator[tuple[Member, str]]:
     """Yield the members with one sign of another environment, if production or the wanted one runs here too."""
-    wanted, labels = candidates.layout.wanted, dict[Member, Label]()
+    wanted = candidates.layout.wanted
+    labels = dict[Member, Label]()
     running: dict[str, Label] = {}
     for siblings in _siblings(candidates.left):
         outer = next((labels[member] for member in siblings[0].line[1:] if member in labels), None)
@@ -44,7 +45,8 @@ def own_environments(candidates: Candidates[Member]) -> Iterator[tuple[Member, s
 
     For example, `web-dev-hpa` belongs to `web-dev`. No neighbour in production is needed.
     """
-    layout, excluded = candidates.layout, set(candidates.set_aside)
+    layout = candidates.layout
+    excluded = set(candidates.set_aside)
     running = {other_member for member in candidates.left if member.runs for other_member in member.line}
     for siblings in _siblings([*candidates.left, *candidates.set_aside]):
         labels = {
@@ -55,7 +57,8 @@ def own_environments(candidates: Candidates[Member]) -> Iterator[tuple[Member, s
         leaders = {words_of(member.name) for member in siblings if labels.get(member) or member in excluded}
         leaders = {words for words in leaders if read_path("-".join(words)).rest}
         for member in (member for member in siblings if excluded.isdisjoint(member.line)):
-            words, name_label = words_of(member.name), read_path(member.name).label
+            words = words_of(member.name)
+            name_label = read_path(member.name).label
             follows = name_label and any(words[:length] in leaders for length in range(2, len(words) + 1))
             if (label := labels.get(member) or (name_label if follows else None)) is None:
                 continue

@@ -123,7 +123,8 @@ def other_environments(candidates: Candidates[str]) -> Found[str]:
 
 def _other_twins(paths: Sequence[str], candidates: Candidates[str]) -> Found[str]:
     """Yield those of a group of twins that are for other environments, and record the environment of the rest."""
-    layout, wanted = candidates.layout, candidates.layout.wanted
+    layout = candidates.layout
+    wanted = candidates.layout.wanted
     labels = {path: read_path(layout.name_of(path)).label for path in paths}
     best = min(paths, key=lambda path: wanted.rank(layout.name_of(path)))
     best_label = labels[best] if layout.is_wanted(best) else None

@@ -76,7 +76,8 @@ class Pipelines:
 
     def name_chart(self, folder: str) -> bool:
         """Return whether a script has the end of a chart's path, or the chart's name in a line about charts."""
-        end, name = "/".join(folder.split("/")[-2:]), posixpath.basename(folder)
+        end = "/".join(folder.split("/")[-2:])
+        name = posixpath.basename(folder)
         word = re.compile(rf"(?<![\w-]){re.escape(name)}(?![\w-])")
         lines = filter(word.search, self._script_lines(name))
         return any(end in line or _CHART_WORDS.search(line) for line in lines)

@@ -206,7 +206,8 @@ class Repository(Layout):
         options = self._ranked_alternatives(names, or_any)
         rejected = self.judge(options)
         for option in (option for option in options if self.is_file(option.path)):
-            verdict, shown = rejected.get(option), self.shown(option.path)
+            verdict = rejected.get(option)
+            shown = self.shown(option.path)
             if verdict is None and self.is_stated(option.path):
                 self.inventory.alternatives[Entry(shown, "deploys", rule=CONFIGURED)] = None
             elif verdict and verdict.environment and not self.is_wanted(option.path):  # else it may be a layer below
@@ -261,10 +262,8 @@ class Repository(Layout):
                     self._doubted.update(((path, rule.name), detail) for path in place.paths)
                 elif self._rule_applies(rule, place.path):
                     verdicts[candidate] = rule.verdict(place.form, detail)
-            candidates.left, candidates.set_aside = (
-                [remaining for remaining in candidates.left if remaining not in verdicts],
-                dict(verdicts),
-            )
+            candidates.left = [remaining for remaining in candidates.left if remaining not in verdicts]
+            candidates.set_aside = dict(verdicts)
         for candidate, entry in verdicts.items():
             if entry.environment:
                 self.inventory.passed_over[entry.environment] = None

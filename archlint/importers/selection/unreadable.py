@@ -176,7 +176,8 @@ def _record_encrypted(repository: Repository) -> None:
     """
     paths = []
     for path in (path for path in repository.named("*.yaml", "*.yml") if not repository.is_claimed(path)):
-        file, words = repository.file(path), words_of(posixpath.basename(path))
+        file = repository.file(path)
+        words = words_of(posixpath.basename(path))
         if file is not None and "ENC[" in file.text and _SOPS_OBJECT.search(file.text):
             repository.encrypted(path)
             paths += [path] if "\nspec:" in file.text else []

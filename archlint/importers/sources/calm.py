@@ -97,7 +97,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
 
 class _Architecture:
     def __init__(self, part: Part, draft: Draft) -> None:
-        self._part, self._draft = part, draft
+        self._part = part
+        self._draft = draft
         self._elements = Elements(draft)
         self._connected = {id for relation in self._relations() for id in relation[1:3]}
         self._called = {target for _, _, target in self._relations()}
@@ -135,7 +136,8 @@ class _Architecture:
 
     def _draft_node(self, node: Part) -> None:
         """Add a node as a component, unless it is a data asset or only groups other nodes."""
-        id, kind = node["unique-id"].text() or "", (node["node-type"].text() or "").lower()
+        id = node["unique-id"].text() or ""
+        kind = (node["node-type"].text() or "").lower()
         bare_kind = kind.rpartition(":")[2]
         if bare_kind in _NO_COMPONENT or self._parts_of(id) or (bare_kind in _GROUPS and id not in self._connected):
             return

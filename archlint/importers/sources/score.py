@@ -123,7 +123,8 @@ def _draft_resource(component: Component, key: str, resource: Part, draft: Draft
         return None
     if type_.lower() in _OTHER_WORKLOAD:
         return _referenced_workload(resource, draft)
-    shared, resource_class = as_name(resource["id"].text() or ""), resource["class"].text() or "default"
+    shared = as_name(resource["id"].text() or "")
+    resource_class = resource["class"].text() or "default"
     if shared and resource_class != "default":
         shared = as_name(f"{shared}-{resource_class}")
     name = shared or as_name(f"{component.name}-{key}")
@@ -133,7 +134,8 @@ def _draft_resource(component: Component, key: str, resource: Part, draft: Draft
     if kind is None:
         message = f"a resource has the unknown type `{type_}`, so it is treated as an external service"
         draft.note(message, resource.origin, kind="unknown-score-type")
-    existing, section = draft.find(name), kind.section if kind else "externals"
+    existing = draft.find(name)
+    section = kind.section if kind else "externals"
     # Resources are one only where type, class and id agree.
     if existing is not None and (
         existing.section != section or (kind and existing.stated("technology") != kind.technology)

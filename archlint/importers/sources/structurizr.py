@@ -86,7 +86,9 @@ def _all_relations(part: Part) -> Iterator[Part]:
 class _Workspace:
     def __init__(self, workspace: Part, draft: Draft, wanted: Wanted) -> None:
         self._wanted = wanted
-        self._workspace, self._model, self._draft = workspace, workspace["model"], draft
+        self._workspace = workspace
+        self._model = workspace["model"]
+        self._draft = draft
         self._elements = Elements(draft)
         self._called = {relation["destinationId"].text() for relation in _all_relations(self._model)}
 
@@ -116,7 +118,9 @@ class _Workspace:
             for container in system["containers"].each()
             for part in (container, *container["components"].each())
         }
-        drafted, coarse, system_ids = set(), {}, set(system_of.values())
+        drafted = set()
+        coarse = {}
+        system_ids = set(system_of.values())
         for relation in _all_relations(self._model):
             ends = [relation[end].text() for end in ("sourceId", "destinationId")]
             pair = tuple(system_of.get(id, id) for id in ends)
@@ -157,7 +161,8 @@ class _Workspace:
         tags = container["tags"].text() or ""
         kind = of_words(words)
         section: Section = "services"
-        name, technology = container["name"].text() or "", container["technology"].text() or ""
+        name = container["name"].text() or ""
+        technology = container["technology"].text() or ""
         if _CLIENT_SIDE.search(f"{tags} {technology} {'' if _SERVER_SIDE.search(name) else name}"):
             section = "clients"
         elif is_program(name, technology) and not (_STORE.search(tags) or _QUEUE.search(tags)):
@@ -175,7 +180,8 @@ class _Workspace:
             self._elements.lift(part["id"].text() or "", container["id"].text() or "")
 
     def _draft_element(self, element: Part, section: Section, within: str = "") -> Component | None:
-        id, name = element["id"].text(), element["name"].text()
+        id = element["id"].text()
+        name = element["name"].text()
         if id is None or name is None:
             self._draft.note("ignored an element that is missing an ID or name", element.origin)
             return None
@@ -234,7 +240,8 @@ class _Workspace:
         The counts of nested nodes multiply. A count without an upper end makes the maximum infinite.
         """
         low, high = _instance_range(node["instances"])
-        least, most = least * low, most * high
+        least = least * low
+        most = most * high
         for instance in node["containerInstances"].each():
             id = instance["containerId"].text() or ""
             before = counts.get(id, (0, 0, node))

@@ -57,7 +57,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
 
         add_resources(evaluated, cloud)
     for item in (item for file in sources.files if isinstance(file, EvaluatedFile) for item in file.for_cluster):
-        reason, advice = f"`{item.type}` deploys to Kubernetes", "use `--from auto`"
+        reason = f"`{item.type}` deploys to Kubernetes"
+        advice = "use `--from auto`"
         lines = extent_of_values([item.body])
         sources.skip(
             Gap(

@@ -57,7 +57,8 @@ def _draft_model(model: Part, draft: Draft) -> None:
     assets = {asset["id"].text() or key: asset for key, asset in model["technical_assets"].items()}
     for id, asset in assets.items():
         for link in _communication_links(asset):
-            read_only, target = link["readonly"].flag(), link.first("target", "target_id").text() or ""
+            read_only = link["readonly"].flag()
+            target = link.first("target", "target_id").text() or ""
             if target not in assets:
                 draft.note("ignored a link to an asset that isn't defined in this file", link.origin)
                 continue
@@ -80,7 +81,8 @@ def _draft_model(model: Part, draft: Draft) -> None:
 
 
 def _draft_asset(key: str, asset: Part, elements: Elements) -> None:
-    id, title = asset["id"].text() or key, asset["title"].text() or key
+    id = asset["id"].text() or key
+    title = asset["title"].text() or key
     section = _section_of_asset(asset)
     component = elements.add(id, section, title, asset.origin, within=id)
     component.state("description", asset["description"].text(), asset["description"].origin)
@@ -100,7 +102,8 @@ def _technology_name(asset: Part) -> str:
 
 
 def _section_of_asset(asset: Part) -> Section:
-    technology, kind = _technology_name(asset), asset["type"].text()
+    technology = _technology_name(asset)
+    kind = asset["type"].text()
     if asset["used_as_client_by_human"].flag():
         return "clients"
     if kind == "datastore":

@@ -100,8 +100,11 @@ def _build_payment_method(record: Record) -> PaymentMethod:
 
 
 def _build_setting(record: Record) -> Setting:
-    keys, flags, variables = record.texts("keys"), record.texts("flags"), record.texts("variables")
-    gives, words = record.optional_text("gives"), record.optional_record("words")
+    keys = record.texts("keys")
+    flags = record.texts("flags")
+    variables = record.texts("variables")
+    gives = record.optional_text("gives")
+    words = record.optional_record("words")
     setting = Setting(
         name=record.optional_text("name") or next(iter((*keys, *flags[-1:], *variables)), gives or ""),
         gives=gives,

@@ -46,10 +46,13 @@ class Convention:
 
     def configured(self, settings: Mapping[str, str]) -> Convention:
         """Return the convention with a component's settings applied. A custom histogram also counts the requests."""
-        histogram, unit, requests = self.histogram, self.unit, self.requests
+        histogram = self.histogram
+        unit = self.unit
+        requests = self.requests
         if "histogram" in settings:
             histogram = settings["histogram"].removesuffix("_bucket")
-            unit, requests = unit_of(histogram) or unit, f"{histogram}_count"
+            unit = unit_of(histogram) or unit
+            requests = f"{histogram}_count"
         return replace(
             self,
             requests=settings.get("requests", requests),
@@ -104,7 +107,8 @@ def built_in_mapping() -> MetricMapping:
     probes = {kind: root.record("probes").text(kind) for kind in ("routes", "views", "spans", "doubtful")}
     probes["spans"] = probes["spans"].replace("$routes", probes["routes"]).replace("$views", probes["views"])
     conventions = tuple(_build_convention(record, probes) for record in root.records("conventions"))
-    selectors, queries = _text_lists(root.record("selectors")), _text_lists(root.record("queries"))
+    selectors = _text_lists(root.record("selectors"))
+    queries = _text_lists(root.record("queries"))
     units = {name: unit for unit, names in _text_lists(root.record("units")).items() for name in names}
     copies, environments, programs = map(root.texts, ("copies", "environments", "program_labels"))
     return MetricMapping(selectors, conventions, queries, copies, environments, programs, probes, units)
@@ -116,7 +120,8 @@ def _text_lists(record: Record) -> dict[str, tuple[str, ...]]:
 
 
 def _build_convention(record: Record, probes: Mapping[str, str]) -> Convention:
-    histogram, failures = record.optional_text("histogram") or "", record.optional_text("failures") or ""
+    histogram = record.optional_text("histogram") or ""
+    failures = record.optional_text("failures") or ""
     routes = {label: probes[kind] for kind in ("routes", "views", "spans") for label in record.texts(kind)}
     without_probes = [*(f'{label}!~"{routes[label]}"' for label in routes), record.optional_text("without_probes")]
     convention = Convention(

@@ -84,7 +84,9 @@ def _build_round_trip(record: Record) -> tuple[tuple[str, str], float]:
 
 def _build_latency(record: Record) -> tuple[str, Latency]:
     """Return the key of a technology and its replication, and their latency in seconds."""
-    technology, p50, p99 = record.text("technology"), record.number("p50"), record.number("p99")
+    technology = record.text("technology")
+    p50 = record.number("p50")
+    p99 = record.number("p99")
     source = build_source(record.record("source"))
     replication = record.choice("replication", REPLICATIONS, "none")
     record.done()

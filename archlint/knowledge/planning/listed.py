@@ -54,7 +54,8 @@ class _LazyPriceList(PriceList):
 
     def _build_price(self, row: Mapping[str, Any]) -> Price:
         fields = dict(row)
-        source, gib = self._sources[fields.pop("source")], fields.pop("memory_gib", None)
+        source = self._sources[fields.pop("source")]
+        gib = fields.pop("memory_gib", None)
         fields["tiers"] = tuple((tier["above"], tier["usd"]) for tier in row.get("tiers", ()))
         fields["factors"] = tuple(row.get("factors", {}).items())
         fields |= {key: tuple(row[key]) for key in ("when", "unless", "by", "by_most") if key in row}

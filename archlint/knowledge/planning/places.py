@@ -70,7 +70,8 @@ def zones_in(region: str) -> list[str]:
 
 def round_trip(region: str, other: str) -> float:
     """Return the estimated round trip time between two regions, in seconds."""
-    (start, to_start), (end, to_end) = known_regions()[region], known_regions()[other]
+    (start, to_start) = known_regions()[region]
+    (end, to_end) = known_regions()[other]
     return 0.0 if region == other else max(NEXT_DOOR, round_trips().get((start, end), 0.0) + to_start + to_end)
 
 

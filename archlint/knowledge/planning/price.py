@@ -125,7 +125,8 @@ class Price(NamedTuple):
 
     def of_volume(self, used: float) -> float:
         """Return the USD for this many requests or bytes in a month, each part at the price of its tier."""
-        units, usd = used * PER[self.per] * self.times, 0.0
+        units = used * PER[self.per] * self.times
+        usd = 0.0
         for above, price in reversed(self.tiers):
             usd += max(0.0, units - above) * price
             units = min(units, above)

@@ -53,7 +53,8 @@ class LedRates:
         Between two points it is interpolated on a log scale. Below them it is proportional; above, it stays at the
         last.
         """
-        (low, at_low), (high, at_high) = self.points[0], self.points[-1]
+        (low, at_low) = self.points[0]
+        (high, at_high) = self.points[-1]
         if vcpu <= low:
             return at_low * vcpu / low
         if vcpu >= high:
@@ -114,8 +115,11 @@ def _rates_of_technology(capacities: Sequence[Capacity], technology: str, cluste
         )
         return next((getattr(capacity, end) * times for capacity in rows), None)
 
-    vcpu, nodes, shards = cluster.vcpu, cluster.nodes, cluster.shards
-    total, vcpu_per_copies = vcpu * nodes, vcpu * nodes * COPIES / cluster.copies
+    vcpu = cluster.vcpu
+    nodes = cluster.nodes
+    shards = cluster.shards
+    total = vcpu * nodes
+    vcpu_per_copies = vcpu * nodes * COPIES / cluster.copies
     if technology in _LEADER_STORES:
         node_rates = led_rates(capacities, technology, end)
         best = WRITES * max(1.0, vcpu / node_rates.points[-1][0]) if end == "high" else 1.0

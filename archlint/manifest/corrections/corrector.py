@@ -103,7 +103,8 @@ class Corrector:
 
     def _visit(self, site: Site) -> None:
         """Copy a valid value into the corrected tree. Correct an invalid value, or visit its parts."""
-        slot, value = site.slot, site.value
+        slot = site.slot
+        value = site.value
         self.tree.connect(site.meant, site.written)
         if self.tree.at(site.meant) is ABSENT and slot.accepts(value):
             self.tree.put(site.meant, value)

@@ -282,7 +282,8 @@ def _misspelt_field(entry: Entry) -> str | None:
 def _compound_key_meanings(entry: Entry, words: list[str]) -> Iterator[Meaning]:
     """Yield `pool.size` for `pool_size`, and `replicas.max` for `max_replicas`."""
     for split in range(1, len(words)):
-        first, last = "_".join(words[:split]), "_".join(words[split:])
+        first = "_".join(words[:split])
+        last = "_".join(words[split:])
         for outer_key, inner_key in ((first, last), (last, first)):
             for outer in _named_fields(replace(entry, key=outer_key, value={})):
                 if not outer.route or outer.value != {} or not outer.slot.fields:

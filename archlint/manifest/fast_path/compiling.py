@@ -83,7 +83,8 @@ def plan_of(annotation: Any, metadata: tuple[Any, ...] = ()) -> Plan:
 
     Raises TypeError for a type or a constraint that `specs` has no reader for.
     """
-    origin, arguments = get_origin(annotation), get_args(annotation)
+    origin = get_origin(annotation)
+    arguments = get_args(annotation)
     if hasattr(annotation, "__value__"):
         return plan_of(annotation.__value__, metadata)
     if origin is Annotated:
@@ -190,7 +191,8 @@ def _section_types() -> Iterator[tuple[str, Any]]:
 
 def _reachable_models(roots: Iterable[Any]) -> list[type[Spec]]:
     """Return all models that these types contain, sorted by name. Raises TypeError if two have the same name."""
-    waiting, seen = list(roots), dict[str, type[Spec]]()
+    waiting = list(roots)
+    seen = dict[str, type[Spec]]()
     while waiting:
         annotation = waiting.pop()
         waiting.extend(get_args(annotation))

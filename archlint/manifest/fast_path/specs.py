@@ -169,8 +169,11 @@ def spec_of(model: str, values: Mapping[str, object]) -> Any:
 def _model_reader(name: str) -> Reader:
     """Return a function that reads a mapping into a spec of the named model."""
     plans, required, _ = MODELS[name]
-    base, spec_class = BASES.get(name, Spec), _spec_class(name)
-    fields, new, complete = _Fields(name, plans), object.__new__, None if base is Spec else base._complete
+    base = BASES.get(name, Spec)
+    spec_class = _spec_class(name)
+    fields = _Fields(name, plans)
+    new = object.__new__
+    complete = None if base is Spec else base._complete
 
     def read(value: Any) -> Any:
         if type(value) is not dict:
@@ -256,7 +259,8 @@ def _list_reader(item: Plan, min_length: int, max_length: int | None) -> Reader:
 
 def _named_items_reader(key: Plan, item: Plan) -> Reader:
     """Return a function that reads a mapping of names, with one plan for the keys and one for the items."""
-    read_key, read_item = reader(key), reader(item)
+    read_key = reader(key)
+    read_item = reader(item)
 
     def read(value: Any) -> Any:
         if type(value) is not dict:

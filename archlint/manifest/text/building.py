@@ -148,9 +148,14 @@ class ManifestTreeBuilder:
 
     def _build(self, loader: Any, root: list[Any]) -> None:
         """Read all events of the parser, and put the document's value into `root`."""
-        next_event, plain_scalars, names = loader.get_event, self._plain, _CHECKED_NAMES
-        starts, ends, extents = self.nodes.starts, self.nodes.ends, self.nodes.extents
-        add_start, add_end = starts.append, ends.append
+        next_event = loader.get_event
+        plain_scalars = self._plain
+        names = _CHECKED_NAMES
+        starts = self.nodes.starts
+        ends = self.nodes.ends
+        extents = self.nodes.extents
+        add_start = starts.append
+        add_end = ends.append
         container: Any = root
         key: _Key = None
         node = -1
@@ -180,7 +185,8 @@ class ManifestTreeBuilder:
                 if key is not None:
                     key = _AWAITING_KEY
             elif kind is MappingEndEvent or kind is SequenceEndEvent:
-                ends[node], extents[node] = event.end_mark.index, len(starts)
+                ends[node] = event.end_mark.index
+                extents[node] = len(starts)
                 if self._merges or self._removals or self._open:
                     self._end_collection(container, node)
                 container, key, node = self._stack.pop()

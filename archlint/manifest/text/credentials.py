@@ -178,7 +178,8 @@ def _named_secret_spans(text: str, components: frozenset[str], is_public: IsPubl
     names = re.compile(_NAME_AND_SEPARATOR)
     while (match := names.search(text, position)) is not None:
         position = match.end()
-        name, blanks = match[1].lower().rstrip("-"), match[2]
+        name = match[1].lower().rstrip("-")
+        blanks = match[2]
         if name == "key":  # `Access key: x`
             name = "-".join([*text[max(0, match.start() - 40) : match.start()].lower().split()[-1:], name])
         if re.compile(_PORT).match(text, match.end(1)) is not None or _has_no_value(match, components):
@@ -267,7 +268,9 @@ def _spans_before_hosts(text: str) -> Iterator[Span]:
         at_sign = word.rfind("@")
         if at_sign < 0 or word.startswith("@sha256:", at_sign):
             continue
-        scheme, colon, slash = word.find("://"), word.find(":"), word.find("/")
+        scheme = word.find("://")
+        colon = word.find(":")
+        slash = word.find("/")
         if 0 <= scheme < at_sign:
             if not re.fullmatch(_HOST_AND_PATH, word[scheme + 3 : at_sign]):  # as in `example.com/@team/post`
                 yield match.start() + scheme + 3, match.start() + at_sign

@@ -144,7 +144,8 @@ class SpanIndex:
     def children(self, node: int) -> list[int]:
         """Return the nodes directly inside a collection, keys included, in the order of the text."""
         children = []
-        child, end = node + 1, self.nodes.extents.get(node, 0)
+        child = node + 1
+        end = self.nodes.extents.get(node, 0)
         while child < end:
             children.append(child)
             child = self.nodes.after(child)
@@ -262,14 +263,17 @@ class SpanIndex:
 
     def _follow(self, path: Path) -> tuple[int, Found]:
         """Return how many steps of the path are in the text, and the entry that these steps lead to."""
-        entry, via, length = Entry(None, 0), None, 0
+        entry = Entry(None, 0)
+        via = None
+        length = 0
         for part in path:
             value = entry.value
             if (child := (self._entries.get(value) or self._entries_of(value)).get(part)) is None:
                 break
             if via is None:
                 via = value if value in self.nodes.targets else child.via
-            entry, length = child, length + 1
+            entry = child
+            length = length + 1
         return length, Found(entry, via)
 
     def first_key(self, mapping: int, name: str) -> int | None:
@@ -285,7 +289,8 @@ class SpanIndex:
             step, entry = self._child_containing(node, current)
             if entry is None or step == "<<":
                 break
-            path, current = (*path, step), entry.value
+            path = (*path, step)
+            current = entry.value
             if node < current or (entry.key is None and self.nodes.starts[current] == self.nodes.starts[node]):
                 break
         return path
@@ -321,7 +326,8 @@ class SpanIndex:
 
     def _list_entries(self, node: int) -> list[Entry]:
         items = []
-        child, end = node + 1, self.nodes.extents.get(node, 0)
+        child = node + 1
+        end = self.nodes.extents.get(node, 0)
         while child < end:
             if child not in self.nodes.skipped:
                 items.append(Entry(None, child))
@@ -332,7 +338,8 @@ class SpanIndex:
         """Return the entries of a mapping by key, including those that a `<<` brings in."""
         fields: dict[str | int, Entry] = {}
         merged: list[int] = []
-        key, end = node + 1, self.nodes.extents[node]
+        key = node + 1
+        end = self.nodes.extents[node]
         while key < end:
             value = self.nodes.after(key)
             name = self.name(key)

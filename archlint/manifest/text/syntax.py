@@ -114,7 +114,8 @@ _BAD_START_MESSAGES = {
 
 def _opening_places(error: yaml.MarkedYAMLError, text: str, lines: Lines) -> tuple[Related, ...]:
     """Return the place where the mapping or list around the error begins, as a related place."""
-    mark, context = error.context_mark, error.context or ""
+    mark = error.context_mark
+    context = error.context or ""
     if mark is None or mark.index >= len(text):
         return ()
     return tuple(

@@ -145,7 +145,8 @@ def on_comma(text: str) -> str:
 
 def without_comma(text: str) -> Iterator[str]:
     """Yield what a number with a comma may mean: `1,000/s` is 1000/s, `99,9%` is 99.9%, `1,500/s` may be either."""
-    grouped, decimal = _GROUPED.fullmatch(text), _DECIMAL.fullmatch(text)
+    grouped = _GROUPED.fullmatch(text)
+    decimal = _DECIMAL.fullmatch(text)
     is_percentage = text.endswith("%")
     if grouped and not is_percentage:
         yield grouped[1].replace(",", "") + (grouped[2] or "") + (grouped[3] or "")

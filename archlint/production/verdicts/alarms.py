@@ -36,7 +36,8 @@ class AlarmVerdicts(Generic[R]):
     """The broken alarms of one source, and the queues and disks that no working alarm watches."""
 
     def __init__(self, monitoring: Monitoring[R]) -> None:
-        self._monitoring, without_action = monitoring, _without_action(monitoring)
+        self._monitoring = monitoring
+        without_action = _without_action(monitoring)
         self.broken: list[BrokenAlarm] = []
         self._working: list[Series] = []
         for alarm in monitoring.alarms:
@@ -89,7 +90,8 @@ def _without_action(monitoring: Monitoring[Resource]) -> set[str]:
 
 def _find_flaw(alarm: Alarm, has_no_action: bool) -> BrokenAlarm | None:
     """Return the alarm with its flaw (no data, an unreachable threshold, a failed notification), or None."""
-    resource, missing = alarm.resource, alarm.resource.get("treat_missing_data")
+    resource = alarm.resource
+    missing = alarm.resource.get("treat_missing_data")
     # If its actions are switched off, that is on purpose.
     if not alarm.series or not (resource.is_unset("actions_enabled") or resource.get("actions_enabled").flag()):
         return None
@@ -102,9 +104,11 @@ def _find_flaw(alarm: Alarm, has_no_action: bool) -> BrokenAlarm | None:
     if all(flaws) and flaws[0] is not None:
         return BrokenAlarm(resource, alarm.series[0], flaws[0])
     if all(alarm.managed_keys) and (key := next(iter(alarm.managed_keys), None)):
-        facts, place = {"on": alarm.series[0].spec.on, "action": "refused"}, key
+        facts = {"on": alarm.series[0].spec.on, "action": "refused"}
+        place = key
     else:
-        facts, place = {"action": "missing" if has_no_action else None}, resource.get("alarm_actions")
+        facts = {"action": "missing" if has_no_action else None}
+        place = resource.get("alarm_actions")
     series = Series(spec_of("AlarmSpec", facts), {"action": place})
     flaw = failed_notification(series.spec)
     return None if flaw is None else BrokenAlarm(resource, series, flaw)

@@ -85,7 +85,8 @@ def _places(workload: Workload) -> Iterator[tuple[str, Part]]:
 
     The name is "" for a mapping in which none of the safeguard keys belongs.
     """
-    spec, pod = workload.item.spec, workload.pod
+    spec = workload.item.spec
+    pod = workload.pod
     strategy = spec["strategy" if workload.kind == "Deployment" else "updateStrategy"]
     yield from ((f"a {workload.kind}", spec), ("the pod", pod), ("affinity", pod["affinity"]))
     yield from (("the strategy", strategy), ("rollingUpdate", strategy["rollingUpdate"]))

@@ -58,7 +58,8 @@ def _verdicts_of_release(chart: RenderedChart, workloads: Sequence[Workload]) ->
 
 def _owner(path: Path, chart: RenderedChart, workloads: Sequence[Workload]) -> Workload | None:
     """Return the workload that a value is for; None for a value of another chart or of a section that is off."""
-    values, section = chart.values, path[:-1]
+    values = chart.values
+    section = path[:-1]
     if path[0] in chart.foreign or any(chart.is_off(values.at(*path[:end])) for end in range(1, len(path) + 1)):
         return None
     same_name = [workload for workload in workloads if section and path[0].lower() in workload.item.name]
@@ -81,7 +82,8 @@ def _unread_safeguards(
     Only sections that the chart knows are searched.
     """
     for key, part in values.items():
-        path, written = (*section_path, key), part.value_origin
+        path = (*section_path, key)
+        written = part.value_origin
         # A value with an anchor may be read under another key.
         if not part.value or part.is_unknown or written.file.text.startswith("&", written.start):
             continue

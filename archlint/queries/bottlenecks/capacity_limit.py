@@ -116,7 +116,9 @@ class LimitBuilder:
 
     def build(self, element: Element, field: str, resource: str, start: Multiple, code: str) -> CapacityLimit:
         """Return a capacity limit with its component, flows and month, but without its figures."""
-        system, component, date = element.system, element.component, self._today.today
+        system = element.system
+        component = element.component
+        date = self._today.today
         since = (system.manifest.as_of or date) if component is None else figures_date(component, date)
         # Of the systems whose flows load it, the one that grows fastest sets the month.
         rates = (source.spec.growth for source in self.flows.systems(element))

@@ -51,7 +51,8 @@ def limits_of_checks(sweep: Sweep, builder: LimitBuilder, known: Iterable[Key]) 
     """Return the capacity limit of each resource that a check reports, except for the `known` findings."""
     limits: dict[Resource, CapacityLimit] = {}
     for crossing in _root_causes(sorted(sweep.crossings(known), key=lambda crossing: crossing.multiple.at), sweep):
-        finding, code = crossing.raised.finding, crossing.raised.check.code
+        finding = crossing.raised.finding
+        code = crossing.raised.check.code
         key = finding.field if code == "LIM170" else finding.key  # of its limits in one field, the first counts
         limit = crossing_limit(crossing, _resource_of(crossing), sweep, builder)
         limits.setdefault((place_of(finding.at), RESOURCES[code], key), limit)
@@ -82,13 +83,15 @@ def _explains(cause: Crossing, other: Crossing, sweep: Sweep) -> bool:
 
     A finding that names the keys that it explains does not explain other keys.
     """
-    multiple, key = other.multiple.at * ABOVE if other.multiple.by_load else 1.0, other.raised.finding.key
+    multiple = other.multiple.at * ABOVE if other.multiple.by_load else 1.0
+    key = other.raised.finding.key
     reported = sweep.probe(cause.raised.check.code, cause.raised.subject).at(multiple).values()
     return any(not raised.finding.explains or not key or key in raised.finding.explains for raised in reported)
 
 
 def _resource_of(crossing: Crossing) -> str:
-    finding, code = crossing.raised.finding, crossing.raised.check.code
+    finding = crossing.raised.finding
+    code = crossing.raised.check.code
     resource = f"{finding.key} {RESOURCES[code]}" if finding.key and code.startswith("LIM00") else RESOURCES[code]
     if code == "LIM170" and finding.at.component is not crossing.raised.subject:  # its publisher has the field
         resource += f" of {crossing.raised.subject.name}"
@@ -97,7 +100,8 @@ def _resource_of(crossing: Crossing) -> str:
 
 def crossing_limit(crossing: Crossing, resource: str, sweep: Sweep, builder: LimitBuilder) -> CapacityLimit:
     """Return the capacity limit of a crossing, with today's use, the limit, and the value that would be enough."""
-    finding, code = crossing.raised.finding, crossing.raised.check.code
+    finding = crossing.raised.finding
+    code = crossing.raised.check.code
     limit = builder.build(finding.at, finding.field, resource, crossing.multiple, code)
     clears = finding.clears if crossing.is_of_today and limit.at < 1 else ()
     enough = next((fix.text for fix in clears if fix.field == finding.field and fix.at in (None, finding.at)), "")
@@ -140,7 +144,8 @@ def _capacity_text(component: Component | None) -> str:
     """Return the most replicas of a service and the rate of each, such as "4 x 100/s", or "" if not known."""
     if component is None:
         return ""
-    count, rate = greatest(component), rate_of_one(component)
+    count = greatest(component)
+    rate = rate_of_one(component)
     if isinstance(count, Known) and isinstance(rate, Known):
         return f"{count.value} x {show(rate.value, '/s')}"
     return ""

@@ -85,8 +85,10 @@ def _pool_limit(store: Component, sweep: Sweep, builder: LimitBuilder) -> Capaci
     if today is None or first is None:
         return None
     multiple, full = first
-    caller, others = full.caller.call.caller, f" + {full.others}" if full.others else ""
-    pooler, is_stated = pooler_of(full.caller.call), stated(store.spec, "connections.max") is not None
+    caller = full.caller.call.caller
+    others = f" + {full.others}" if full.others else ""
+    pooler = pooler_of(full.caller.call)
+    is_stated = stated(store.spec, "connections.max") is not None
     limit = builder.build(store, "", "connections", multiple, "LAW022" if full.by_load or is_stated else "LIM002")
     fits = replace(today, caller=_caller_today(full, today)).size_that_fits if multiple.at < 1 and pooler is None else 0
     note = f"'{store.label}' allows {full.most} connections, enough for {full.replicas} '{caller.label}' replicas"

@@ -166,7 +166,8 @@ def _amount_of_each(usage: Usage) -> str:
 def _more_replicas(service: Service, usage: Usage) -> tuple[str, str, str]:
     """Return the field that adds replicas for a lost zone, and a value that is enough or else a note."""
     loss = ZoneLoss.of(service, usage.demand, usage.each, usage.running)
-    needed, growth = loss.needed, usage.growth
+    needed = loss.needed
+    growth = usage.growth
     if needed and growth and loss.field == "replicas.max":
         running = replace(growth, size=replace(growth.size, most=needed)).count(1.0)
         if running < needed:

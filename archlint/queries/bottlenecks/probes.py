@@ -55,7 +55,10 @@ class Probe:
     """One check on one subject. Selections, severities and waivers move no limit: none counts."""
 
     def __init__(self, growing: GrowingAnalyses, check: Check, options: Options | None, subject: Element) -> None:
-        self._growing, self._check, self._options, self._subject = growing, check, options, subject
+        self._growing = growing
+        self._check = check
+        self._options = options
+        self._subject = subject
         self._visited: SubjectGroups | None = None
         self._known: dict[float, Mapping[Key, Raised]] = {}
         self.fault: Fault | None = None
@@ -117,6 +120,7 @@ def exposure(raised: Raised) -> float:
 
 def _is_overload(raised: Raised) -> bool:
     """Return whether a finding reports demand over a limit, and not only over a warning threshold."""
-    finding, check = raised.finding, raised.check
+    finding = raised.finding
+    check = raised.check
     severity = check.severity if finding.severity is None else finding.severity
     return (severity == ERROR or check.code not in WARN_BEFORE_LIMIT) and is_over(exposure(raised))

@@ -75,7 +75,8 @@ class Sweep:
 
     def __init__(self, analyses: Analyses, request: Request, codes: Collection[str], to: float) -> None:
         dial = LoadMultiplier()
-        self.today, self.end = analyses_with_multiplier(dial, analyses), to * ABOVE
+        self.today = analyses_with_multiplier(dial, analyses)
+        self.end = to * ABOVE
         self.today.load = with_defaults(self.today.load)  # as `check` does
         self.growing = GrowingAnalyses(self.today, dial, to * (1 + 2 * BRIEF))
         self._codes = codes
@@ -118,7 +119,8 @@ class Sweep:
 
     def crossings(self, known: Iterable[Key]) -> Iterator[Crossing]:
         """Yield the multiple at which each finding up to the end of the sweep begins, except the `known` ones."""
-        today, last = self._run(1.0), self._run(self.end)
+        today = self._run(1.0)
+        last = self._run(self.end)
         waiting = [(multiple, *start) for multiple, run in ((1.0, today), (self.end, last)) for start in run.items()]
         held = (key for key, raised in last.items() if _is_held_at_the_limit(raised))
         searched_from = dict.fromkeys((*known, *held), 0.0)  # a finding may end, and begin again at another limit
@@ -179,7 +181,8 @@ class Sweep:
 
     def _find_crossing(self, key: Key, raised: Raised, seen: float) -> Crossing | None:
         """Return where a finding begins that is reported at the multiple `seen`, or None if no start is found."""
-        probe, seen_use = self.probe(key[0], raised.subject), exposure(raised)
+        probe = self.probe(key[0], raised.subject)
+        seen_use = exposure(raised)
 
         def crossing(start: Multiple, use: Use | None) -> Crossing:
             """Return the crossing at a multiple, with the share that is used today."""
@@ -221,7 +224,8 @@ class Sweep:
 
         A part of the use, such as a working set, may not follow the load.
         """
-        first, second = multiple * ABOVE, multiple * ABOVE * ABOVE
+        first = multiple * ABOVE
+        second = multiple * ABOVE * ABOVE
         load = next(load for load in self._loads(subject) if load(second) > load(first))
         slope = (reported(second) - reported(first)) / (load(second) - load(first))
         used = reported(first) - slope * (load(first) - load(1.0))

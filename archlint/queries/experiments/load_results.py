@@ -68,7 +68,8 @@ def results_of_summary(run: Run, rows: Sequence[Row], today: datetime.date) -> l
 
 def _verdicts(run: Run, row: Row, requests: float) -> Iterator[Verdict]:
     """Yield whether the run met a flow's success rate and each of its latency limits."""
-    flow, limits = row.obligation.at.name, row.obligation.limits or Limits()
+    flow = row.obligation.at.name
+    limits = row.obligation.limits or Limits()
     failed, duration = (_metric_of(run, name, flow) for name in ("http_req_failed", "http_req_duration"))
     values = _values(run, failed)
     if values.get("passes") == values.get("fails") == 0:

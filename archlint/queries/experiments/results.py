@@ -81,7 +81,8 @@ def results_of_journal(run: Run, rows: Sequence[Row], today: datetime.date) -> l
 
     Raises UsageError for a run that shows nothing, or that tested other claims.
     """
-    works, date = _has_passed(run), run.date(run.data.get("end"), today)
+    works = _has_passed(run)
+    date = run.date(run.data.get("end"), today)
     paths = [str(part["path"]) for part in run.proves]
     if "fingerprint" not in run.own:
         if works:
@@ -98,7 +99,8 @@ def _has_passed(run: Run) -> bool:
     """Return whether the experiment passed. Raises UsageError if the run shows nothing."""
     # `completed` is not enough: Chaos Toolkit reports it after a dry run too, and when no command worked.
     journal = run.data
-    experiment, states = as_dict(journal["experiment"]), as_dict(journal.get("steady_states"))
+    experiment = as_dict(journal["experiment"])
+    states = as_dict(journal.get("steady_states"))
     if experiment.get("dry") not in (None, False, "no-dry"):
         run.refuse("it was a dry run")
     if as_dict(states.get("before")).get("steady_state_met") is False:

@@ -109,7 +109,8 @@ def _objective_rules(
     objective: Objective, name: str, series: Series, analyses: Analyses
 ) -> Iterator[Recording | Alert]:
     """Yield the recording rules of an objective, and its alerts on the error budget and on missing metrics."""
-    labels, limit = {"slo": name}, objective.latency
+    labels = {"slo": name}
+    limit = objective.latency
     requests = series.served(objective.flow) if limit is None else series.timed(objective.flow)
     total = (source.rate() if limit is None else source.timed_rate() for source in requests)
     bad = (source.failure_rate() if limit is None else source.slow_rate(limit) for source in requests)
@@ -172,7 +173,8 @@ def _burn_condition(name: str, long: float, share: float) -> str:
 
 def _missing_bucket_alert(objective: Objective, name: str, limit: float) -> Alert:
     """Return the alert for a histogram whose buckets are too far from `limit` to tell whether the objective is met."""
-    window, allowed = min(HOUR, objective.window), f"{1 - objective.target:.6g}"
+    window = min(HOUR, objective.window)
+    allowed = f"{1 - objective.target:.6g}"
     query = (
         f"{_share_query('possibly_bad', name, window)} > {allowed}\nunless "
         f"{_share_query('bad', name, window)} > {allowed}"
@@ -188,7 +190,8 @@ def _entry_rules(series: Series, analyses: Analyses) -> Iterator[Recording | Ale
     """Yield the rules that record an entry's request rate, and alert if it is down or its requests stop."""
     # An entry that is down or unreachable counts no failures, so its error budget looks untouched.
     entry = series.component
-    labels, matcher = {"component": entry.label}, f'component="{entry.label}"'
+    labels = {"component": entry.label}
+    matcher = f'component="{entry.label}"'
     rate = f"entry:requests:rate5m{{{matcher}}}"
     yield Recording("entry:requests:rate5m", first_of(source.rate() for source in series.served()), labels)
     if not scales_to_zero(entry, analyses):

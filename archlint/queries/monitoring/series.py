@@ -237,7 +237,8 @@ class Series:
         queries = self.filled(template)
         if self.exporter is None or "$exporter" not in template or not self.takes_only_exporter():
             return queries
-        selector, most = f"{self.exporter.metric}{{{_ANY}}}", self.most_exporters()
+        selector = f"{self.exporter.metric}{{{_ANY}}}"
+        most = self.most_exporters()
         targets = f"{selector} or (up{{{_ANY}}} and on (job, instance) last_over_time({selector}[1d]))"
         limits = {"instance": most} | ({"job": 1} if most > 1 else {})
         others = " or ".join(f"count(count by ({label}) ({targets})) > {limit}" for label, limit in limits.items())
@@ -420,7 +421,8 @@ class Series:
         shape = re.fullmatch(r'"(\.\*)?\$(name|object|resource)(-?)\.\*"', pattern)
         if shape is None:
             return ""
-        before, stem = shape[1] or "", values[shape[2]] + shape[3]
+        before = shape[1] or ""
+        stem = values[shape[2]] + shape[3]
         names = dict.fromkeys(other[shape[2]] for other in self._other_names if other[shape[2]] != values[shape[2]])
         matched = [name for name in names if (stem in name if before else name.startswith(stem))]
         return (

@@ -24,7 +24,8 @@ def unwatched_objectives(analyses: Analyses, mapping: MetricMapping, is_selected
 
 def _flow_notes(flow: Flow, analyses: Analyses, mapping: MetricMapping) -> Iterator[tuple[str, str]]:
     """Yield a note template and a name for each part of a flow's objective that metrics cannot show."""
-    promised, entry = analyses.promises.objective(flow), flow.entry
+    promised = analyses.promises.objective(flow)
+    entry = flow.entry
     if promised is None or entry is None:
         return
     series = Series(entry, mapping)
@@ -60,7 +61,9 @@ def unwatched_components(analyses: Analyses, mapping: MetricMapping, labels: Col
 
 def _component_notes(series: Series) -> Iterator[tuple[str, str]]:
     """Yield a note template and a name for each exporter, backlog or label that may be missing."""
-    component, exporter, known = series.component, series.exporter, known_technology(series.component)
+    component = series.component
+    exporter = series.exporter
+    known = known_technology(series.component)
     if isinstance(component, Service):
         if not component.entered_by:
             yield from _failure_label_notes(series)

@@ -45,7 +45,8 @@ def _urgency(row: Row) -> tuple[bool, bool, int]:
 def _row(claim: Obligation, today: datetime.date) -> Row:
     """Return an obligation with its state today, its place in the files, and the day its proof expires."""
     state = claim.state(today)
-    located, layers = locate(claim.at, claim.field), claim.at.system.document.layers
+    located = locate(claim.at, claim.field)
+    layers = claim.at.system.document.layers
     # With a manifest, that is where a proof is stated.
     in_files = layers.line_of(claim.at.path) if layers and not layers.is_written else None
     file, line = in_files or (located.file, located.place.line)

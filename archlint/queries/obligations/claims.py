@@ -296,7 +296,8 @@ def _dedupe_claim(service: Service, consume: Consume, analyses: Analyses) -> Obl
 
 def _linearizability_claim(store: Datastore, analyses: Analyses) -> Obligation:
     """Return the obligation that each read of a store sees the last write, also during failures."""
-    trial, is_known = TRIALS["linearizability"], not is_home_made(store)
+    trial = TRIALS["linearizability"]
+    is_known = not is_home_made(store)
     method = f"record concurrent reads and writes on '{store.label}' while isolating nodes, and check them with Jepsen"
     passes = "the checker finds no violations"
     # Its makers have tested the protocol of a known database. Only its settings and clients remain.

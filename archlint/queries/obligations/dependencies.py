@@ -48,7 +48,8 @@ def _slow_target_claims(call: Call, analyses: Analyses) -> Iterator[Obligation]:
     )
     if not control:
         return
-    caller, target = call.caller, call.targets[0]
+    caller = call.caller
+    target = call.targets[0]
     waits = call.timeout if call.has_timeout else None
     delay = USUAL_DELAY if waits is None else waits * 2
     window = stated(call.spec, "circuit_breaker.window")
@@ -60,7 +61,8 @@ def _slow_target_claims(call: Call, analyses: Analyses) -> Iterator[Obligation]:
     if call.is_required and not _claims_a_fallback(call) and len(call.targets) == 1:
         missing = ()
         if control == "bulkhead":  # only a load that fills it shows anything
-            passes, limits = f"with the bulkhead full, only requests that need '{target.label}' fail", None
+            passes = f"with the bulkhead full, only requests that need '{target.label}' fail"
+            limits = None
         else:
             fast = (FAST, min([waits or USUAL_FAST, *promised[-1:]]))
             passes = f"after {show(opens, 's')}, requests that need '{target.label}' fail fast ({latency_text(*fast)})"

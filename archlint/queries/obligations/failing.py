@@ -51,7 +51,8 @@ def _is_shown_to_fail(claim: Obligation, analyses: Analyses, *, follows: bool) -
         return reads is not None and reads.is_too_much
     if isinstance(claim.at, Call | DependsOn) and not all(map(works, claim.at.fallback_steps)):
         return False  # it fails because a test did, and only a new test can change that
-    losses, subject = losses_of(claim), _judged_by(claim, analyses)
+    losses = losses_of(claim)
+    subject = _judged_by(claim, analyses)
     if subject is None:
         return False
     if not follows:
@@ -62,7 +63,9 @@ def _is_shown_to_fail(claim: Obligation, analyses: Analyses, *, follows: bool) -
 
 def losses_of(claim: Obligation) -> list[Loss]:
     """Return what the experiment takes away, if its claim is that requests still succeed."""
-    trial, limits, components = claim.trial.name, claim.limits, claim.at.system.components
+    trial = claim.trial.name
+    limits = claim.limits
+    components = claim.at.system.components
     if limits is None or limits.may_fail:
         return []
     if trial in ("zone-loss", "region-loss"):

@@ -85,7 +85,8 @@ def _changes(claim: Obligation, before: Any) -> Iterator[str]:
             path = resolve(parse_route(format_route(part.path, now)), before)
         except FieldPathError:
             path = None
-        old, new = value_at(before, path) if path else None, value_at(now, part.path)
+        old = value_at(before, path) if path else None
+        new = value_at(now, part.path)
         if isinstance(old, dict) and isinstance(new, dict):
             yield from _differences(part.name, {key: old[key] for key in old if key in fields}, new)
 

@@ -50,7 +50,8 @@ def alert_rules(pages: Sequence[RunbookPage], analyses: Analyses, mapping: Metri
 
 def _loss_alerts(series: Series, analyses: Analyses, *, is_entry: bool) -> Iterator[tuple[str, str, str]]:
     """Yield the name, query and summary of the alerts that a component is down or has stopped consuming."""
-    component, name = series.component, series.component.label
+    component = series.component
+    name = series.component.label
     if scales_to_zero(component, analyses):
         return
     if answers := series.answers():
@@ -59,7 +60,8 @@ def _loss_alerts(series: Series, analyses: Analyses, *, is_entry: bool) -> Itera
         query = down_query(series, analyses, series.named("was-seen"))
         yield "is down", query, f"'{name}' has no ready instances, or has stopped reporting metrics"
     for consume in component.consumes if isinstance(component, Service) else ():
-        topic, group = consume.topic, str(consume.spec.group or "")
+        topic = consume.topic
+        group = str(consume.spec.group or "")
         if topic and (runs(topic, "rabbitmq") or (group and runs(topic, "kafka"))):
             kind = "kafka-consumers" if runs(topic, "kafka") else "rabbitmq-consumers"
             consumers = first_of(series.named(kind, topic=topic.name.partition("/")[2], group=group))

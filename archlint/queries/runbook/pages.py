@@ -152,7 +152,8 @@ def _place(component: Component) -> tuple[str, int]:
 def _page(series: Series, analyses: Analyses, drills: tuple[Line, ...], scaling: Growth, lost: Impact) -> RunbookPage:
     """Return the runbook page of one component, without the findings of `check`."""
     component = series.component
-    (file, line), known = _place(component), known_technology(component)
+    (file, line) = _place(component)
+    known = known_technology(component)
     spec = component.spec
     owner = analyses.ownership.on_call(component)
     warnings = actions_to_avoid(component, known, analyses)
@@ -232,7 +233,8 @@ def _limit_lines(component: Component, analyses: Analyses) -> Iterator[Line]:
             continue
         seen.add(limit.measure)
         unit = _UNITS[MEASURES[limit.measure].dimension]
-        used, most = show(breach.measured.value, unit), show(breach.bound.usable, unit)
+        used = show(breach.measured.value, unit)
+        most = show(breach.bound.usable, unit)
         name = limit.id.replace("_", " ")
         if limit.measure in POOL_MEASURES:
             yield Line(f"{name}: {used} of {most} with callers at their maximum replicas")

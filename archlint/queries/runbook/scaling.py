@@ -125,9 +125,11 @@ def _instance_ranges(components: list[Component]) -> tuple[dict[Component, int],
     targets: dict[Component, int] = {}
     for part in components:
         if isinstance(part, Service) and platform_of(part) not in ("provider", "lambda"):
-            least, most = fewest(part), most_instances(part)
+            least = fewest(part)
+            most = most_instances(part)
             if isinstance(least, Known) and most is not None and most > least.value:
-                now[part], targets[part] = max(1, least.value), most
+                now[part] = max(1, least.value)
+                targets[part] = most
     return now, targets
 
 

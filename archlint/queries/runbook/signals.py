@@ -97,7 +97,8 @@ def _signal_look(signal: Signal, series: Series, known: Technology, analyses: An
     whole = (1.0, "") if signal.of is None else _reference_figure(series.component, signal.of, known)
     if share is None or whole is None:
         return None
-    figure, reference = share * whole[0], whole[1]
+    figure = share * whole[0]
+    reference = whole[1]
     why = "" if not reference else f" ({share:.0%} of {reference})" if share != 1 else f" ({reference})"
     if signal.of == "rpo" and not figure:  # a lag is never measured as 0
         figure, why = 1.0, " (rpo is 0s)"
@@ -121,7 +122,8 @@ def _reference_figure(component: Component, field: str, known: Technology) -> tu
     value = stated(component.spec, field)
     parts = [getattr(value, kind, None) for kind in KINDS]
     whole = value if isinstance(value, float | int) else next((part for part in parts if part is not None), None)
-    default, name = next((default for default in known.defaults if default.field == field), None), field
+    default = next((default for default in known.defaults if default.field == field), None)
+    name = field
     if whole is None and default is not None:
         setting = named_setting(component, default.key)
         whole, name = (default.value, f"the default {default.key}") if setting is None else (setting.value, default.key)
@@ -167,11 +169,13 @@ def _lag_looks(consume: Consume, series: Series, analyses: Analyses) -> Iterator
     topic = consume.topic
     if topic is None:
         return
-    name, rate = topic.name.partition("/")[2], analyses.load.of_topic(topic)
+    name = topic.name.partition("/")[2]
+    rate = analyses.load.of_topic(topic)
     lag = allowed_lag(consume, analyses.objectives)
     seconds, why = (USUAL_LAG, "") if lag is None else (lag.seconds, f"the {lag.field.removeprefix('slo.')} target of ")
     if broker := series.broker_with("age", topic):
-        queries, wrong = series.named(f"{broker}-age", topic=name), f"above {why}{show(seconds, 's')}"
+        queries = series.named(f"{broker}-age", topic=name)
+        wrong = f"above {why}{show(seconds, 's')}"
         title = f"age of the oldest message in '{name}'"
         yield _look(f"age of the oldest message of {name}", queries, wrong, seconds, known=not why, title=title)
         return
@@ -186,7 +190,8 @@ def _lag_looks(consume: Consume, series: Series, analyses: Analyses) -> Iterator
         wrong = f"above {show(seconds * rate.value)} ({why}{show(seconds, 's')} x {show(rate.value, '/s')})"
         yield _look(f"messages of {name} that wait", queries, wrong, seconds * rate.value, known=not why, title=title)
     elif lag is not None:
-        queries, wrong = series.named(f"{kind}-wait", topic=name, group=group), f"above {why}{show(seconds, 's')}"
+        queries = series.named(f"{kind}-wait", topic=name, group=group)
+        wrong = f"above {why}{show(seconds, 's')}"
         title = f"time to drain the {title}"
         yield _look(f"time that the waiting messages of {name} need", queries, wrong, seconds, known=False, title=title)
     else:
@@ -216,7 +221,8 @@ def _request_looks(series: Series, analyses: Analyses) -> Iterator[Look]:
     if not isinstance(component, Service) or analyses.load.only_consumes(component):
         return
     requests = series.timed()
-    shows, served = "share of requests that fail", series.served()
+    shows = "share of requests that fail"
+    served = series.served()
     failing = [*(source.failure_share() for source in served), *zero_if_only_probes(served, is_timed=False)]
     by_route = served[0].by_route().failure_share()
     promise = analyses.objectives.availability(component)
@@ -227,7 +233,8 @@ def _request_looks(series: Series, analyses: Analyses) -> Iterator[Look]:
         yield _without_alert(look) if promise.flow.entry is component else look
     elif component.incoming or component.entered_by:
         yield replace(_look(shows, failing, "above 1%", 0.01), query=by_route)
-    promised, usual = analyses.objectives.latency_at(component), stated(component.spec, "latency.p99")
+    promised = analyses.objectives.latency_at(component)
+    usual = stated(component.spec, "latency.p99")
     if usual and not promised:
         yield _latency_look("p99 of its answers", requests, 0.99, 2 * usual, "twice its latency.p99")
     watched: Sequence[Element] = component.entered_by or [component]

@@ -130,9 +130,11 @@ def _flow_row(price: FlowPrice, system: SystemPrice) -> Row:
         return price.flow, "unknown", ""
     # Flows use the same bound as the total, so that they add up to it.
     if price.without or (system.is_lower_bound and price.least < price.month):
-        bound, most = "at least ", price.least
+        bound = "at least "
+        most = price.least
     else:
-        bound, most = "", price.month
+        bound = ""
+        most = price.month
     monthly = bound + _monthly(price.least, most, system)
     if price.million is None:
         return price.flow, monthly, Cell("overloaded", "error") if price.flow in system.overloaded_flows else ""

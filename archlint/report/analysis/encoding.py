@@ -57,7 +57,8 @@ class _JsonWriter:
         self, opening: str, prefixes: Iterable[tuple[str]], values: Iterable[Any], closing: str
     ) -> list[str]:
         """Return the pieces of a JSON array or object. Each value has a prefix that begins with a comma."""
-        cached, encode = self._inner._pieces_by_id.get, self._inner.pieces
+        cached = self._inner._pieces_by_id.get
+        encode = self._inner.pieces
         pairs = zip(prefixes, [cached(id(value)) or encode(value) for value in values], strict=False)
         pieces = list(chain.from_iterable(chain.from_iterable(pairs)))
         if not pieces:
@@ -125,7 +126,8 @@ _JSON_TYPES = {str: "string", float: "number", int: "integer", bool: "boolean", 
 
 
 def _type_schema(hint: Any) -> dict[str, Any]:
-    origin, arguments = get_origin(hint), get_args(hint)
+    origin = get_origin(hint)
+    arguments = get_args(hint)
     if origin is Literal:
         return {"enum": list(arguments)}
     if origin in (Union, types.UnionType):

@@ -57,7 +57,8 @@ def _slo_document(objective: Objective, name: str, mapping: MetricMapping) -> di
 
 def _queries(objective: Objective, mapping: MetricMapping) -> dict[str, str]:
     """Return the PromQL queries that count the good requests and all requests of an objective."""
-    series, limit = Series(objective.entry, mapping), objective.latency
+    series = Series(objective.entry, mapping)
+    limit = objective.latency
     requests = series.served(objective.flow) if limit is None else series.timed(objective.flow)
     if limit is None:
         good = [

@@ -31,9 +31,11 @@ def _rule_mapping(rule: Recording | Alert, group: RuleGroup, page_of: Callable[[
     """Return a recording rule or an alert as the mapping that a rules file holds."""
     if isinstance(rule, Recording):
         return {"record": rule.name, "expr": rule.query, "labels": dict(rule.labels)}
-    labels, annotations = {"severity": rule.severity, **rule.labels}, {"summary": _escape_template(rule.summary)}
+    labels = {"severity": rule.severity, **rule.labels}
+    annotations = {"summary": _escape_template(rule.summary)}
     if page_of is not None:
-        labels["component"], annotations["runbook"] = group.component, page_of(group.component)
+        labels["component"] = group.component
+        annotations["runbook"] = page_of(group.component)
     if group.team is not None:
         labels["team"] = _escape_template(group.team)
     return {"alert": rule.name, "expr": rule.query, "for": rule.lasts, "labels": labels, "annotations": annotations}

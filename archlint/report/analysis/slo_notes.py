@@ -22,7 +22,8 @@ from archlint.report.analysis.words import quoted
 def flow_notes(flow: Promised) -> Iterator[str]:
     """Yield the notes that are specific to this flow, the most urgent first."""
     for overload in flow.saturated[:1]:
-        load, capacity = show(overload.load, "/s"), show(overload.capacity, "/s")
+        load = show(overload.load, "/s")
+        capacity = show(overload.capacity, "/s")
         if overload.has_other_load:
             capacity += " alongside its other load"
         reason = "" if exceeds(overload.load, overload.capacity) else ", so it has no room for any burst"

@@ -33,7 +33,8 @@ def slo_text(objectives: Objectives, options: RenderOptions = PLAIN) -> str:
     """Return the verdicts, the same table for each flow, and the notes that flows share."""
     if not objectives.flows:
         return screen(paragraph(NO_FLOWS, options))
-    flows, omitted = objectives.flows[:TRUNCATED_ROWS], objectives.flows[TRUNCATED_ROWS:]
+    flows = objectives.flows[:TRUNCATED_ROWS]
+    omitted = objectives.flows[TRUNCATED_ROWS:]
     notes = [list(flow_notes(flow)) for flow in flows]
     shared = [note for note in notes[0] if all(note in others for others in notes)]
     blocks = []

@@ -19,7 +19,8 @@ def columns(names: Sequence[Node], edges: Sequence[Edge], first: Collection[Node
     forward_edges = [
         (target, source) if number in back_edges else (source, target) for number, (source, target) in enumerate(edges)
     ]
-    successors, open_callers = defaultdict(list), dict.fromkeys(names, 0)
+    successors = defaultdict(list)
+    open_callers = dict.fromkeys(names, 0)
     for source, target in forward_edges:
         successors[source].append(target)
         open_callers[target] += 1
@@ -48,7 +49,8 @@ def _back_edges(names: Sequence[Node], edges: Sequence[Edge]) -> set[int]:
     for number, (source, target) in enumerate(edges):
         successors[source].append((target, number))
     called = {target for _, target in edges}
-    back_edges, state = set[int](), dict[Node, str]()
+    back_edges = set[int]()
+    state = dict[Node, str]()
     for start in sorted(names, key=lambda name: name in called):
         if start in state:
             continue

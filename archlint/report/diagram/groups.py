@@ -57,7 +57,8 @@ class Card:
 
 def cards(groups: Groups, max_columns: int) -> list[Card]:
     """Return a card for each group, as wide as its names need, with at most `max_columns` columns."""
-    titles, group_cards = shorten_names(dict.fromkeys(groups, TITLE), 16), []
+    titles = shorten_names(dict.fromkeys(groups, TITLE), 16)
+    group_cards = []
     for name, parts in groups.items():
         columns = min(max_columns, math.ceil(len(parts) / ROWS))
         head = text_width(titles[name], 16) + text_width(_summary_text(parts), SMALL_FONT) + PAD
@@ -120,7 +121,8 @@ def member_labels(group_cards: Sequence[Card]) -> dict[str, str]:
 def draw_group(card: Card, labels: Mapping[str, str], corner: Point, *, shows_failure: bool) -> str:
     """Return the SVG of one group, with its top left at `corner`."""
     width, height = card.size
-    name, fullest = escape(card.name), _highest_utilisation(card.parts)
+    name = escape(card.name)
+    fullest = _highest_utilisation(card.parts)
     elements = [
         f'<g transform="translate({corner[0]:.1f} {corner[1]:.1f})"><title>{name}</title>',
         f'<rect class="band" width="{width:.1f}" height="{height:.1f}"/>',

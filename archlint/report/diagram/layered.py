@@ -92,7 +92,8 @@ def layout(
     pairs = list(dict.fromkeys((link.left, link.right) for link in links))
     ranks = order_columns(column, lane, pairs, order)
     y, bands = levels(ranks, size, lane, pairs, order, gaps)
-    trunks, ports = trunks_of(links, size), ports_of(links, y, size)
+    trunks = trunks_of(links, size)
+    ports = ports_of(links, y, size)
     tracks = _assign_tracks(trunks, column, ports, y, size)
     begin = int(len(ranks) > 1 and set(ranks[0]) <= set(first))
     label_widths = {bands[name][0] - gaps.lane / 2: width for name, width in (labels or {}).items()}
@@ -152,7 +153,9 @@ def _horizontal_positions(
 
     Labels start at the column `begin`.
     """
-    x, turns, left = dict[Node, float](), dict[Link, float](), 0.0
+    x = dict[Node, float]()
+    turns = dict[Link, float]()
+    left = 0.0
     for number, rank in enumerate(ranks):
         x.update(dict.fromkeys(rank, left))
         left += max(size[node][0] for node in rank)

@@ -30,7 +30,9 @@ USAGE_MEANING = "peak usage of busiest resource, not datastore disk"
 
 def legend(parts: Sequence[GraphNode], lines: Sequence[Line], width: float, *, grouped: bool) -> tuple[str, float]:
     """Return the SVG of the legend at (0, 0), and its height. `grouped`: parts are drawn as members of groups."""
-    elements, x, y = list[str](), 0.0, 0.0
+    elements = list[str]()
+    x = 0.0
+    y = 0.0
     shows_failure = any(part.state for part in parts)
     marks = (
         _finding_and_load_entries(parts)
@@ -42,7 +44,8 @@ def legend(parts: Sequence[GraphNode], lines: Sequence[Line], width: float, *, g
     for symbol, size, text in (*_line_entries(lines), *_shape_entries(parts), *marks):
         entry_width = size + 6 + text_width(text, 10.5)
         if x and x + entry_width > width:
-            x, y = 0.0, y + ROW
+            x = 0.0
+            y = y + ROW
         elements.append(
             f'<g transform="translate({x:.1f} {y:.1f})">{symbol}<text x="{size + 6:g}" y="9">{text}</text></g>'
         )

@@ -57,11 +57,13 @@ def styles_of(lines: Iterable[Line]) -> Iterator[str]:
 
 def draw_lines(lines: Sequence[Line], pieces: Iterable[Piece], hit: Collection[str], number: str) -> list[str]:
     """Return an SVG path for each piece. Pieces between components in `hit` come last, so that they are on top."""
-    lower, upper = list[str](), list[str]()
+    lower = list[str]()
+    upper = list[str]()
     callers = [escape(line.source) for line in lines]
     failed = {edge for edge, line in enumerate(lines) if line.source in hit and line.target in hit}
     for piece in pieces:
-        style, target = lines[piece.edges[0]].style, escape(lines[piece.edges[0]].target)
+        style = lines[piece.edges[0]].style
+        target = escape(lines[piece.edges[0]].target)
         sources = dict.fromkeys(map(callers.__getitem__, piece.edges))
         failing = bool(failed) and not failed.isdisjoint(piece.edges)
         state = "" if not hit else " hit" if failing else " idle"

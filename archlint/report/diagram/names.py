@@ -26,7 +26,8 @@ def shorten_names(rooms: Mapping[str, float], size: float) -> dict[str, str]:
     for names in (names for names in twins.values() if len(names) > 1):
         first_difference = len(commonprefix(names))  # noqa: RUF071
         labels.update({name: _shorten_around(name, first_difference, rooms[name], size) for name in names})
-    counts, number = Counter(labels.values()), 0
+    counts = Counter(labels.values())
+    number = 0
     for name, text in labels.items():
         if counts[text] > 1 and text != name:
             number += 1

@@ -24,7 +24,9 @@ class _Arrangement:
     def __init__(
         self, column: Mapping[Node, int], lanes: Mapping[Node, str], links: Sequence[Edge], order: Sequence[str]
     ) -> None:
-        self.column, self.lanes, self.links = column, lanes, links
+        self.column = column
+        self.lanes = lanes
+        self.links = links
         self.lane = {lane: number for number, lane in enumerate(order)}
         self.ranks: list[list[Node]] = [[] for _ in range(max(column.values()) + 1)]
         for node, number in column.items():
@@ -37,14 +39,16 @@ class _Arrangement:
 
     def best(self) -> list[list[Node]]:
         """Sweep back and forth over the columns, and return the order that had the fewest crossings."""
-        fewest, best_ranks = float("inf"), self.ranks
+        fewest = float("inf")
+        best_ranks = self.ranks
         for sweep in range(SWEEPS if len(self.links) <= MANY_LINKS else 6):
             side = sweep % 2
             for rank in self.ranks if side == 0 else reversed(self.ranks):
                 self._sort_column(rank, side)
             crossings = self._count_crossings()
             if crossings < fewest:
-                fewest, best_ranks = crossings, [list(rank) for rank in self.ranks]
+                fewest = crossings
+                best_ranks = [list(rank) for rank in self.ranks]
         return best_ranks
 
     def _sort_column(self, rank: list[Node], side: int) -> None:
@@ -63,7 +67,8 @@ class _Arrangement:
                 upper, lower
             ) > self._crossings_between(lower, upper):
                 rank[number : number + 2] = lower, upper
-                self.at[upper], self.at[lower] = number + 1, number
+                self.at[upper] = number + 1
+                self.at[lower] = number
 
     def _crossings_between(self, upper: Node, lower: Node) -> int:
         """Return how often the lines of two nodes cross, if `upper` is above `lower`."""
@@ -72,7 +77,8 @@ class _Arrangement:
         )
 
     def _count_crossings(self) -> int:
-        count, ends = 0, defaultdict[int, list[int]](list)
+        count = 0
+        ends = defaultdict[int, list[int]](list)
         # From top to bottom, a line crosses each earlier line that ends lower.
         for column, _, end in sorted((self.column[a], self.at[a], self.at[b]) for a, b in self.links):
             count += len(ends[column]) - bisect_right(ends[column], end)

@@ -32,7 +32,8 @@ def draw_by_groups(graph: Graph, room: float) -> Drawing:
     groups: dict[str, list[GraphNode]] = {}
     for part in graph.parts:
         groups.setdefault(part.group, []).append(part)
-    lines, shows_failure = _lines_between_groups(graph), any(part.state for part in graph.parts)
+    lines = _lines_between_groups(graph)
+    shows_failure = any(part.state for part in graph.parts)
     return _draw_with_lines(groups, lines, room, shows_failure=shows_failure) or _draw_in_grid(
         groups, lines, room, shows_failure=shows_failure
     )
@@ -55,7 +56,8 @@ def _draw_with_lines(groups: Groups, all_lines: Sequence[Line], room: float, *, 
     lines = [line for line in all_lines if line.style == "call" or (line.source, line.target) not in calls]
     if len(lines) > min(MOST_LINES, LINES_A_GROUP * len(groups)):
         return None
-    edges, styles = [(line.source, line.target) for line in lines], [line.style for line in lines]
+    edges = [(line.source, line.target) for line in lines]
+    styles = [line.style for line in lines]
     for max_columns in (3, 2, 1):
         group_cards = cards(groups, max_columns)
         placed = layout(
@@ -83,7 +85,8 @@ def _draw_in_grid(groups: Groups, lines: Sequence[Line], room: float, *, shows_f
         place = tops.index(min(tops))
         corners[card.name] = place * (EVEN + SPACE), tops[place]
         tops[place] += card.size[1] + SPACE
-    width, notes = len(tops) * (EVEN + SPACE) - SPACE, (LISTED, INNER) if lines else (INNER,)
+    width = len(tops) * (EVEN + SPACE) - SPACE
+    notes = (LISTED, INNER) if lines else (INNER,)
     return Drawing(
         _draw_cards(group_cards, corners, shows_failure=shows_failure), (), width, 0.0, max(tops) - SPACE, notes
     )

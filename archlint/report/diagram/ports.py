@@ -63,7 +63,8 @@ def trunks_of(links: Sequence[Link], size: Mapping[Node, Size]) -> Trunks:
 
     A trunk branches or gathers, never both: that would join callers with what they do not call.
     """
-    branches, crowded = Counter(map(_branching_trunk, links)), _crowded_nodes(links, size)
+    branches = Counter(map(_branching_trunk, links))
+    crowded = _crowded_nodes(links, size)
     return {
         link: _gathering_trunk(link)
         if link.right in crowded and branches[_branching_trunk(link)] == 1

@@ -71,7 +71,8 @@ def step_aside(
     for link in links:
         sides[link.right][ports[link][1]].append(link)
     for node, side in sides.items():
-        top, bottom = y[node], y[node] + size[node][1]
+        top = y[node]
+        bottom = y[node] + size[node][1]
         near_starts = starts[bisect_left(starts, (top - CLEAR,)) : bisect_left(starts, (bottom + CLEAR,))]
         for level, bundle in side.items():
             bundle_places = [place[link] for link in bundle if link in place]
@@ -135,10 +136,8 @@ def path(points: Sequence[Point]) -> str:
     points = _corners(points)
     commands = f"M{points[0][0]:.1f} {points[0][1]:.1f}"
     for (previous, corner), (_, following) in pairwise(pairwise(points)):
-        before, after = (
-            abs(previous[0] - corner[0]) + abs(previous[1] - corner[1]),
-            abs(following[0] - corner[0]) + abs(following[1] - corner[1]),
-        )
+        before = abs(previous[0] - corner[0]) + abs(previous[1] - corner[1])
+        after = abs(following[0] - corner[0]) + abs(following[1] - corner[1])
         radius = min(RADIUS, before / 2, after / 2)
         turn_start = (
             corner[0] + (previous[0] - corner[0]) * radius / before,

@@ -56,7 +56,8 @@ def _fix_lines(choices: Sequence[Choice], options: RenderOptions, indent: str) -
     marker = "Fix:"
     if len(choices) > 1:
         yield from paragraph(CHOOSE_ONE, options, "help", indent)
-        marker, indent = "-", indent + INDENT
+        marker = "-"
+        indent = indent + INDENT
     for choice in choices:
         lines = wrapped(f"{marker} {choice.text}", options.columns, indent, indent + INDENT)
         yield from (paint(line, "help", options.color) for line in lines)

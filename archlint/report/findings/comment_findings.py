@@ -50,7 +50,8 @@ class Findings:
         The first groups are whole. Further ones get a line each, and the last are counted.
         """
         blocks = list(first_that_fit(min(room, _ROOM_FOR_WHOLE_FINDINGS), map(self._whole, groups)))
-        whole, rest = groups[: len(blocks)], groups[len(blocks) :]
+        whole = groups[: len(blocks)]
+        rest = groups[len(blocks) :]
         if lines := list(first_that_fit(room - size_of(blocks), map(self._line, rest))):
             blocks.append(f"Other findings:\n\n{bullets(lines)}")
         if left_out := len(rest) - len(lines):

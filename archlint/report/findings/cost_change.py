@@ -23,7 +23,8 @@ def cost_lines(changes: Iterable[CostChange]) -> list[str]:
 
 def is_large_change(change: CostChange) -> bool:
     """Return whether a cost is new, falls with a lost price, or changes by `LARGE_SHARE` at any scale."""
-    before, after = change.before, change.after
+    before = change.before
+    after = change.after
     if before is None or change.is_false_saving:
         return True
     ends = ((before.least, after.least), (before.most, after.most))

@@ -70,7 +70,8 @@ class Sources:
         """Return line `number` of a finding's file with the credentials near a column blanked."""
         from archlint.manifest.text.credentials import blank_credentials
 
-        first, last = max(0, column - _CREDENTIAL_SEARCH_WIDTH), column + _CREDENTIAL_SEARCH_WIDTH
+        first = max(0, column - _CREDENTIAL_SEARCH_WIDTH)
+        last = column + _CREDENTIAL_SEARCH_WIDTH
         # A finding on a manifest that does not validate may be at a key that is no component.
         if finding.code in MANIFEST_ERRORS:
             return line[:first] + blank_credentials(line[first:last]) + line[last:]
@@ -117,7 +118,8 @@ def excerpt(line: str, place: Place, width: int, ascii: bool) -> tuple[str, str]
     base = max(0, first - 2 * width)  # a line may have millions of characters
     cells = _cells(line[base : first + 2 * width], ascii)
     columns = [0, *accumulate(size for _, size in cells)]
-    caret, end = first - base, min(last - base, len(cells))
+    caret = first - base
+    end = min(last - base, len(cells))
     ellipsis = "..." if ascii else "…"
     fits = len(cells) == len(line) and columns[-1] <= width
     left, right = _visible_range(columns, caret, end, width if fits else width - 2 * len(ellipsis))

@@ -29,7 +29,8 @@ def choices_of(finding: ReportedFinding) -> list[Choice]:
     """Return each way to fix the finding. Reverting the change comes last."""
     choices: list[Choice] = []
     for alternative in finding.alternatives:
-        text, precautions = alternative.text, alternative.precautions
+        text = alternative.text
+        precautions = alternative.precautions
         # A plugin's "Set a, b, or c" arrives in parts that can't be read alone.
         if choices and not choices[-1].text.endswith("."):
             start = choices.pop()

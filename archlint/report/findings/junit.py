@@ -46,7 +46,8 @@ class _Suite:
 def render(report: Report, options: RenderOptions) -> str:
     suites = [*_suites(report), *_not_judged_suites(report, options)]
     cases = sum(len(suite.cases) for suite in suites)
-    failures, errors = sum(suite.failures for suite in suites), sum(suite.errors for suite in suites)
+    failures = sum(suite.failures for suite in suites)
+    errors = sum(suite.errors for suite in suites)
     lines = [
         '<?xml version="1.0" encoding="UTF-8"?>',
         f'<testsuites name="archlint" tests="{cases}" failures="{failures}" errors="{errors}" time="0">',

@@ -58,13 +58,15 @@ def _waterfall_chart(flow: Promised, owners: Mapping[str, str]) -> Html:
     assert flow.availability is not None
     allowed = (1 - flow.availability) * THIRTY_DAYS
     spenders = [part for part in flow.spenders if part.share >= 0.005]
-    shown, others = spenders[:SPENDERS], spenders[SPENDERS:]
+    shown = spenders[:SPENDERS]
+    others = spenders[SPENDERS:]
     lost = [(_label(part, owners), part.downtime / YEAR * THIRTY_DAYS) for part in shown]
     if others:
         lost.append((f"{len(others)} more", sum(part.downtime for part in others) / YEAR * THIRTY_DAYS))
     total = sum(part.downtime for part in flow.spenders) / YEAR * THIRTY_DAYS
     scale = 1.12 * max(total, allowed, 1e-9)
-    rows, offset = list[Html](), 0.0
+    rows = list[Html]()
+    offset = 0.0
     for name, seconds in lost:
         rows.append(tag("tr", _cells(name, _bar(offset, seconds, scale), seconds)))
         offset += seconds

@@ -30,7 +30,8 @@ def _cost_table(system: SystemPrice) -> Html:
     rows = [(tag("th", part.component, scope="row"), _money_cell(part.least, part.most)) for part in by_cost[:SHOWN]]
     others = by_cost[SHOWN:]
     if others:
-        least, most = sum(part.least for part in others), sum(part.most for part in others)
+        least = sum(part.least for part in others)
+        most = sum(part.most for part in others)
         rows.append((tag("th", f"{len(others)} more", scope="row"), _money_cell(least, most)))
     if system.transfers:
         transfer = sum(part.least for part in system.transfers)

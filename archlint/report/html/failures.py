@@ -47,7 +47,8 @@ def failures(review: Review) -> Html:
 
 def _count_text(review: Review) -> str:
     """Return why the picture has fewer components than `check` counts, or "" if it has all."""
-    count, drawn = review.report.summary.components, len(review.graph.parts)
+    count = review.report.summary.components
+    drawn = len(review.graph.parts)
     if count <= drawn:
         return ""
     return f"The diagram shows {drawn:,} of {count:,} components, because topics are drawn as part of their broker."

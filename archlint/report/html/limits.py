@@ -30,7 +30,8 @@ SHOWN = 14
 
 def limits(review: Review) -> Html | str:
     """Return the section on capacity limits and filling disks, or "" if there are none."""
-    walls, disks = review.headroom.walls, review.headroom.disks
+    walls = review.headroom.walls
+    disks = review.headroom.disks
     if not walls and not disks:
         return ""
     ticks = tag(
@@ -70,7 +71,8 @@ def limits(review: Review) -> Html | str:
 
 def _position(multiple: float) -> float:
     """Return where a multiple of the load lies on the logarithmic scale, in percent from the left."""
-    low, high = math.log(LEAST), math.log(MAX_MULTIPLE * 1.2)
+    low = math.log(LEAST)
+    high = math.log(MAX_MULTIPLE * 1.2)
     return 100 * (math.log(min(max(multiple, LEAST), MAX_MULTIPLE)) - low) / (high - low)
 
 

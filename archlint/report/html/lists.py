@@ -94,7 +94,8 @@ def _deadlines(review: Review, today: datetime.date) -> Iterator[tuple[datetime.
     """Yield a date and a text for each waiver that ends, and for disks that fill and proofs that expire in a year."""
     for waiver in review.waivers:
         if waiver.until is not None:
-            where, owner = f" at `{waiver.path}`" if waiver.path else "", f" ({waiver.owner})" if waiver.owner else ""
+            where = f" at `{waiver.path}`" if waiver.path else ""
+            owner = f" ({waiver.owner})" if waiver.owner else ""
             reason = waiver.reason or "none given"
             yield waiver.until, f"The waiver for {waiver.check}{where} expires. Reason: {reason}{owner}"
     waived = {waiver.until for waiver in review.waivers}

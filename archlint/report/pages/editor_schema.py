@@ -110,7 +110,9 @@ def _with_messages(schema: Schema, definitions: Schema, name: str = "") -> Schem
 def _choice_schema(schema: Schema, definitions: Schema, message: str) -> Schema:
     """Return `anyOf` rewritten as if-then branches, with `message` for a value that fits no branch."""
     # With `anyOf`, a mistake inside a mapping would be reported as "expected a number".
-    allowed, branches, words = list[Schema](), list[Schema](), list[object]()
+    allowed = list[Schema]()
+    branches = list[Schema]()
+    words = list[object]()
     for name, arm in alternatives(schema, definitions):
         option = {"$ref": _REFERENCE + name} if name else arm
         if arm.get("type") in ("object", "array"):

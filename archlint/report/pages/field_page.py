@@ -37,7 +37,8 @@ def explanation_of_field(field: Field, checks: Iterable[Check], others: Iterable
     shown = {_LABELS.get(key, key): value for key, value in properties.items() if value}
     # Kept for JSON compatibility only: the list misses checks that read the field through a helper or an analysis.
     properties["read by"] = readers(field, checks)
-    parts, different = parts_of(field), _with_other_meanings(field, others)
+    parts = parts_of(field)
+    different = _with_other_meanings(field, others)
     sections = {
         **{heading: _field_list(group) for heading, group in group_fields(field, parts).items()},
         "Other fields with this name": "\n".join(_field_bullet(other.route, other) for other in different),

@@ -66,7 +66,8 @@ def _routes_below(route: str, words: Sequence[str]) -> Iterator[str]:
     if not words:
         yield route
         return
-    fields, item = manifest_fields(), f"{route}.*"
+    fields = manifest_fields()
+    item = f"{route}.*"
     keys = (f"{route}.{key}".lstrip(".") for key in _spellings(words[0]))
     if key := next((key for key in keys if key in fields and key != item), None):
         yield from _routes_below(key, words[1:])

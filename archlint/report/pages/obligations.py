@@ -71,7 +71,8 @@ def other_claims_text(group: Sequence[Row]) -> str:
 def _experiment_lines(number: int, group: list[Row], color: bool) -> list[list[str]]:
     """Return two groups of lines for an experiment: its claim, and its method, which a full screen may drop."""
     first = group[0]
-    obligation, state = first.obligation, WORDS[first.state]
+    obligation = first.obligation
+    state = WORDS[first.state]
     also = f" ({other_claims_text(group)})" if len(group) > 1 else ""
     head = wrap(f"{number}. {state}: {visible(obligation.claim)}{also}.", WIDTH, subsequent_indent="   ")
     head[0] = head[0].replace(state, paint(state, COLORS[first.state], color), 1)

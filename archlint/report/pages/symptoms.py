@@ -54,12 +54,12 @@ def explanation_of_symptom(text: str, catalogue: Catalogue, checks: Iterable[Che
     errors = common_errors_in(text)
     common = [Match(error.topic, error.text, error.cause, QUOTED) for error in errors]
     words = _search_words(text)
-    limits, pages, known_problems = list[Match](), list[Match](), list[Match]()
+    limits = list[Match]()
+    pages = list[Match]()
+    known_problems = list[Match]()
     if words and " " in text:
-        limits, pages = (
-            _best_matches(_limit_matches(text, words, catalogue)),
-            _best_matches(_check_matches(text, words, checks)),
-        )
+        limits = _best_matches(_limit_matches(text, words, catalogue))
+        pages = _best_matches(_check_matches(text, words, checks))
         known_problems = _best_matches(_problem_matches(text, words))
     matches = [*common, *known_problems, *limits, *pages]
     if not matches:
@@ -80,7 +80,8 @@ def explanation_of_symptom(text: str, catalogue: Catalogue, checks: Iterable[Che
     best = limits[0] if is_specific else max(matches, key=lambda match: match.score)
     if common and not (is_specific and limits[0].name.startswith(f"{errors[0].origin.lower()}/")):
         best = common[0]
-    title, summary = f'"{text}"', f"Read more: archlint explain {best.name}"
+    title = f'"{text}"'
+    summary = f"Read more: archlint explain {best.name}"
     return Explanation("symptom", title, summary, {}, sections, {}, {"id": text, "matches": items})
 
 

@@ -21,7 +21,8 @@ if TYPE_CHECKING:
 
 
 def explanation_of_technology(technology: Technology) -> Explanation:
-    kinds, aliases = list(technology.kinds), list(technology.aliases)
+    kinds = list(technology.kinds)
+    aliases = list(technology.aliases)
     modes = {mode: versions.text for mode, versions in technology.modes.items()}
     runs = [technology.variant_of] if technology.variant_of else []
     runs += [f"{way.runs} in mode {way.mode}" if way.mode else way.runs for way in technology.variants if way.runs]

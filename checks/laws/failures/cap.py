@@ -132,10 +132,8 @@ def partition_behaviour_undeclared(component: Component, analyses: Analyses) -> 
     if isinstance(copies, Known) and copies.value <= 1:
         raise NotApplicable
     need(component, copies, Unknown("zones") if domains is None else Known(domains))
-    name, may_conflict = (
-        component.label,
-        may_accept_conflicting_writes(component) and not _needs_coordination_store(component),
-    )
+    name = component.label
+    may_conflict = may_accept_conflicting_writes(component) and not _needs_coordination_store(component)
     harm = ". Both sides of a network partition can accept conflicting writes (split brain)" if may_conflict else ""
     yield Finding(
         at=component,
@@ -223,7 +221,8 @@ def cap_contradiction(store: Datastore, analyses: Analyses) -> Iterator[Finding]
         datastores:
           ledger: {nodes: 3, consistency: linearizable, on_partition: reject}
     """
-    consistency, behaviour = stated(store.spec, "consistency"), stated(store.spec, "on_partition")
+    consistency = stated(store.spec, "consistency")
+    behaviour = stated(store.spec, "on_partition")
     copies = copies_of(store)
     if isinstance(copies, Known) and copies.value <= 1:
         raise NotApplicable

@@ -99,7 +99,8 @@ def _advise_break(cycle: Cycle) -> Remedy:
     if not isinstance(cycle.closing, Call):
         return f"Break the cycle by making '{cycle.members[-1].label}' work without '{cycle.members[0].label}'"
     if answer_is_needed(cycle.closing):
-        caller, called = cycle.closing.caller.label, name_targets(cycle.closing)
+        caller = cycle.closing.caller.label
+        called = name_targets(cycle.closing)
         return manual_step(
             f"Break the cycle by passing '{caller}' the {called} data it needs in the request, "
             f"or by keeping a copy in '{caller}'"

@@ -166,7 +166,8 @@ def _change_cost_finding(
     total_downtime = sum(change.downtime for change in changes)
     exposure = spent(total_downtime / YEAR, budget)
     names = listed_names(dict.fromkeys((worst.name, *(change.name for change in changes))))
-    objective, allowed = show(budget.availability, "fraction"), show(budget.in_year, "s")
+    objective = show(budget.availability, "fraction")
+    allowed = show(budget.in_year, "s")
     element = Element(worst.system, worst.name, ("changes", worst.name), worst.system.manifest.changes[worst.name])
     explained_flows = tuple(
         other_flow for other_flow in flows_over_limit if analyses.budget_owners.explains(other_flow)
@@ -436,7 +437,8 @@ def _slow_repair_finding(
     worst = flows[0]
     budget = worst.budget
     assert budget is not None
-    window, name = _window_budget(worst) or 0.0, worst.flow.name
+    window = _window_budget(worst) or 0.0
+    name = worst.flow.name
     time = ("at least " if repair.missing else "") + show(repair.total, "s")
     return Finding(
         at=element,

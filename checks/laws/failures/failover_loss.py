@@ -154,7 +154,8 @@ def failover_loses_writes(store: Datastore | Cache | Broker, analyses: Analyses)
         yield _lost_writes_finding(store, kind, None, rpo, analyses)
         if rpo == 0:
             return
-    lag_seconds, stated_rpo = need(store, lag), store.spec.rpo
+    lag_seconds = need(store, lag)
+    stated_rpo = store.spec.rpo
     if rpo is None and isinstance(stated_rpo, float | int) and not exceeds(lag_seconds, stated_rpo):
         return  # what the loss of a zone may cost, that of a region may cost too
     if lag_seconds and (rpo is None or exceeds(lag_seconds, rpo)):
@@ -256,7 +257,8 @@ def _is_rpo_implied(store: Store, kind: str) -> bool:
 def _unfenced_leader_findings(store: Store, lag: float, rpo: float, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if an isolated leader that is not fenced can lose more writes than the RPO allows."""
     # A dead leader accepts no writes. An isolated leader does, until the new leader is ready.
-    fencing, time = stated(store.spec, "failover.fencing"), present(stated(store.spec, "failover.time"))
+    fencing = stated(store.spec, "failover.fencing")
+    time = present(stated(store.spec, "failover.time"))
     if fencing is True:
         return
     if fencing is False and time is None:

@@ -147,7 +147,8 @@ def _quorum_finding(
     domain = point.element
     assert isinstance(domain, Domain)
     size = election_of(need(component, redundancy(component)))
-    name, place = component.label, domain.quoted_label
+    name = component.label
+    place = domain.quoted_label
     host = component.host
     members = "members" if host is component else "in-sync replicas"
     shown = with_own_hits(point, analyses)

@@ -152,7 +152,8 @@ def _has_independent_access(system: System, cycle: RecoveryCycle) -> bool | None
 
 
 def _recovery_cycle_finding(cycle: RecoveryCycle, analyses: Analyses) -> Finding:
-    closing, labels = cycle.closing, [member.label for member in cycle.members]
+    closing = cycle.closing
+    labels = [member.label for member in cycle.members]
     path = " -> ".join([*labels, labels[0]])
     steps = [_describe_step(need, cycle, index) for index, need in enumerate(cycle.needs)]
     ordered = [steps[-1], *steps[:-1]]
@@ -190,7 +191,8 @@ def _explained_request_cycles(group: set[Component], analyses: Analyses) -> tupl
 
 def _describe_step(need: ComponentNeed, cycle: RecoveryCycle, index: int) -> str:
     """Return one step of the cycle in words, such as "'a' needs 'b' to start"."""
-    dependant, dependency = cycle.members[index].label, cycle.members[(index + 1) % len(cycle.members)].label
+    dependant = cycle.members[index].label
+    dependency = cycle.members[(index + 1) % len(cycle.members)].label
     if need.why.kind == "placed":
         return f"'{dependant}' also goes down with {cycle.place}"
     dependency = "itself" if len(cycle.members) == 1 else f"'{dependency}'"
@@ -234,7 +236,9 @@ def _is_proxy_controlling_its_store(cycle: RecoveryCycle) -> bool:
 
 def _describe_outcome(cycle: RecoveryCycle) -> str:
     """Return the start of the message: which failure the components cannot recover from."""
-    kind, failed, needed = cycle.closing.why.kind, cycle.members[-1].label, cycle.members[0].label
+    kind = cycle.closing.why.kind
+    failed = cycle.members[-1].label
+    needed = cycle.members[0].label
     members = _name_members(cycle)
     if cycle.certainty == "partly":
         return f"{members} can deadlock on startup after a full shutdown"
@@ -262,7 +266,9 @@ _MISSING_REPAIRS = {
 
 
 def _cycle_remedy(cycle: RecoveryCycle) -> Remedy:
-    a, b, kind = cycle.members[-1].label, cycle.members[0].label, cycle.closing.why.kind
+    a = cycle.members[-1].label
+    b = cycle.members[0].label
+    kind = cycle.closing.why.kind
     if cycle.place:
         return either(f"Run '{b}' outside {cycle.place} (`zones`)", f"Recover '{a}' from outside {cycle.place}")
     if len(cycle.members) == 1 and kind == "startup":

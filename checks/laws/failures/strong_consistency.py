@@ -99,7 +99,8 @@ def cross_region_strong_consistency_budget(store: Datastore, analyses: Analyses)
     writes = StrongWrites(store, analyses.geography, analyses.objectives)
     if not writes.has_places:
         raise Unknown("zones")
-    late_writes, missing_fields = list[StrongWrite](), list[str]()
+    late_writes = list[StrongWrite]()
+    missing_fields = list[str]()
     for call in calls:
         write = writes.of(call) if call.may_write else None
         if isinstance(write, Unknown):
@@ -119,7 +120,8 @@ def _slow_write_finding(store: Datastore, late_writes: list[StrongWrite]) -> Fin
     worst = min(
         late_writes, key=lambda write: (-write.time / write.limit if write.limit else 0.0, write.call.caller.label)
     )
-    time, limit = show(worst.time, "s"), show(worst.limit, "s")
+    time = show(worst.time, "s")
+    limit = show(worst.limit, "s")
     timed_out = worst.limited_by == "timeout"
     allowed = f"the {limit} timeout" if timed_out else f"the {limit} {worst.quantile} target for '{worst.limited_by}'"
     subject, spends = (

@@ -104,8 +104,10 @@ def no_capacity_after_zone_loss(service: Service, analyses: Analyses) -> Iterato
     """
     if analyses.load.only_consumes(service):
         raise NotApplicable
-    load, rate = analyses.load.requests(service), measured_rate(service)
-    exact_count, max_count = analyses.capacity.instances_at_peak(service), analyses.capacity.most_at_peak(service)
+    load = analyses.load.requests(service)
+    rate = measured_rate(service)
+    exact_count = analyses.capacity.instances_at_peak(service)
+    max_count = analyses.capacity.most_at_peak(service)
     offered = load.value if isinstance(load, Known) else analyses.load.at_least(service)
     if not isinstance(rate, Known) or not isinstance(max_count, Known) or not rate.value:
         need(service, load, rate, exact_count)
@@ -138,8 +140,10 @@ def _sheds_enough(loss: ZoneLoss, analyses: Analyses) -> bool:
 
 
 def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Finding:
-    name, time = loss.service.label, loss.growth_time if loss.can_grow else None
-    capacity, offered = show(loss.capacity, "/s"), show(loss.offered, "/s")
+    name = loss.service.label
+    time = loss.growth_time if loss.can_grow else None
+    capacity = show(loss.capacity, "/s")
+    offered = show(loss.offered, "/s")
     remaining = "one" if loss.left == 1 else str(loss.left)
     matters = analyses.promises.concern(loss.service) or analyses.promises.matters(loss.service)
     severity = WARNING if matters else INFO
@@ -204,7 +208,9 @@ def _autoscaling_note(loss: ZoneLoss) -> str:
 
 def _zone_loss_clears(loss: ZoneLoss) -> Iterator[Clear]:
     """Yield the values that would each fix the finding: more replicas, a lower peak or faster replicas."""
-    service, needed, size = loss.service, loss.needed, scale(loss.service)
+    service = loss.service
+    needed = loss.needed
+    size = scale(loss.service)
     if needed is None or not isinstance(size, Known) or not placement(service, needed):
         return
     if not size.value.is_fixed:

@@ -167,7 +167,8 @@ def _shortage_finding(component: Component, shortage: Shortage, analyses: Analys
 
 
 def _describe_demand(usage: Usage) -> str:
-    demand, element = show(usage.demand, usage.unit), usage.element
+    demand = show(usage.demand, usage.unit)
+    element = usage.element
     target = f" to {name_targets(element)}" if isinstance(element, Call) else ""
     peak = show(usage.peak, usage.unit)
     sustained = " (its peak)" if peak == demand else f" sustained (the queue absorbs the {peak} peak)"

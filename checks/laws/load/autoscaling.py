@@ -108,7 +108,8 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
     if factor <= 1 or stated(service.spec, "autoscaling.metric") == "schedule" or analyses.load.only_consumes(service):
         raise NotApplicable
     load, rate, size = need(service, analyses.load.requests(service), estimated_rate(service), scale(service))
-    count, max_count = size.at(load, rate), size.most
+    count = size.at(load, rate)
+    max_count = size.most
     if count is None:
         raise Unknown("autoscaling.target")
     if exceeds(load * factor, max_count * rate):
@@ -124,7 +125,8 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
     delay = sum(stated(service.spec, field) or 0.0 for field in delay_fields) or sum(need(service, *delay_fields))
     known_places = _queue_places(service, rate, analyses)
     places = known_places.value if isinstance(known_places, Known) else rate * LONGEST_WAIT
-    waiting, total_places = (load * factor - count * rate) * delay, places * count
+    waiting = (load * factor - count * rate) * delay
+    total_places = places * count
     if not exceeds(waiting, total_places):
         need(service, known_places, *delay_fields)
         return
@@ -168,7 +170,8 @@ def _queue_places(service: Service, rate: float, analyses: Analyses) -> Known[fl
 
     That is its queue depth, or as many as it serves before they time out.
     """
-    queue, depth = stated(service.spec, "queue"), stated(service.spec, "queue.depth")
+    queue = stated(service.spec, "queue")
+    depth = stated(service.spec, "queue.depth")
     if queue == NONE:
         return Known(0.0)
     is_unbounded = queue == "unbounded" or depth == math.inf

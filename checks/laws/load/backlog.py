@@ -156,7 +156,8 @@ def drain_time_after_outage(consume: Consume, analyses: Analyses) -> Iterator[Fi
 
 def _with_shorter_repair(finding: Finding, consume: Consume) -> Finding:
     """Return the finding of a backlog with the step that the consumer's `max_lag` needs too, in each alternative."""
-    consumer, lag = consume.consumer, consume.spec.max_lag
+    consumer = consume.consumer
+    lag = consume.spec.max_lag
     repair = repair_of(consumer)
     if repair is None or not lag or not exceeds(repair, lag):
         return finding
@@ -187,7 +188,8 @@ def _stated_outages(consume: Consume) -> Iterator[tuple[Component, RecoveryTime]
     calls = (call for call in made if call.is_required and not call.fallback_steps)
     needed = (served_at(targets[0]) for targets in map(reached_by, calls) if len(targets) == 1)
     for component in (consumer, *needed):
-        failover, copies = node_failover_time(component), redundancy(component)
+        failover = node_failover_time(component)
+        copies = redundancy(component)
         if failover is not None and failover.manual:
             yield component, failover
         is_alone = failover is None and isinstance(copies, Known) and copies.value.copies == 1
@@ -197,7 +199,8 @@ def _stated_outages(consume: Consume) -> Iterator[tuple[Component, RecoveryTime]
 
 def _manual_repair_finding(consume: Consume, lag: float) -> Finding | None:
     """Return the finding that a manual repair takes longer than the allowed lag, or None."""
-    consumer, time = consume.consumer, response_time(consume.system)
+    consumer = consume.consumer
+    time = response_time(consume.system)
     if time is None or not exceeds(time, lag):
         return None
     # Each crash needs a manual repair only if nothing else replaces the consumer.
@@ -228,7 +231,8 @@ def _manual_repair_finding(consume: Consume, lag: float) -> Finding | None:
 
 def _long_outage_finding(consume: Consume, stopped: Component, time: RecoveryTime, lag: float) -> Finding:
     """Return the finding that one outage of the `stopped` component lasts longer than the allowed lag."""
-    name, repair = consume.consumer.label, time.seconds
+    name = consume.consumer.label
+    repair = time.seconds
     can_restart = stopped is consume.consumer and time.by != "failover"
     advice = f"Restart '{name}'" if can_restart else f"Configure '{stopped.label}' to fail over"
     return Finding(
@@ -333,7 +337,8 @@ FORMULA = "catch-up time = arrival rate x outage / (processing rate - arrival ra
 
 
 def _slow_catch_up_finding(outage: _Outage, group: Usage, flow: Flow | None, analyses: Analyses) -> Finding:
-    catch_up, consume = outage.found, outage.consume
+    catch_up = outage.found
+    consume = outage.consume
     needed_rate = catch_up.rate_for(MAX_CATCH_UP_MULTIPLE * catch_up.outage)
     needed_consumers = _consumers_to_catch_up(consume, catch_up.arriving, group)
     rate_per_consumer = at_least(needed_rate * group.busiest_share, "/s")
@@ -413,7 +418,8 @@ def _late_completion_finding(
     outage: _Outage, promise: Promise, slow_group: Usage | None, analyses: Analyses
 ) -> Finding:
     """Return the finding of a broken promise. `slow_group` are the consumers if they also catch up too slowly."""
-    catch_up, consume = outage.found, outage.consume
+    catch_up = outage.found
+    consume = outage.consume
     promise_less = "Raise `slo.completion` to " + edit("slo.completion", at_least(catch_up.outage, "s").text)
     if slow_group is not None and (needed := _consumers_to_catch_up(consume, catch_up.arriving, slow_group)):
         promise_less += ". To catch up sooner, also " + in_lower_case(add_consumers(consume, needed, analyses))
@@ -458,7 +464,9 @@ def _expired_messages_finding(
 
 
 def _full_topic_finding(outage: _Outage, max_length: float) -> Finding:
-    topic, backlog, consumer = outage.topic, outage.found.backlog, outage.consume.consumer
+    topic = outage.topic
+    backlog = outage.found.backlog
+    consumer = outage.consume.consumer
     return Finding(
         at=topic,
         field="max_length",

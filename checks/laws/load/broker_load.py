@@ -110,8 +110,10 @@ def _busy_finding(
 ) -> Finding:
     """Return the finding that the component is near or above its capacity."""
     parts = "topics" if isinstance(component, Broker) else "calls"
-    unit, capacity = _UNITS[field], float(stated(component.spec, field))
-    load, enough = utilisation * capacity, at_least(utilisation * capacity / BUSY, unit)
+    unit = _UNITS[field]
+    capacity = float(stated(component.spec, field))
+    load = utilisation * capacity
+    enough = at_least(utilisation * capacity / BUSY, unit)
     return Finding(
         at=component,
         field=field,
@@ -164,7 +166,8 @@ def serves_nothing(component: Component, field: str, load: Evidence) -> Finding:
 
 def bytes_through(network: Component, analyses: Analyses) -> tuple[float, list[str]]:
     """Return a lower bound of the peak bytes a second in the busier direction, and the fields that are missing."""
-    sums, missing = {"payload": 0.0, "response": 0.0}, list[str]()
+    sums = {"payload": 0.0, "response": 0.0}
+    missing = list[str]()
     for call in calls_at(network):
         rate = analyses.load.of_call(call)
         missing += rate.fields if isinstance(rate, Unknown) else ()

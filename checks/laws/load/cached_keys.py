@@ -129,7 +129,8 @@ def _hit_ratio_by_memory(
     size, memory = need(cache, entry_size, _configured_memory(cache, analyses) or "memory.size")
     if not size:
         raise NotApplicable
-    entries, by_frequency = memory / size, _uses_lfu_eviction(cache)
+    entries = memory / size
+    by_frequency = _uses_lfu_eviction(cache)
     reached = (share_of_top if by_frequency else lru_hit_ratio)(entries, keys, exponent)
     if not exceeds(claimed - ACCURACY, reached):
         return reached, None
@@ -168,7 +169,8 @@ def _hit_ratio_by_memory(
 def _configured_memory(cache: Cache, analyses: Analyses) -> Known[float] | None:
     """Return the cache's total memory from its `maxmemory` setting, or None if unknown or `memory.size` is stated."""
     # `maxmemory` is per node. At best, each shard or node holds different entries.
-    maxmemory, node_count = analyses.measures.setting(cache, "maxmemory"), replication_of(cache).most_nodes_per_copy
+    maxmemory = analyses.measures.setting(cache, "maxmemory")
+    node_count = replication_of(cache).most_nodes_per_copy
     if mode_of(cache) != "cluster" and (node_count is None or mode_of(cache) == "sentinel"):
         node_count = 1
     memory_per_node = None if maxmemory is None else size_in(maxmemory.value)
@@ -189,12 +191,14 @@ def _hit_ratio_by_ttl(cache: Cache, analyses: Analyses) -> tuple[float, float, f
 
     Return None if they are not known, or if entries are refreshed or written through, and so live longer.
     """
-    ttl, reads = stated(cache.spec, "ttl"), _read_rate(cache, analyses)
+    ttl = stated(cache.spec, "ttl")
+    reads = _read_rate(cache, analyses)
     is_refreshed = stated(cache.spec, "stampede_protection") in ("early-refresh", "stale-while-revalidate")
     is_written = stated(cache.spec, "strategy") in ("write-through", "write-back")
     if not isinstance(ttl, float | int) or isinstance(reads, Unknown) or is_refreshed or is_written:
         return None
-    keys, exponent = given(cache.spec.keys), given(cache.spec.zipf)
+    keys = given(cache.spec.keys)
+    exponent = given(cache.spec.zipf)
     return ttl_hit_ratio(reads.value * ttl, keys, exponent), reads.value, float(ttl)
 
 
@@ -396,7 +400,8 @@ def _nodes_that_may_be_shards(cache: Cache) -> int | None:
 
 def _read_rate(cache: Cache, analyses: Analyses) -> Known[float] | Unknown:
     """Return the cache's reads a second. A call that states no `access` counts as a read."""
-    reads, requests = analyses.load.reads(cache), analyses.load.requests(cache)
+    reads = analyses.load.reads(cache)
+    requests = analyses.load.requests(cache)
     if isinstance(reads, Known) or isinstance(requests, Unknown):
         return reads
     return Known(requests.value - analyses.load.access_at_least(cache, "writes"), "derived")

@@ -159,17 +159,20 @@ def _summarise(dependency: str, caller: Component) -> str:
 
 def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if requests that wait for a slow broker would hold all slots of the publisher."""
-    service, timeout = publish.publisher, present(publish.spec.timeout)
+    service = publish.publisher
+    timeout = present(publish.spec.timeout)
     if not timeout:
         raise NotApplicable  # no-timeout reports the cause
     slots = value_of(stated(service.spec, "capacity.concurrency"), "services.*.capacity.concurrency")
     messages, slots_each, count = need(
         publish, analyses.load.of_publish(publish), slots, analyses.capacity.most_at_peak(service)
     )
-    rate, available = requests_publishing(publish, messages), slots_each * count
+    rate = requests_publishing(publish, messages)
+    available = slots_each * count
     if not available or not exceeds(rate * timeout, available):
         return
-    has_other_requests, limit = exceeds(analyses.load.at_least(service), rate), at_most(available / rate, "s")
+    has_other_requests = exceeds(analyses.load.at_least(service), rate)
+    limit = at_most(available / rate, "s")
     shorter = round_down(FEW * slots_each * fewest_at_peak(service, analyses) / rate, "s")
     yield Finding(
         at=publish,
@@ -211,10 +214,8 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
     if same_target_calls[0] is not call:
         raise NotApplicable  # reported at the call for which most requests wait
     rate = requests_making(call, rate)
-    waiting, available = (
-        need(call, requests_waiting(same_target_calls, analyses.load, analyses.retries, at_least=True)),
-        slots_each * count,
-    )
+    waiting = need(call, requests_waiting(same_target_calls, analyses.load, analyses.retries, at_least=True))
+    available = slots_each * count
     usage = _occupancy_if_slow(same_target_calls, count, analyses)
     if not usage.is_full:
         need(call, analyses.load.of_call(call))
@@ -225,7 +226,8 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
     is_assumed = any(pool.is_assumed for pool in usage.pools)
     if is_assumed and not exceeds(waiting + usage.other, available):
         raise Unknown("pool.acquire_timeout")
-    hurts_others, is_alone = _other_requests_share_slots(call, same_target_calls, analyses), len(same_target_calls) == 1
+    hurts_others = _other_requests_share_slots(call, same_target_calls, analyses)
+    is_alone = len(same_target_calls) == 1
     if not hurts_others and isinstance(call.caller, Service) and analyses.load.only_consumes(call.caller):
         raise NotApplicable  # messages wait in their queue, and every one of them needs the target
     calculation = (
@@ -427,7 +429,8 @@ def _calls_to_same_target(call: Call, analyses: Analyses) -> list[Call]:
 
 def _has_too_few_slots_anyway(call: Call, available: float, analyses: Analyses) -> bool:
     """Return whether the caller has too few slots even if nothing is slow. LAW020 reports that."""
-    load, time = analyses.load.requests(call.caller), stated(call.caller.spec, "capacity.service_time")
+    load = analyses.load.requests(call.caller)
+    time = stated(call.caller.spec, "capacity.service_time")
     return isinstance(load, Known) and time is not None and exceeds(load.value * time, available)
 
 
@@ -441,7 +444,8 @@ def _other_requests_share_slots(call: Call, same_target_calls: list[Call], analy
         return all(other.share() < 1 or restriction_of(other) for other in same_target_calls)
     by_kind: dict[object, float] = {}
     for other in same_target_calls:
-        rate, kind = analyses.load.of_call(other), restriction_of(other)
+        rate = analyses.load.of_call(other)
+        kind = restriction_of(other)
         if isinstance(rate, Known):
             by_kind[kind] = max(requests_making(other, rate.value), by_kind.get(kind, 0.0))
     return exceeds(requests.value, sum(by_kind.values()))
@@ -451,10 +455,12 @@ def _clears_of_slots(call: Call, rate: float, count: int, usage: Occupancy, anal
     """Yield a bulkhead and a timeout that each leave enough slots free and cut off no healthy call."""
     waiting = (stated(call.spec, "bulkhead.max_waiting") or 0) if is_stated(call.spec.bulkhead) else 0
     times = (slowest_healthy(analyses.latencies.as_promised.quantiles(target)) for target in call.targets)
-    places, healthy_latency = _max_bulkhead_size(usage, count) - int(waiting), max(times, default=0.0)
+    places = _max_bulkhead_size(usage, count) - int(waiting)
+    healthy_latency = max(times, default=0.0)
     if places * count > rate * healthy_latency and call.spec.bulkhead != "none":
         yield Clear("bulkhead.max_concurrent", places, str(places), WARNING)
-    tries, pauses = tries_of_slow(call), waits(call)
+    tries = tries_of_slow(call)
+    pauses = waits(call)
     has_plain_timeout = call.has_timeout and try_limit(call) == Known(call.timeout)
     if not has_plain_timeout or not isinstance(tries, Known):
         return

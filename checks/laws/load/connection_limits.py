@@ -151,7 +151,8 @@ def pools_exceed_connections(store: Component, analyses: Analyses) -> Iterator[F
         at_peak = crowded(store, analyses.load, 1.0, analyses.measures if stated(store.spec, "technology") else None)
         if at_peak is not None and at_peak.by_load:
             yield _peak_crowding_finding(store, at_peak, analyses)
-    limit, pools = connection_limit(store), pools_at(store)
+    limit = connection_limit(store)
+    pools = pools_at(store)
     if limit is None:
         raise Unknown("connections.max")
     missing = sorted({name for pool in pools for name in pool.missing})
@@ -171,7 +172,8 @@ def pools_exceed_connections(store: Component, analyses: Analyses) -> Iterator[F
 
 def _measured_peak_findings(server: Component, limit: ConnectionLimit, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if the server's measured peak of connections is near or at its limit."""
-    peak, accepted = stated(server.spec, "connections.peak"), limit.usable_in_part
+    peak = stated(server.spec, "connections.peak")
+    accepted = limit.usable_in_part
     if not peak or (peak < accepted and (peak_beyond_pools(server) or 0) <= NEAR * accepted):
         return
     was_full = peak >= (limit.most if limit.is_default_reserve else accepted)
@@ -208,13 +210,16 @@ def _full_scale_finding(
     server: Component, pools: list[Pool], limit: ConnectionLimit, analyses: Analyses, *, is_complete: bool
 ) -> Finding:
     """Return the finding that all pools together, at full scale or in a deploy, exceed the server's limit."""
-    usual, deploying = sum(pool.usual for pool in pools), sum(pool.deploying for pool in pools)
-    accepted, unpooled = limit.usable, sum(pool.usual for pool in pools if pool.is_unpooled)
+    usual = sum(pool.usual for pool in pools)
+    deploying = sum(pool.deploying for pool in pools)
+    accepted = limit.usable
+    unpooled = sum(pool.usual for pool in pools if pool.is_unpooled)
     stated_limit = limit.most * limit.parts if limit.is_default_reserve else accepted
     of_other_jobs = sum(
         sorted(pool.usual for pool in pools if isinstance(pool.holder, Job))[:-1]
     )  # jobs may never meet
-    total, is_certain = usual if usual > stated_limit else deploying, usual - unpooled - of_other_jobs > stated_limit
+    total = usual if usual > stated_limit else deploying
+    is_certain = usual - unpooled - of_other_jobs > stated_limit
     peak = stated(server.spec, "connections.peak")
     if peak and peak <= NEAR * accepted and all(stated(pool.call.spec, "pool.opens") != "at-once" for pool in pools):
         is_certain = False  # they fill only while the store is slow
@@ -326,7 +331,8 @@ def _peak_crowding_finding(store: Component, crowding: Crowded, analyses: Analys
     """Return the finding that the replicas which the peak needs open more connections than the store accepts."""
     # This is a separate finding: a user who accepts the finding at full scale assumes that the load never gets there.
     caller = crowding.caller
-    name, replicas = caller.call.caller.label, show(caller.replicas(1.0), "replicas")
+    name = caller.call.caller.label
+    replicas = show(caller.replicas(1.0), "replicas")
     is_reached = (
         sum(other.size * min(other.replicas(1.0), max(other.least, other.most)) for other in crowding.callers)
         > crowding.most

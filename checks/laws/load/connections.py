@@ -203,10 +203,8 @@ class _Connection:
 def _connections_on_path(call: Call) -> Iterator[_Connection]:
     """Yield each connection between the caller, the networks that the call passes and its targets."""
     client: Element = call
-    client_timeout, lifetime = (
-        _timeout_seconds(stated(call.spec, IDLE)),
-        _timeout_seconds(stated(call.spec, "connections.lifetime")),
-    )
+    client_timeout = _timeout_seconds(stated(call.spec, IDLE))
+    lifetime = _timeout_seconds(stated(call.spec, "connections.lifetime"))
     if lifetime is not None:
         client_timeout = (
             lifetime if client_timeout is None else min(client_timeout, lifetime)
@@ -233,12 +231,10 @@ def _idle_timeout_findings(call: Call) -> Iterator[Finding]:
     if _retries_resets(call):
         return
     for connection in _connections_on_path(call):
-        client, client_timeout, server, server_timeout = (
-            connection.opens,
-            connection.before,
-            connection.accepts,
-            connection.after,
-        )
+        client = connection.opens
+        client_timeout = connection.before
+        server = connection.accepts
+        server_timeout = connection.after
         if (
             client_timeout is None
             or server_timeout is None

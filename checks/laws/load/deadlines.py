@@ -133,10 +133,12 @@ def queue_outlives_deadline(service: Service, analyses: Analyses) -> Iterator[Fi
     deadline, first_to_stop, impatient_call = min(
         limits, key=lambda entry: entry[0], default=(math.inf, service, callers[0])
     )
-    service_time, rate = stated(service.spec, "capacity.service_time"), estimated_rate(service)
+    service_time = stated(service.spec, "capacity.service_time")
+    rate = estimated_rate(service)
     if _queue_stays_short(service, deadline * rate.value if isinstance(rate, Known) else 0.0):
         return
-    depth, limit = queue.depth, queue.timeout
+    depth = queue.depth
+    limit = queue.timeout
     drain_time = depth / rate.value if depth is not None and isinstance(rate, Known) and rate.value else None
     bounds = [bound for bound in (drain_time, limit) if bound is not None]
     longest = min(bounds, default=math.inf)
@@ -151,7 +153,8 @@ def queue_outlives_deadline(service: Service, analyses: Analyses) -> Iterator[Fi
         raise NotApplicable  # LAW132 reports a queue without a limit
     if deadline <= (service_time or 0.0):
         raise NotApplicable  # no queue is short enough: the timeout is the cause
-    total, waiter = longest + (service_time or 0.0), first_to_stop.label
+    total = longest + (service_time or 0.0)
+    waiter = first_to_stop.label
     service_note = f" and then takes {show(service_time, 's')} to serve" if service_time else ""
     on_calls = passed_deadline(tuple(callers))
     yield Finding(
@@ -191,7 +194,9 @@ def _queue_stays_short(service: Service, served_in_time: float) -> bool:
     """
     if sheds_load(service):
         return True
-    calls, replicas, in_flight = list(calls_to(service)), fewest(service), 0.0
+    calls = list(calls_to(service))
+    replicas = fewest(service)
+    in_flight = 0.0
     if service.entered_by or not calls:
         return False
     for call in calls:
@@ -308,7 +313,8 @@ def timeout_inversion(waiter: Call | Flow, analyses: Analyses) -> Iterator[Findi
     callees = [target for target in call.targets if isinstance(target, Caller)]
     if call.spec.cancellation is True or not callees:
         raise NotApplicable
-    outer_timeout, missing = try_limit(call), list[str]()
+    outer_timeout = try_limit(call)
+    missing = list[str]()
     for callee in callees:
         works = analyses.slow_work.of(callee, call)
         overruns = [] if isinstance(outer_timeout, Unknown) else _overruns_of(callee, works, outer_timeout.value)
@@ -378,11 +384,14 @@ def _severity_of_inversion(call: Call, outer_timeout: float, overrun: TooLong, a
 
 def _inversion_findings(call: Call, outer_timeout: float, overrun: TooLong, analyses: Analyses) -> Iterator[Finding]:
     """Yield the finding that the callee's calls can take longer than its caller waits, unless it does not matter."""
-    longest, slowest, count = overrun.seconds, overrun.slow.calls[0], len(overrun.slow.calls)
+    longest = overrun.seconds
+    slowest = overrun.slow.calls[0]
+    count = len(overrun.slow.calls)
     if show(longest, "s") == show(outer_timeout, "s"):
         return  # a second of 10 minutes
     retries = retries_timeouts(call)
-    worker, waiter = slowest.caller.label, first_to_give_up(call).label
+    worker = slowest.caller.label
+    waiter = first_to_give_up(call).label
     if count == 1:
         wait = f"'{worker}' can wait up to {show(longest, 's')} for {name_targets(slowest)}{_repetition_note(slowest)}"
     else:

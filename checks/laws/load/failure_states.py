@@ -146,7 +146,9 @@ def _is_harmless(component: Component, takeover: TakenOver) -> bool:
 
 
 def _overload_finding(component: Component, takeover: TakenOver, summary: str) -> Finding:
-    name, lost, use = component.label, takeover.lost.label, takeover.use
+    name = component.label
+    lost = takeover.lost.label
+    use = takeover.use
     if isinstance(component, Topic) and len(component.broker.topics) > 1:
         name = component.broker.label  # the load is that of all its topics
     load, capacity, usual_load = (show(rate, "/s") for rate in (use.load, use.capacity, takeover.before))
@@ -319,7 +321,8 @@ def _short_drain_findings(service: Service) -> Iterator[Finding]:
 
 def _deploy_capacity_findings(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if the replicas that remain during a deploy cannot serve the peak."""
-    peak, least_load = analyses.load.requests(service), analyses.load.at_least(service)
+    peak = analyses.load.requests(service)
+    least_load = analyses.load.at_least(service)
     count, rate, load = need(
         service,
         analyses.capacity.most_at_peak(service),

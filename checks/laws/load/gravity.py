@@ -311,7 +311,8 @@ def _late_requests_by_call(requests: Iterable[Request]) -> dict[Call, Request]:
 
 def _slow_chain_finding(service: Service, analyses: Analyses) -> Finding | None:
     """Return the finding that round trips along a chain of services take too long, or None."""
-    chains, geography = analyses.call_chains, analyses.geography
+    chains = analyses.call_chains
+    geography = analyses.geography
     late_requests = _late_requests(
         chain_request for trips in chains.trips_of(service) for chain_request in requests_of(service, trips, geography)
     )
@@ -361,12 +362,14 @@ def _describe_network_time(service: Service, request: Request) -> str:
 def _chatty_finding(service: Service, request: Request) -> Finding:
     """Return the finding that the service's own round trips between regions take longer than its objective."""
     worst = _longest_trip(request)
-    count, spec = round(worst.time / worst.rtt), worst.call.spec
+    count = round(worst.time / worst.rtt)
+    spec = worst.call.spec
     time_left = request.limit - (request.seconds - worst.time)
     clears: tuple[Clear, ...] = ()
     if count > 1 and len(request.trips) == 1 and time_left >= worst.rtt:
         rounds = int(time_left / worst.rtt + 1e-9)
-        fewer_calls, more_parallel = at_most(rounds * max(1, spec.parallel)), at_least(spec.per_request / rounds)
+        fewer_calls = at_most(rounds * max(1, spec.parallel))
+        more_parallel = at_least(spec.per_request / rounds)
         clears = (
             Clear("per_request", fewer_calls.value, fewer_calls.text, ERROR),
             Clear("parallel", more_parallel.value, more_parallel.text, ERROR),

@@ -187,9 +187,12 @@ def _worst_overload(caller: Component, herds: dict[Call, Herd], reached: Iterabl
 
 def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) -> Finding:
     largest_herd = max(herds.values(), key=lambda herd: herd.rate)
-    members, rate = largest_herd.members, sum(herd.rate for herd in herds.values())
-    exceeds_max_capacity, target = exceeds(worst.rate, worst.most), worst.component
-    is_client, is_call = isinstance(caller, Client), largest_herd.call in largest_herd.call.caller.calls
+    members = largest_herd.members
+    rate = sum(herd.rate for herd in herds.values())
+    exceeds_max_capacity = exceeds(worst.rate, worst.most)
+    target = worst.component
+    is_client = isinstance(caller, Client)
+    is_call = largest_herd.call in largest_herd.call.caller.calls
     mean = worst.mean if worst.mean < worst.now else 0.0  # jitter spreads only the herd
     needed_spread = round_up(largest_herd.spread * (worst.rate - mean) / (worst.now - mean), "s")
     field = "reconnect.jitter" if is_client else "jitter"

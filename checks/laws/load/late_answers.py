@@ -120,7 +120,8 @@ def timeout_cuts_into_slo(waiter: Call | Flow, analyses: Analyses) -> Iterator[F
     limit, tries = need(call, try_limit(call), tries_of_slow(call))
     losses = _Losses(promise.share, max(1, round(call.spec.per_request)), tries)
     late_share = analyses.latencies.timed_out(call)
-    failed_share, max_failed_share = promise.share * (late_share or 0.0), losses.of(1 - latency.within(limit))
+    failed_share = promise.share * (late_share or 0.0)
+    max_failed_share = losses.of(1 - latency.within(limit))
     if not exceeds(failed_share, promise.budget):
         if late_share is None:
             yield from _short_timeout_findings(call, analyses)
@@ -178,7 +179,8 @@ def _short_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
     # A request that can work without the answer cuts off the slowest answers on purpose, but not most of them.
     quantile, slow_latency = ("p99", latency.least(0.99)) if fails_request else ("p50", latency.least(0.5))
     if not latency.points:
-        quantile, slow_latency = "mean latency", latency.mean
+        quantile = "mean latency"
+        slow_latency = latency.mean
     if not exceeds(slow_latency, limit.value):
         raise NotApplicable
     late_share = latency.exceeding(limit.value)

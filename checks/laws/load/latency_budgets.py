@@ -126,7 +126,8 @@ def slo_tighter_than_dependency(call: Call, analyses: Analyses) -> Iterator[Find
         raise NotApplicable
     if is_hedged(call):
         return
-    latency, missing = analyses.latencies.seen_by_caller(call), []
+    latency = analyses.latencies.seen_by_caller(call)
+    missing = []
     for limit in limits:
         part = LatencyTerm(latency, limit.share)
         call_quantile = share_quantile(limit.q, limit.share)
@@ -331,7 +332,8 @@ def flow_latency_over_budget(component: Component, analyses: Analyses) -> Iterat
         flows:
           browse: {entry: web, slo: {latency_p99: 150ms}}
     """
-    missing, reported = [], set[Flow | Component]()
+    missing = []
+    reported = set[Flow | Component]()
     for promiser, limit in _latency_promises(component):
         if promiser in reported or (promiser is component and reported):
             continue
@@ -362,7 +364,8 @@ def _other_slow_call_findings(promiser: Flow | Component, limit: LatencyLimit, a
 def _judge_latency_promise(promiser: Flow | Component, limit: LatencyLimit, analyses: Analyses) -> Finding | str | None:
     """Return a finding, or the missing field that would decide, or None if the latency promise holds."""
     bounds = analyses.latencies.bounds(promiser, limit.q, limit.seconds)
-    path, low = bounds.path, bounds.largest_part
+    path = bounds.path
+    low = bounds.largest_part
     if exceeds(low, limit.seconds):
         return _over_budget_finding(promiser, limit, low, bounds.most_at_entry, bounds.slowest_call)
     for network, seconds in bounds.least_by_network.items():

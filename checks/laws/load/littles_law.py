@@ -94,10 +94,12 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
             load: {peak: 10k/s}
             capacity: {concurrency: 64, service_time: 100ms}
     """
-    time_field, time_by_calls = slot_time_field(service), 0.0
+    time_field = slot_time_field(service)
+    time_by_calls = 0.0
     if analyses.load.only_consumes(service):
         raise NotApplicable
-    load, exact_count = analyses.load.requests(service), analyses.capacity.instances_at_peak(service)
+    load = analyses.load.requests(service)
+    exact_count = analyses.capacity.instances_at_peak(service)
     rate = load.value if isinstance(load, Known) else analyses.load.at_least(service)
     if stated(service.spec, time_field) is None:
         time_by_calls = max(analyses.latencies.path_of(service).mean, time_by_operations(service))
@@ -109,7 +111,8 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
     replica_slots = _slots_per_replica(service)
     assumed_default = "".join(replica_slots.sources) if isinstance(replica_slots, Known) else ""
     time, slots, count = need(service, slot_time, replica_slots, analyses.capacity.most_at_peak(service))
-    offered, available = littles_concurrency(rate, time), count * slots
+    offered = littles_concurrency(rate, time)
+    available = count * slots
     per_replica = stated(service.spec, "capacity.per_replica")
     overloaded = per_replica is not None and rate >= count * per_replica
     if not available or not exceeds(offered, HEADROOM * available) or (overloaded and per_replica * time < slots):
@@ -209,7 +212,8 @@ def _adapt_for_function(finding: Finding, function: Service, in_flight: float) -
 def _wait_note(service: Service, rate: float, count: int, analyses: Analyses) -> str:
     """Return the clause that the p99 wait in the queue breaks the latency objective, or ""."""
     # LAW130 would report this, but this finding replaces its warning.
-    objective, time = analyses.capacity.latency_objective(service), stated(service.spec, "capacity.service_time")
+    objective = analyses.capacity.latency_objective(service)
+    time = stated(service.spec, "capacity.service_time")
     server_count = servers(service)
     if (
         objective is None
@@ -244,7 +248,8 @@ def _slot_clears(service: Service, rate: float, time: float, slots: float, count
     replicas = at_least(rate * time / HEADROOM / slots)
     # If autoscaling sets the number of replicas, only its bounds can be changed.
     if not size.value.is_fixed:
-        replica_rate, uncapped_scale = rate_of_one(service), replace(size.value, most=10**9)
+        replica_rate = rate_of_one(service)
+        uncapped_scale = replace(size.value, most=10**9)
         autoscaled = uncapped_scale.at(rate, replica_rate.value) if isinstance(replica_rate, Known) else None
         yield from _clears_of_bounds(size.value, int(replicas.value), autoscaled or 0)
         return

@@ -227,7 +227,8 @@ def _value_or_infinity(bound: Derived[float]) -> float:
 
 def _requests_in_flight(service: Service, analyses: Analyses) -> tuple[Derived[float], Derived[float]]:
     """Return the requests in one instance at peak: on a normal day, and while its slowest dependency is slow."""
-    load, count = analyses.load.requests(service), analyses.capacity.instances_at_peak(service)
+    load = analyses.load.requests(service)
+    count = analyses.capacity.instances_at_peak(service)
     mean = usual_time(service)
     service_time = Unknown("capacity.service_time") if mean is None else Known(float(mean))
     usual = combine(lambda rate, number, time: rate / max(1, number) * time, load, count, service_time)
@@ -239,7 +240,8 @@ def _memory_clears(field: str, service: Service, total: float, max_requests: flo
     """Yield the memory limit, and if possible the queue depth, that would each fix the finding."""
     megabytes = math.ceil(total / MEGABYTE - 1e-9)
     yield Clear(field, megabytes * MEGABYTE, f"{megabytes}MB", ERROR if certain else WARNING)
-    slots, depth = stated(service.spec, "capacity.concurrency"), stated(service.spec, "queue.depth")
+    slots = stated(service.spec, "capacity.concurrency")
+    depth = stated(service.spec, "queue.depth")
     if not certain and slots is not None and isinstance(depth, int | float) and slots <= max_requests < math.inf:
         places = math.floor(max_requests + 1e-9) - math.ceil(slots)
         yield Clear("queue.depth", places, str(places), WARNING)

@@ -146,7 +146,8 @@ def mesh_over_ceiling(service: Service, analyses: Analyses) -> Iterator[Finding]
     needed = held_by_each(members, per_peer)
     if not exceeds(needed, NEAR * maximum):
         return
-    name, max_members = ceiling.name, most_members(NEAR * maximum, per_peer)
+    name = ceiling.name
+    max_members = most_members(NEAR * maximum, per_peer)
     field = instances_field(service)
     field = field if isinstance(stated(service.spec, field), int) else f"{field}.max"
     clears: tuple[Clear, ...] = ()
@@ -274,7 +275,8 @@ def _total_capacity(component: Component, calls: dict[Call, Known[float] | Unkno
     """Return how many of these calls a second the whole component can serve."""
     limit = rate_limit(component)
     if isinstance(component, Service):
-        max_instances, replica_rate = greatest(component), estimated_rate(component)
+        max_instances = greatest(component)
+        replica_rate = estimated_rate(component)
         missing = [
             name for figure in (max_instances, replica_rate) if isinstance(figure, Unknown) for name in figure.fields
         ]

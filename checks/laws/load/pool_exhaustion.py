@@ -128,7 +128,8 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
     exact_count = analyses.capacity.instances_at_peak(call.caller)
     in_use, missing = lower_bound_sum(connections_in_use(other, analyses.load) for other in sharing)
     per_instance = connections_of_one(call, size)
-    offered, available = in_use.value, per_instance * count
+    offered = in_use.value
+    available = per_instance * count
     is_unlimited = size == 0 and stated(call.spec, "pool.bounded") is False
     if is_unlimited or not count or not exceeds(offered, HEADROOM * available):
         need(call, *(() if missing is None else (missing,)), exact_count, *map(analyses.load.of_call, sharing))

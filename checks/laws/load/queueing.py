@@ -170,7 +170,9 @@ def _service_findings(service: Service, analyses: Analyses) -> Iterator[Finding]
     if analyses.load.only_consumes(service):
         raise NotApplicable
     # Bounds alone can decide: the load is at least this much, and the replicas are at most this many.
-    load, rate, max_replicas = analyses.load.requests(service), measured_rate(service), greatest(service)
+    load = analyses.load.requests(service)
+    rate = measured_rate(service)
+    max_replicas = greatest(service)
     offered = load.value if isinstance(load, Known) else analyses.load.at_least(service)
     if isinstance(rate, Unknown) or isinstance(max_replicas, Unknown) or not max_replicas.value * rate.value:
         need(service, load, rate, max_replicas)
@@ -199,7 +201,8 @@ def _service_findings(service: Service, analyses: Analyses) -> Iterator[Finding]
 
 def _queueing_station(service: Service, objective: float | None, offered: float, rate: float) -> Station:
     """Return the queueing model of the service at the offered load."""
-    count, service_time = servers(service), stated(service.spec, "capacity.service_time")
+    count = servers(service)
+    service_time = stated(service.spec, "capacity.service_time")
     # The slack is the time that the objective leaves after the mean service time.
     slack = max(0.0, objective - service_time) if objective is not None and service_time is not None else None
     return Station(
@@ -245,9 +248,11 @@ def _overload_finding(
 
 def _strain_finding(service: Service, station: Station, count: int, analyses: Analyses) -> Finding:
     """Return the warning that the service is below its capacity, but so busy that requests have to wait."""
-    wait, busy = station.wait(count), station.utilisation(count)
+    wait = station.wait(count)
+    busy = station.utilisation(count)
     if wait is None or station.slack is None:
-        effect, exposure = f"Above {show(BUSY, 'fraction')}, bursts cause queueing", busy / BUSY
+        effect = f"Above {show(BUSY, 'fraction')}, bursts cause queueing"
+        exposure = busy / BUSY
         wait_evidence: tuple[Evidence, ...] = ()
     else:
         is_balanced = station.method in ("round-robin", "least-connections")
@@ -298,7 +303,8 @@ def _utilisation_evidence(station: Station, count: int) -> tuple[Evidence, ...]:
 
 def _utilisation_clears(service: Service, station: Station, count: int, severity: Severity) -> Iterator[Clear]:
     """Yield the replicas and the peak load that would each fix the finding, if the number of replicas is fixed."""
-    size, needed = scale(service), station.instances_needed()
+    size = scale(service)
+    needed = station.instances_needed()
     if not isinstance(size, Known) or not size.value.is_fixed:
         return
     if needed is not None and isinstance(stated(service.spec, "replicas"), int):
@@ -339,7 +345,8 @@ def _load_of_kind(component: Component, analyses: Analyses, load_field: str, cap
     capacity = stated(component.spec, capacity_field)
     access = load_field.rpartition(".")[2]
     if isinstance(component, Network):
-        load, least_load = analyses.load.requests(component), analyses.load.at_least(component)
+        load = analyses.load.requests(component)
+        least_load = analyses.load.at_least(component)
     else:
         load = analyses.load.reads(component) if access == "reads" else analyses.load.writes(component)
         least_load = analyses.load.access_at_least(component, access)

@@ -385,7 +385,8 @@ def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Ite
 
 def _measured_lag_finding(consume: Consume, analyses: Analyses) -> Finding | None:
     """Return the warning that the consumer's measured `peak_lag` is above the allowed lag, or None."""
-    lag, name = consume.spec.peak_lag, consume.consumer.label
+    lag = consume.spec.peak_lag
+    name = consume.consumer.label
     allowed = None if lag is None else allowed_lag(consume, analyses.objectives)
     if lag is None or allowed is None or not exceeds(lag, allowed.seconds):
         return None
@@ -410,12 +411,14 @@ def _measured_lag_finding(consume: Consume, analyses: Analyses) -> Finding | Non
 
 def _slow_consumers_finding(consume: Consume, analyses: Analyses) -> Finding | None:
     """Return the finding that messages arrive faster than the consumer group handles them, or None."""
-    topic, pace = consume.topic, pace_in_group(consume)
+    topic = consume.topic
+    pace = pace_in_group(consume)
     rate_per_consumer = need(consume, rate_in_group(consume)) if pace is None else pace.rate
     reports_for_group = consume is first_in_group(consume)
     if topic is None or pace is None or not rate_per_consumer or not reports_for_group:
         raise NotApplicable
-    count, parallel_limit = active_consumers(consume), parallelism(consume)
+    count = active_consumers(consume)
+    parallel_limit = parallelism(consume)
     active = count.value if isinstance(count, Known) else parallel_limit.consumers if parallel_limit else None
     if active is None:
         raise Unknown("instances")
@@ -455,7 +458,8 @@ def _backlog_finding(consume: Consume, active: int, per_consumer: float, analyse
     """Return the finding that consumers with this rate fall behind on average or at peak, or None."""
     topic = given(consume.topic)
     capacity = active * per_consumer
-    mean, peak = analyses.load.mean_of_topic(topic), analyses.load.of_topic(topic)
+    mean = analyses.load.mean_of_topic(topic)
+    peak = analyses.load.of_topic(topic)
     mean_rate = mean.value if isinstance(mean, Known) else analyses.load.mean_of_topic_at_least(topic)
     peak_rate = peak.value if isinstance(peak, Known) else analyses.load.at_least(topic)
     if exceeds(mean_rate, capacity):
@@ -584,7 +588,8 @@ def _growing_backlog_finding(
 ) -> Finding:
     """Return the finding that consumers fall behind. `needed_rate` is the lowest rate out that avoids it."""
     topic = given(consume.topic)
-    needed, instances = at_least(consumers_for(consume, needed_rate / per_consumer)), stated(consume.spec, "instances")
+    needed = at_least(consumers_for(consume, needed_rate / per_consumer))
+    instances = stated(consume.spec, "instances")
     parallel_limit = parallelism(consume)
     more_instances_help = instances is not None and (parallel_limit is None or needed.value <= parallel_limit.consumers)
     effect += _idle_consumers_note(consume, needed.value)

@@ -124,7 +124,8 @@ def past_scalability_peak(service: Service, analyses: Analyses) -> Iterator[Find
 
 def _throughput_drop_in_load_test(service: Service, analyses: Analyses) -> Finding | None:
     """Return the finding that more replicas served less in a load test, or None."""
-    max_replicas, usual = greatest(service), first_known(analyses.capacity.instances_at_peak(service), fewest(service))
+    max_replicas = greatest(service)
+    usual = first_known(analyses.capacity.instances_at_peak(service), fewest(service))
     if not isinstance(max_replicas, Known) or stated(service.spec, "capacity.usl") is not None:
         return None
     if (fall := measured_fall(service, in_cell(service, max_replicas.value))) is None:
@@ -168,7 +169,8 @@ def _past_peak_findings(service: Service, analyses: Analyses) -> Iterator[Findin
     peak = model.law.peak_instances
     if peak is None:
         return
-    max_replicas, at_peak = need(service, greatest(service)), analyses.capacity.instances_at_peak(service)
+    max_replicas = need(service, greatest(service))
+    at_peak = analyses.capacity.instances_at_peak(service)
     if in_cell(service, max_replicas) <= peak:
         return
     certain_count = at_peak.value if isinstance(at_peak, Known) else fewest(service)
@@ -423,10 +425,8 @@ def _capacity_clears(service: Service, model: Model, rate: float, offered: float
         peak = at_most(capacity, "/s")
         yield Clear("load.peak", peak.value, peak.text, WARNING)
     if model.fitted is None and rate and rate == stated(service.spec, "capacity.per_replica"):
-        slots, service_time = (
-            stated(service.spec, "capacity.concurrency"),
-            stated(service.spec, "capacity.service_time"),
-        )
+        slots = stated(service.spec, "capacity.concurrency")
+        service_time = stated(service.spec, "capacity.service_time")
         faster = at_least(offered / (capacity / rate), "/s")
         if slots is None or not service_time or faster.value <= slots / service_time:
             yield Clear("capacity.per_replica", faster.value, faster.text, WARNING)

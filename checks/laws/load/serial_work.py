@@ -115,7 +115,8 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
         raise NotApplicable
     offered, load = analyses.load.to_keep_up_with(service)
     when = "on average" if analyses.load.only_consumes(service) else "at peak"
-    replica_rate, serial = rate_of_one(service), need(service, "capacity.serial_fraction")
+    replica_rate = rate_of_one(service)
+    serial = need(service, "capacity.serial_fraction")
     if serial and isinstance(replica_rate, Known) and replica_rate.value and isinstance(greatest(service), Unknown):
         ceiling = replica_rate.value / serial / share_of_cell(service)
         if exceeds(offered, ceiling):
@@ -125,9 +126,12 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
     bound = greatest_speedup(serial)
     if not rate or bound is None:
         raise NotApplicable  # nothing is served yet, or no work is serial
-    count, share = in_cell(service, max_replicas), share_of_cell(service)
-    capacity, ceiling = rate * speedup(serial, count) / share, rate * bound / share
-    is_near, is_over = exceeds(offered, NEAR * ceiling), exceeds(offered, capacity)
+    count = in_cell(service, max_replicas)
+    share = share_of_cell(service)
+    capacity = rate * speedup(serial, count) / share
+    ceiling = rate * bound / share
+    is_near = exceeds(offered, NEAR * ceiling)
+    is_over = exceeds(offered, capacity)
     if not is_over and not is_near:
         need(service, load)
         return
@@ -260,7 +264,8 @@ def single_writer_below_demand(store: Datastore, analyses: Analyses) -> Iterator
     is_single_writer = has_one_writer(store)
     if is_single_writer is False:
         raise NotApplicable
-    load, capacity = analyses.load.writes(store), need(store, "capacity.writes")
+    load = analyses.load.writes(store)
+    capacity = need(store, "capacity.writes")
     writes = load.value if isinstance(load, Known) else analyses.load.access_at_least(store, "writes")
     if not exceeds(writes, capacity):
         need(store, load)
@@ -357,7 +362,8 @@ def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Find
     busy = rate * hold
     if not exceeds(busy, BUSY):
         return
-    shorter, fewer = at_most(BUSY / rate, "s"), at_most(BUSY / hold, "/s")
+    shorter = at_most(BUSY / rate, "s")
+    fewer = at_most(BUSY / hold, "/s")
     parts = parts_needed(busy, BUSY)
     yield Finding(
         at=lock,
@@ -406,7 +412,8 @@ def _lock_rate_from_holders(lock: Lock, analyses: Analyses) -> Known[float] | No
 
     This applies only to a global or table lock that is held briefly.
     """
-    spec, rate = lock.spec, 0.0
+    spec = lock.spec
+    rate = 0.0
     if spec.scope not in ("global", "table") or not spec.hold or spec.hold >= MAX_HOLD_IN_REQUEST:
         return None
     for holder in filter(None, map(lock.system.services.get, spec.holders or ())):

@@ -388,7 +388,8 @@ def _burst_findings(component: Component, analyses: Analyses) -> Iterator[Findin
         outcome = f"it rejects {show(1 - 1 / work, 'fraction')} of the burst's requests"
     remedy: Remedy = f"Buffer bursts in a queue in front of '{component.label}', or rate-limit them upstream."
     if isinstance(component, Service):
-        field, remedy = "load_shedding", either(SHED_LOAD)
+        field = "load_shedding"
+        remedy = either(SHED_LOAD)
     yield Finding(
         at=component,
         field=field,
@@ -491,10 +492,8 @@ def _throughput_usage(component: Component, throughput: float, analyses: Analyse
     """Return the share of the throughput that the peak uses, its evidence and the missing fields."""
     if isinstance(component, Broker):
         inflows = [Inflow(analyses, topic) for topic in component.topics.values()]
-        byte_rate, missing = (
-            sum(inflow.bytes for inflow in inflows),
-            [name for inflow in inflows for name in inflow.lacks_bytes],
-        )
+        byte_rate = sum(inflow.bytes for inflow in inflows)
+        missing = [name for inflow in inflows for name in inflow.lacks_bytes]
     else:
         byte_rate, missing = bytes_through(component, analyses)
     return (
@@ -552,7 +551,9 @@ def _surge_replica_clears(component: Component, factor: float, analyses: Analyse
     """Yield the number of replicas that would serve the surge, if it can be computed."""
     from archlint.analysis.load.scaling import scales_below_linear
 
-    size, rate, load = scale(component), estimated_rate(component), analyses.load.requests(component)
+    size = scale(component)
+    rate = estimated_rate(component)
+    load = analyses.load.requests(component)
     is_known = isinstance(size, Known) and isinstance(rate, Known) and isinstance(load, Known)
     if not isinstance(component, Service) or not is_known or "replicas" not in replica_count_field(component):
         return

@@ -108,12 +108,14 @@ def fan_out_tail(call: Call, analyses: Analyses) -> Iterator[Finding]:
     limits = list(analyses.objectives.latency_limits(call)) or list(_broken_upstream_limits(call, analyses))
     if not limits:
         raise NotApplicable
-    latency, missing = analyses.latencies.seen_by_caller(call), []
+    latency = analyses.latencies.seen_by_caller(call)
+    missing = []
     other_calls_time = analyses.latencies.mean_of_others(call)
     ends_early = hides_slow_answers(call)
     for limit in limits:
         part = LatencyTerm(latency, limit.share, leaves(call), max(1, call.spec.parallel))
-        call_quantile, time_left = share_quantile(limit.q, limit.share), max(0.0, limit.seconds - other_calls_time)
+        call_quantile = share_quantile(limit.q, limit.share)
+        time_left = max(0.0, limit.seconds - other_calls_time)
         if part.rounds > 1 and call_quantile > 0:
             total = _time_in_sequence(part, call_quantile, ends_early=ends_early)
             if exceeds(total, time_left):
@@ -121,7 +123,8 @@ def fan_out_tail(call: Call, analyses: Analyses) -> Iterator[Finding]:
                 return
         if ends_early:
             continue
-        leaf, slowest = leaf_quantile(call_quantile, part.count), part.least(limit.q)
+        leaf = leaf_quantile(call_quantile, part.count)
+        slowest = part.least(limit.q)
         if exceeds(slowest, time_left):
             yield _slowest_answer_finding(call, limit, part, leaf, slowest, time_left)
             return

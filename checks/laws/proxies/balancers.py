@@ -229,12 +229,15 @@ def _repeated_write_remedy(balancer: Balancer, write: Call) -> Remedy:
 def _repeated_write_finding(
     balancer: Balancer, service: Component, write: Call, tries: int, failures: list[Failure]
 ) -> Finding:
-    network, slowest = balancer.network, slowest_answer(service)
+    network = balancer.network
+    slowest = slowest_answer(service)
     is_late = "timeout" in failures and slowest is not None and exceeds(slowest[0], balancer.timeout)
     if balancer.repeats_writes:
-        severity, requests = ERROR if write.spec.idempotency else WARNING, "a request"
+        severity = ERROR if write.spec.idempotency else WARNING
+        requests = "a request"
     else:
-        severity, requests = WARNING if is_late else INFO, "a PUT or DELETE"
+        severity = WARNING if is_late else INFO
+        requests = "a PUT or DELETE"
     late_note = f". '{service.label}' takes longer than the {show(balancer.timeout, 's')} timeout" if is_late else ""
     if _repeats_writes_after_any_error(balancer) and not any(map(balancer.retries_on, _AMBIGUOUS_FAILURES)):
         late_note += f". {upper_first(RETRIES_LOST_CONNECTIONS.shortfall(balancer=network.label).reason)}"
@@ -328,13 +331,15 @@ def balancer_ejects_all_instances(network: Component, analyses: Analyses) -> Ite
     missing: list[str] = []
     for balancer, service, routes in ejecting:
         for call in _calls_of_some_requests(service, routes):
-            wait, rate = time_waited(call, analyses.retries), analyses.load.of_call_at_least(call)
+            wait = time_waited(call, analyses.retries)
+            rate = analyses.load.of_call_at_least(call)
             if isinstance(wait, Known) and not exceeds(wait.value, balancer.timeout):
                 continue
             if isinstance(wait, Unknown) or isinstance(rate, Unknown):
                 missing += wait.within("services.*.calls.*").fields if isinstance(wait, Unknown) else ["flows.*.peak"]
                 continue
-            count, requests = need(service, fewest(service)), rate.value / max(1.0, call.spec.per_request)
+            count = need(service, fewest(service))
+            requests = rate.value / max(1.0, call.spec.per_request)
             ejected_share = balancer.ejected_share(count, requests, total_rate=analyses.load.at_least(service))
             if ejected_share >= NOTICEABLE:
                 yield _ejection_finding(balancer, service, analyses, ejected_share, call, wait.value)
@@ -374,7 +379,8 @@ def _ejection_finding(
     balancer: Balancer, service: Service, analyses: Analyses, ejected_share: float, call: Call, wait: float
 ) -> Finding:
     """Return the finding that a slow call makes the balancer eject all instances for a share of the time."""
-    network, limit = balancer.network, show(balancer.timeout, "s")
+    network = balancer.network
+    limit = show(balancer.timeout, "s")
     wait_text = "forever" if wait == math.inf else f"up to {show(wait, 's')}"
     is_stated = stated(network.spec, "timeout") or any(route.timeout for route in getattr(network, "calls", ()))
     assumed = assumed_of(network, "outlier_ejection.failures", "outlier_ejection.ejection_time")

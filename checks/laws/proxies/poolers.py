@@ -91,13 +91,16 @@ def sessions_exceed_pooler(pooler: Component, analyses: Analyses) -> Iterator[Fi
           bouncer: {kind: pooler, nodes: 1, pool_mode: transaction, connections: {max: 25}}
         datastores: {db: {}}
     """
-    mode, size, pools = pool_mode(pooler), sessions_of_a_node(pooler), lasting_pools(pooler)
+    mode = pool_mode(pooler)
+    size = sessions_of_a_node(pooler)
+    pools = lasting_pools(pooler)
     if mode not in (None, "session") or not pools:
         return
     if size is None:
         raise Unknown("connections.max")
     available = size * serving_nodes(pooler)
-    usual, deploying = sum(pool.usual for pool in pools), sum(pool.deploying for pool in pools)
+    usual = sum(pool.usual for pool in pools)
+    deploying = sum(pool.deploying for pool in pools)
     if deploying <= available:
         if missing := sorted({name for pool in pools for name in pool.missing}):
             raise Unknown(*missing)

@@ -56,7 +56,8 @@ def consumer_group_of_several_teams(consume: Consume, analyses: Analyses) -> Ite
     rivals = [member for member in members if _are_of_different_teams(consume.consumer, member.consumer, analyses)]
     if not rivals:
         return
-    name, group = consume.consumer.label, consume.spec.group
+    name = consume.consumer.label
+    group = consume.spec.group
     others = listed([_with_team(rival.consumer, analyses) for rival in rivals], most=_MAX_NAMED)
     topic = given(consume.topic).label
     place = f"the consumer group '{group}' on '{topic}'" if group else f"the queue '{topic}'"

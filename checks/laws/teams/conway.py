@@ -344,7 +344,8 @@ def too_many_services_for_the_team(system: System, analyses: Analyses, options: 
             service_counts[team] = service_counts.get(team, 0) + 1
     has_unknown_size = False
     for name, element in system.teams.items():
-        size, count = stated(element.spec, "size"), service_counts.get(name, 0)
+        size = stated(element.spec, "size")
+        count = service_counts.get(name, 0)
         has_unknown_size = has_unknown_size or (size is None and count > 0)
         if size is not None and count > size * options.most:
             yield Finding(
@@ -401,10 +402,8 @@ def synchronous_calls_cross_teams(system: System, analyses: Analyses) -> Iterato
     for edge in system.dependencies:
         if edge.kind not in ("call", "depends_on") or not edge.fails_requests or not acts_for_a_team(edge.source):
             continue
-        team, owners = (
-            analyses.ownership.team(edge.source),
-            {analyses.ownership.team(target) for target in edge.targets},
-        )
+        team = analyses.ownership.team(edge.source)
+        owners = {analyses.ownership.team(target) for target in edge.targets}
         if team and len(owners) == 1 and owners.isdisjoint((None, team)):
             edges_by_teams.setdefault((team, str(*owners)), []).append(edge)
     for (caller_team, target_team), edges in edges_by_teams.items():

@@ -241,7 +241,8 @@ def undocumented_interface(call: Call, analyses: Analyses) -> Iterator[Finding]:
         return  # its documented API is there for all
     if call.spec.documented or does(call.caller, "pools-connections"):
         return
-    reader_team, store_team = analyses.ownership.team(call.caller), _team_of_data(store, analyses)
+    reader_team = analyses.ownership.team(call.caller)
+    store_team = _team_of_data(store, analyses)
     writers = analyses.ownership.writers(store)
     if reader_team is not None and (reader_team == store_team or writers == {reader_team}):
         return
@@ -311,7 +312,8 @@ def consumers_without_contract_tests(service: Service, analyses: Analyses) -> It
         services:
           prices: {api: {version: v2, consumers: 4, deprecation_window: 180d, contract_tests: true}}
     """
-    consumers, tested = _consumer_count(service, analyses), stated(service.spec, "api.contract_tests")
+    consumers = _consumer_count(service, analyses)
+    tested = stated(service.spec, "api.contract_tests")
     if consumers == 0:
         raise NotApplicable
     if tested:
@@ -389,7 +391,8 @@ def topic_schema_without_compatibility(topic: Topic, analyses: Analyses) -> Iter
     readers = len(topic.consumers) or sum(edge.kind == "projection" for edge in topic.incoming)
     if not readers or topic in analyses.dead_letters.topics:
         raise NotApplicable
-    schema, compatibility = stated(topic.spec, "schema"), stated(topic.spec, "schema.compatibility")
+    schema = stated(topic.spec, "schema")
+    compatibility = stated(topic.spec, "schema.compatibility")
     if compatibility is not None and compatibility != NONE:
         return
     field = "schema" if schema is None or schema == NONE else "schema.compatibility"

@@ -273,7 +273,8 @@ def _sticky_partition_finding(overload: StickyPartition) -> Finding:
 
 def _compare_with_partition_limit(overload: HotPartition) -> str:
     """Return the text, with its leading punctuation, that compares the hot key's load with its partition's limit."""
-    limit, consumer = show(overload.takes, overload.lane.unit), overload.lane.consumer
+    limit = show(overload.takes, overload.lane.unit)
+    consumer = overload.lane.consumer
     if not overload.with_other_keys:
         return f", but {_describe_serving_part(overload, limit)}"
     gets = show(overload.gets, overload.lane.unit)
@@ -488,7 +489,8 @@ def _exceeded_limit_finding(overload: PassedLimit, analyses: Analyses) -> Findin
 def _adapt_for_exceeded_rate(finding: Finding, overload: PassedLimit, analyses: Analyses) -> Finding:
     """Return the finding with the message, remedy and assumptions for an exceeded rate of a key, partition or queue."""
     breach = overload.breach
-    used, limit = bare_figure(breach, overload.gets), bare_figure(breach, breach.bound.amount)
+    used = bare_figure(breach, overload.gets)
+    limit = bare_figure(breach, breach.bound.amount)
     part = _describe_full_part(overload)
     summary = f"{part} exceeds its rate limit ({used} > {limit})"
     message = finding.message

@@ -236,7 +236,8 @@ def _database_size_finding(breach: Breach, analyses: Analyses) -> Finding:
 
     refuses_writes = breach.level == "quota"
     finding = finding_of(breach, analyses.today)
-    size, limit = figure_of(breach, breach.measured.value), bare_figure(breach, breach.bound.amount)
+    size = figure_of(breach, breach.measured.value)
+    limit = bare_figure(breach, breach.bound.amount)
     return replace(
         finding,
         summary=f"'{breach.subject.component.label}' holds {size} (etcd limit {limit})",

@@ -163,7 +163,8 @@ def function_timeout_below_its_work(component: Component, analyses: Analyses) ->
           reports: {technology: lambda, latency: {p99: 4s}, settings: {Timeout: 20}}
     """
     measure = UPSTREAM if _is_gateway(component) else EXECUTION
-    comparison, cutoff = analyses.measures.compare(component), _earliest_cutoff(component, measure, analyses)
+    comparison = analyses.measures.compare(component)
+    cutoff = _earliest_cutoff(component, measure, analyses)
     missing = set(comparison.missing.get(measure, ())) if comparison is not None else set()
     reported = list(_documented_limit_findings(component, measure, analyses))
     if cutoff is None and not missing and not reported:
@@ -217,7 +218,8 @@ def _documented_limit_findings(component: Component, measure: str, analyses: Ana
     comparison = analyses.measures.compare(component)
     for breach in comparison.breaches if comparison is not None else ():
         if breach.bound.limit.measure == measure and breach.level in ("hard", "quota"):
-            time, limit = show(breach.measured.value, "s"), show(breach.bound.amount, "s")
+            time = show(breach.measured.value, "s")
+            limit = show(breach.bound.amount, "s")
             name = getattr(breach.measured.at, "label", component.label)
             field = field_of(breach)
             be_faster = (

@@ -147,7 +147,8 @@ def kafka_retention_over_disk(broker: Broker, analyses: Analyses) -> Iterator[Fi
     if not nodes:
         raise NotApplicable
     total_disk = float(size) * nodes
-    is_over, is_near = exceeds(total.bytes, total_disk), exceeds(total.bytes, NEAR * total_disk)
+    is_over = exceeds(total.bytes, total_disk)
+    is_near = exceeds(total.bytes, NEAR * total_disk)
     if is_over or (is_near and total.is_certain):
         severity = ERROR if total.is_certain and exceeds(total.without_default_copies, total_disk) else WARNING
         yield _full_disk_finding(broker, total, float(size), nodes, severity, _replaced_limit_names(broker, analyses))
@@ -182,8 +183,10 @@ def _retained_data(broker: Broker, analyses: Analyses) -> _RetainedData:
 def _full_disk_finding(
     broker: Broker, total: _RetainedData, size: float, nodes: int, severity: Severity, replaced: tuple[str, ...]
 ) -> Finding:
-    largest, per_node = max(total.parts, key=lambda part: part.bytes), total.bytes / nodes
-    retention, certain = largest.retention, total.is_certain
+    largest = max(total.parts, key=lambda part: part.bytes)
+    per_node = total.bytes / nodes
+    retention = largest.retention
+    certain = total.is_certain
     bound_text = "at least " if total.missing else "" if certain else "up to "
     headroom_note = (
         ""
@@ -293,7 +296,8 @@ def _disk_clears(
     severity: Severity,
 ) -> Iterator[Clear]:
     """Yield the values that would each fix the finding: a shorter retention, more nodes or a larger disk."""
-    retention, other_bytes = largest.retention, total.bytes - largest.bytes
+    retention = largest.retention
+    other_bytes = total.bytes - largest.bytes
     has_max_size = stated(largest.topic.spec, "max_size") is not None
     if retention is not None and retention.field == "retention" and not has_max_size and other_bytes < allowed_bytes:
         shorter = at_most((allowed_bytes - other_bytes) / (largest.rate * largest.copies), "s")

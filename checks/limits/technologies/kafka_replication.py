@@ -207,7 +207,8 @@ def kafka_min_isr_stops_writes(topic: Topic, analyses: Analyses) -> Iterator[Fin
     """
     if not waits_for_in_sync(topic, analyses):
         raise NotApplicable
-    min_in_sync, copy_count = least_in_sync(topic, analyses), copies(topic, analyses.measures)
+    min_in_sync = least_in_sync(topic, analyses)
+    copy_count = copies(topic, analyses.measures)
     if min_in_sync is not None and min_in_sync.value <= 1:
         return
     if min_in_sync is None or copy_count is None:

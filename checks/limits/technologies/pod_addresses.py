@@ -79,8 +79,10 @@ def pod_addresses_run_out(cluster: Service, analyses: Analyses) -> Iterator[Find
           cluster: {technology: gke, replicas: {min: 10, max: 100}, pods: {range: 10.0.0.0/18, per_node: 32}}
     """
     pod_range, max_nodes = need(cluster, "pods.range", greatest(cluster))
-    addresses, block = 2 ** (32 - int(pod_range.partition("/")[2])), _addresses_of_a_node(cluster)
-    nodes_that_fit, nodes = addresses // block, max_nodes + surge(cluster, max_nodes)
+    addresses = 2 ** (32 - int(pod_range.partition("/")[2]))
+    block = _addresses_of_a_node(cluster)
+    nodes_that_fit = addresses // block
+    nodes = max_nodes + surge(cluster, max_nodes)
     if not exceeds(nodes, NEAR * nodes_that_fit):
         return
     prefix = 32 - int(nodes * block / NEAR).bit_length()

@@ -144,7 +144,8 @@ def _sequence_findings(store: Datastore, index: int, counter: Any, analyses: Ana
 def _transaction_id_findings(store: Datastore, index: int, counter: Any, analyses: Analyses, options: Vacuum) -> Found:
     """Yield a finding if vacuum is overdue or has too little time to free transaction IDs, or `Unknown`."""
     forced_age = forced_at(store, counter, analyses)
-    age, rate = counter.now, counter.rate
+    age = counter.now
+    rate = counter.rate
     if isinstance(forced_age, Unknown):
         yield forced_age
     elif age is not None and exceeds(float(age), allowed_age(forced_age)):
@@ -159,7 +160,8 @@ def _overdue_vacuum_finding(
     store: Datastore, index: int, counter: Any, forced_age: float, options: Vacuum, today: datetime.date
 ) -> Finding:
     age = float(counter.now)
-    remaining_days, allowed = days_left(age, counter.rate), allowed_age(forced_age)
+    remaining_days = days_left(age, counter.rate)
+    allowed = allowed_age(forced_age)
     is_soon = remaining_days < options.days or age >= WARNED
     # Close to wraparound, FREEZE only delays the recovery by doing more work than is needed.
     vacuum = "a plain `VACUUM` (without `FREEZE` or `FULL`)" if is_soon else "`VACUUM (FREEZE)`"
@@ -195,7 +197,8 @@ def _overdue_vacuum_finding(
 
 
 def _short_vacuum_window_finding(store: Datastore, counter: Any, forced_age: float, options: Vacuum) -> Finding:
-    rate, key = float(counter.rate), freeze_setting(counter)
+    rate = float(counter.rate)
+    key = freeze_setting(counter)
     window = vacuum_window(forced_age, rate)
     highest_setting = math.floor(LAST - rate * options.least * DAY)
     return Finding(

@@ -98,7 +98,8 @@ def rabbitmq_classic_mirrored(broker: Broker, analyses: Analyses) -> Iterator[Fi
     mirrored: list[Topic] = []
     for topic in broker.topics.values():
         kind = _queue_type(topic, analyses) or default_type
-        topic_policy, copies = _mirroring_policy(topic, analyses), topic.spec.replication_factor or 1
+        topic_policy = _mirroring_policy(topic, analyses)
+        copies = topic.spec.replication_factor or 1
         if kind in REPLICATED:
             continue
         if topic_policy is not None or (policy is None and kind == "classic" and copies > 1):

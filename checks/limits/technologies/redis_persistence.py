@@ -116,7 +116,8 @@ def redis_persistence_against_rpo(component: Component, analyses: Analyses) -> I
         return
     if stated(component.spec, "replica_of") is not None or (rpo is None and isinstance(component, Cache)):
         raise NotApplicable
-    loss, scopes = crash_loss(component, analyses), scopes_without_copy(component)
+    loss = crash_loss(component, analyses)
+    scopes = scopes_without_copy(component)
     if isinstance(loss, Unknown):
         raise loss
     if not loss.said and stated(component.spec, "durability") is not None:
@@ -206,7 +207,9 @@ def _crash_loss_finding(
     """Return the finding that a crash loses more than the `allowed` seconds of writes."""
     is_certain = exceeds(loss.least, allowed)
     lost = loss.least if is_certain else loss.most
-    name, rpo, cause = component.label, show(allowed, "s"), _describe_persistence(loss)
+    name = component.label
+    rpo = show(allowed, "s")
+    cause = _describe_persistence(loss)
     figures = (Evidence("lost at least", loss.least, "s"), Evidence("lost at most", loss.most, "s"))
     figure = "all its data" if loss.is_total else f"up to {show(loss.most, 's')} of writes"
     short_figure = "all data" if loss.is_total else f"{show(loss.most, 's')} of writes"

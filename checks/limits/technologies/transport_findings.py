@@ -38,7 +38,8 @@ def finding_of(breaches: Sequence[Breach]) -> Finding:
     breach = breaches[0]
     severity = max(severity_of(other) for other in breaches)
     further_limits = "".join(f". In addition, {_describe_further_limit(other)}" for other in breaches[1:])
-    size, limit = figure_of(breach, breach.measured.value), bare_figure(breach, breach.bound.amount)
+    size = figure_of(breach, breach.measured.value)
+    limit = bare_figure(breach, breach.bound.amount)
     name = breach.subject.component.label
     are_defaults = all(map(assumed_default, breaches))
     return Finding(
@@ -61,7 +62,8 @@ def finding_of(breaches: Sequence[Breach]) -> Finding:
 
 
 def _describe_further_limit(breach: Breach) -> str:
-    limit, stated_field = breach.bound.limit, breach.bound.said
+    limit = breach.bound.limit
+    stated_field = breach.bound.said
     qualifier = "" if stated_field or limit.kind == "hard" else " by default"
     amount = figure_of(breach, breach.bound.amount) + qualifier
     if setting := stated_field or limit.key:
@@ -110,7 +112,8 @@ def _advise_higher_limits(breaches: Sequence[Breach]) -> Remedy:
 def _message_size_clears(breaches: Sequence[Breach]) -> Iterator[Clear]:
     """Yield the size that would fit, and the raised limit if only one limit is exceeded."""
     breach = breaches[0]
-    measured, relation = breach.measured, breach.measured.relation
+    measured = breach.measured
+    relation = breach.measured.relation
     if relation is not None and measured.field and not measured.missing:
         size = relation.at(breach.bound.amount * breach.aim)
         yield Clear(measured.field, size, written_size(size), severity_of(breach), measured.at)

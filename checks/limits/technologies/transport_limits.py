@@ -122,7 +122,8 @@ def _group_by_message(breaches: Iterator[Breach]) -> Iterator[list[Breach]]:
     """Yield the breaches of each message in each technology, the smallest limit first."""
     groups: dict[tuple[object, ...], list[Breach]] = {}
     for breach in breaches:
-        measured, limit = breach.measured, breach.bound.limit
+        measured = breach.measured
+        limit = breach.bound.limit
         groups.setdefault((limit.technology, measured.at, measured.field), []).append(breach)
     for group in groups.values():
         unique = {(breach.bound.limit.name, breach.bound.amount): breach for breach in group}

@@ -169,7 +169,8 @@ def _replicas_volume_finding(component: Component, volume: str, analyses: Analys
         effect = "They all run on the same node, so losing that node takes them all down"
     else:
         effect = "Pods scheduled on any other node never start"
-    name, count = component.label, show(max_replicas.value, instances_field(component))
+    name = component.label
+    count = show(max_replicas.value, instances_field(component))
     remedy: Remedy = either(_SHARE_FILES, "Use a separate volume for each replica")
     is_harmless = is_together and not analyses.promises.concern(component)
     if _owns_its_files(component):

@@ -75,7 +75,8 @@ def all_capacity_on_spot(component: Service | Datastore | Cache | Broker, analys
         services: {web: {replicas: 4, spot: some}}
         flows: {buy: {entry: web, slo: 99.9%}}
     """
-    spot, name = component.spec.spot, component.label
+    spot = component.spec.spot
+    name = component.label
     is_important = analyses.promises.concern(component)
     is_worker = isinstance(component, Service) and not is_important and not is_called(component)
     is_worker = is_worker and not stated(component.spec, "scheduling.selected")
@@ -154,7 +155,8 @@ def runs_on_cpu_credits(component: Service | Datastore | Cache | Broker, analyse
         raise NotApplicable
     if not str(size.value).lower().startswith(BURSTABLE) or not analyses.promises.concern(component):
         return
-    name, users = component.label, {edge.source for edge in component.incoming if isinstance(edge.source, Service)}
+    name = component.label
+    users = {edge.source for edge in component.incoming if isinstance(edge.source, Service)}
     is_crowded = len(users) >= MANY_SERVICES and not isinstance(component, Service) and has_one_copy(component)
     shared_text = f" and is shared by {len(users)} services" if len(users) > 1 else ""
     yield Finding(

@@ -125,7 +125,8 @@ def _setting_findings(
 ) -> Iterator[Finding]:
     """Yield a finding if the setting, which allows `per_process` bytes, leaves too little of the memory limit."""
     processes = stated(component.spec, "processes") or 1
-    total, name = per_process * processes, component.label
+    total = per_process * processes
+    name = component.label
     advice = advice_for(component, setting)
     if not exceeds(limit * FULL_SHARE, total) and not exceeds(limit - total, ENOUGH_FREE_BYTES):
         consequence = _describe_overhead(total, limit)
@@ -144,7 +145,8 @@ def _setting_findings(
     else:
         return
     processes_text = f"{processes} processes x " if processes > 1 else ""
-    total_text, limit_text = _binary_size_text(total), _binary_size_text(limit)
+    total_text = _binary_size_text(total)
+    limit_text = _binary_size_text(limit)
     if is_share:
         remedy = _lower_setting(component, setting, str(math.floor(100 * advice.share / processes))) + "."
     else:

@@ -138,7 +138,9 @@ def _grace_period_findings(service: Service, delay: float, shutdown: float) -> I
         if not shutdown and delay > TIGHT_SECONDS and not exceeds(grace - delay, TIGHT_SECONDS):
             yield _short_remaining_grace_finding(service, delay, grace)
         return
-    name, period, wait_text = service.label, show(grace, "s"), f"waits {show(delay, 's')} in preStop"
+    name = service.label
+    period = show(grace, "s")
+    wait_text = f"waits {show(delay, 's')} in preStop"
     if is_used_up:
         message = (
             f"'{name}' {wait_text} before it receives SIGTERM, but its grace period is {period}. That leaves no time "

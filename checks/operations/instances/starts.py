@@ -101,7 +101,8 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
     if isinstance(verdict, Protection):
         return
     lock_note = "" if verdict is None else f". The lock doesn't prevent this: {verdict.reason}"
-    max_replicas, name = need(service, greatest(service)), service.label
+    max_replicas = need(service, greatest(service))
+    name = service.label
     shares = tuple(cause_of_scheduled_write(call) for call in service.calls if call.is_periodic)
     if max_replicas > 1:
         yield Finding(
@@ -205,7 +206,8 @@ def restart_changes_version(component: Service | Datastore | Cache | Broker, ana
         datastores:
           orders: {technology: postgresql@16, deploy: {moving_tag: none}}
     """
-    tag, name = stated(component.spec, "deploy.moving_tag"), component.label
+    tag = stated(component.spec, "deploy.moving_tag")
+    name = component.label
     if tag is None:
         raise NotApplicable
     if tag == NONE:
@@ -297,13 +299,15 @@ def migration_at_each_start(service: Service, analyses: Analyses) -> Iterator[Fi
         services:
           web: {replicas: 6, deploy: {migrations: once, max_surge: 2}}
     """
-    migrations, tag = stated(service.spec, "deploy.migrations"), stated(service.spec, "deploy.moving_tag")
+    migrations = stated(service.spec, "deploy.migrations")
+    tag = stated(service.spec, "deploy.moving_tag")
     if migrations is None:
         raise NotApplicable
     if migrations == "once-unordered":
         yield _unordered_migration_finding(service)
     elif migrations != "once":
-        tag_moves, probe_finding = tag not in (None, NONE), _probe_kills_migration_finding(service, analyses)
+        tag_moves = tag not in (None, NONE)
+        probe_finding = _probe_kills_migration_finding(service, analyses)
         if probe_finding is not None:
             yield probe_finding
         elif (migrations == "each-start" or tag_moves) and need(service, greatest(service)) > 1:
@@ -355,7 +359,8 @@ def _probe_kills_migration_finding(service: Service, analyses: Analyses) -> Find
 
 def _concurrent_migration_finding(service: Service, tag: str | None) -> Finding:
     """Return the finding for instances that each migrate the database at their start. `tag` is a moving image tag."""
-    name, start_count = service.label, started_together(service)
+    name = service.label
+    start_count = started_together(service)
     if tag:
         effect = (
             f"and uses the mutable image tag `{tag}`. A rescheduled instance can pull a newer image and change the "

@@ -178,7 +178,8 @@ def _upgrade_path(component: Versioned, kind: str) -> str:
 
 def _versions_with_known_support(component: Versioned) -> Iterator[tuple[str, str, Support]]:
     """Yield each field that states a version with a known end of support, the version in words, and its support."""
-    run, technology = running(component), known_technology(component)
+    run = running(component)
+    technology = known_technology(component)
     if run is not None and technology is not None:
         engine = "".join(run.lineage[1:2])
         service = None if engine else named_setting(component, "managed_by")
@@ -218,7 +219,8 @@ def _has_others_of_its_kind(component: Versioned) -> bool:
 
 def _end_of_support_effect(support: Support, kind: str, today: datetime.date) -> str:
     """Return a sentence that says what happens after the standard support has ended."""
-    provider, last = support.provider, support.last
+    provider = support.provider
+    last = support.last
     if support.follows == "fees":
         return (
             f"{provider} charges for extended support and will force an upgrade {f'after {last}' if last else 'later'}"
@@ -272,7 +274,8 @@ def image_withdrawn(component: Service | Datastore | Cache | Broker | Job, analy
     withdrawal = withdrawal_of(str(image.value))
     if withdrawal is None or analyses.today < withdrawal.date:
         return
-    name, image_text = component.label, str(image.value).replace(":*", " (at the version set by its chart)")
+    name = component.label
+    image_text = str(image.value).replace(":*", " (at the version set by its chart)")
     yield Finding(
         at=component,
         field=image.field,

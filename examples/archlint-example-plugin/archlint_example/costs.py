@@ -75,7 +75,8 @@ def requests_cost_too_much(service: Service, analyses: Analyses, options: CostOp
     block = COST.of(service)
     if block is None or "monthly" not in block:
         raise Unknown("x-cost.monthly")
-    monthly, mean = quantity(block["monthly"]), need(service, "load.mean")
+    monthly = quantity(block["monthly"])
+    mean = need(service, "load.mean")
     if not mean:
         return
     price = monthly / (mean * quantity("30.4375d") / 1e6)

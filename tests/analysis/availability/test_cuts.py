@@ -56,7 +56,8 @@ def elements(data: Data) -> set[tuple[str, str]]:
 @st.composite
 def systems(draw: st.DrawFn) -> Data:
     """Services that call services and stores in any direction, with alternatives, fallbacks and optional calls."""
-    count, stores = draw(st.integers(1, 5)), draw(st.integers(0, 2))
+    count = draw(st.integers(1, 5))
+    stores = draw(st.integers(0, 2))
     names = [f"s{i}" for i in range(count)]
     targets = names + [f"d{i}" for i in range(stores)]
     services = {}

@@ -104,8 +104,11 @@ class Simulator:
     """The same questions, asked of the plain data."""
 
     def __init__(self, data: Data, down: list[str], zones: list[str], *, slow: bool = False) -> None:
-        self.services, self.flows, self.slow = data["services"], data["flows"], slow
-        self.down, self.zones = set(down), set(zones)
+        self.services = data["services"]
+        self.flows = data["flows"]
+        self.slow = slow
+        self.down = set(down)
+        self.zones = set(zones)
         self.refused: dict[str, float] = {}
         self.overloaded: set[str] = set()
         self.out_of_slots: set[str] = set()
@@ -130,7 +133,8 @@ class Simulator:
 
     def fails(self, *names: str) -> float:
         """The share of requests that none of them answers, over all states of the shares and refusals."""
-        below, waiting = set(names), list(names)
+        below = set(names)
+        waiting = list(names)
         for name in waiting:
             for call in self.services[name]["calls"]:
                 new = [other for other in self.able(call) or () if other not in below]
@@ -198,7 +202,8 @@ class Simulator:
         """Every way that a request to the service can go: the seconds that it waits, and how likely it is."""
         found = [(0.0, 1.0)]
         for call in self.services[name]["calls"]:
-            limit, made = float(call["timeout"].removesuffix("ms")) / 1000, percent(call.get("share"))
+            limit = float(call["timeout"].removesuffix("ms")) / 1000
+            made = percent(call.get("share"))
             up = [other for other in targets_of(call) if not self.dead(other)]
             ways = [(min(time, limit), made * p / len(up)) for other in up for time, p in self.times(other)]
             ways = [*(ways or [(limit, made)]), (0.0, 1 - made)]
@@ -207,14 +212,16 @@ class Simulator:
 
     def without_slots(self, name: str, rate: float) -> float:
         """The share of requests that find no slot, because others wait for what does not answer."""
-        spec, held = self.services[name], rate * sum(seconds * share for seconds, share in self.times(name))
+        spec = self.services[name]
+        held = rate * sum(seconds * share for seconds, share in self.times(name))
         slots = spec["capacity"]["concurrency"] * spec["replicas"]
         return 0.0 if held <= slots * (1 + 1e-9) else 1 - slots / held if "load_shedding" in spec else 1.0
 
     def run(self) -> None:
         before = self.loads(healthy=True)
         for _ in range(200):
-            now, more = self.loads(healthy=False), {}
+            now = self.loads(healthy=False)
+            more = {}
             for name, spec in self.services.items():
                 each = spec.get("capacity")
                 if each is None or self.dead(name):
@@ -318,7 +325,8 @@ def test_without_cascades_a_fallback_less_never_shrinks_and_a_copy_more_never_gr
         data = random_system(rng)
         down, zones = random_loss(rng, data)
         _, before = followed(data, down, zones, follow=False)
-        poorer, richer = json.loads(json.dumps(data)), json.loads(json.dumps(data))
+        poorer = json.loads(json.dumps(data))
+        richer = json.loads(json.dumps(data))
         for service in poorer["services"].values():
             for call in service["calls"]:
                 call.pop("fallback", None)

@@ -72,7 +72,8 @@ def test_what_stops_the_systems_of_the_corpus() -> None:
 def minimal_sets(calls: dict[str, Any], *, fully: bool = False) -> set[frozenset[str]]:
     """All of them: every set of components is lost once, small ones first."""
     run = corpus.analyses_of(calls, 0.99)
-    components, (flow,) = run.systems["corpus"].components, run.promises.flows
+    components = run.systems["corpus"].components
+    (flow,) = run.promises.flows
     found: list[frozenset[str]] = []
     for size in range(1, len(calls) + 1):
         for names in map(frozenset, combinations(calls, size)):

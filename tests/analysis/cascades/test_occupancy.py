@@ -38,9 +38,12 @@ class Shop:
 
 
 def random_shop(rng: random.Random) -> Shop:
-    slots, buy, browse = rng.choice((16, 24, 40)), rng.choice((4, 8, 16)), rng.choice((10, 20))
+    slots = rng.choice((16, 24, 40))
+    buy = rng.choice((4, 8, 16))
+    browse = rng.choice((10, 20))
     work = rng.uniform(0.1, 0.6) * slots / (buy + browse)
-    pool, hold = rng.choice((2, 4, 8, 64)), rng.choice((0.1, 0.4, 1.0))
+    pool = rng.choice((2, 4, 8, 64))
+    hold = rng.choice((0.1, 0.4, 1.0))
     return Shop(
         slots, browse, buy, work, pool, hold, rng.choice((1, 2, 4)), rng.choice((0.1, 1, 30)), rng.random() < 0.5
     )
@@ -48,10 +51,12 @@ def random_shop(rng: random.Random) -> Shop:
 
 def simulated(shop: Shop, rng: random.Random) -> dict[str, float]:
     """The share of each flow that is not answered, of the requests in the second half. `browse` must be in time."""
-    order, events = itertools.count(), []
+    order = itertools.count()
+    events = []
     free = {"slots": shop.slots, "pool": shop.pool}
     queues: dict[str, deque] = {"slots": deque(), "pool": deque()}
-    asked, answered = dict.fromkeys(("browse", "buy"), 0), dict.fromkeys(("browse", "buy"), 0)
+    asked = dict.fromkeys(("browse", "buy"), 0)
+    answered = dict.fromkeys(("browse", "buy"), 0)
 
     def at(time, step, request):
         heapq.heappush(events, (time, next(order), step, request))
@@ -137,7 +142,8 @@ def test_flows_fail_as_in_the_simulation() -> None:
         shop = random_shop(rng)
         if predicted(shop, 0.8)["browse"] != predicted(shop, 1.2)["browse"]:
             continue
-        expected, measured = predicted(shop), simulated(shop, rng)
+        expected = predicted(shop)
+        measured = simulated(shop, rng)
         assert abs(expected["browse"] - measured["browse"]) < 0.1, (seed, shop)
         if expected["browse"]:
             down += 1

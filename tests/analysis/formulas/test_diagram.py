@@ -145,7 +145,8 @@ def test_diagrams_agree_with_another_implementation(seed: int) -> None:
     autoref = pytest.importorskip("dd.autoref")
     rng = random.Random(seed)
     count = rng.randint(3, 12)
-    ours, theirs = Diagram(100_000), autoref.BDD()
+    ours = Diagram(100_000)
+    theirs = autoref.BDD()
     theirs.configure(reordering=False)
     names = [f"x{level}" for level in range(count)]
     theirs.declare(*names)

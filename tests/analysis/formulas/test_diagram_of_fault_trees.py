@@ -35,7 +35,9 @@ def chances(tree: dict[str, Any]) -> dict[str, float]:
 
 def failures(tree: dict[str, Any]) -> tuple[Compiled, list[float]]:
     """That the top fails, as a diagram over its events, depth first."""
-    chance, level, diagram = chances(tree), dict[str, int](), Diagram(3_000_000)
+    chance = chances(tree)
+    level = dict[str, int]()
+    diagram = Diagram(3_000_000)
 
     @cache
     def function(name: str) -> int:

@@ -12,7 +12,9 @@ from archlint.analysis.formulas.epidemics import rounds_to_all
 
 def simulated(nodes: int, fan_out: int, seed: int) -> int:
     """Each node that knows tells `fan_out` others, picked at random, in every round."""
-    chance, known, rounds = random.Random(seed), {0}, 0
+    chance = random.Random(seed)
+    known = {0}
+    rounds = 0
     while len(known) < nodes:
         known |= {chance.randrange(nodes) for _ in range(len(known) * fan_out)}
         rounds += 1

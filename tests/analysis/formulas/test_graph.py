@@ -177,7 +177,8 @@ def test_long_rings_are_searched_in_linear_time() -> None:
 @pytest.mark.tier("ci")
 def test_dominators_of_a_long_ladder_stay_near_linear() -> None:
     rungs = LONG // 4
-    down, up = chain(rungs), [(rungs + i + 1, rungs + i) for i in range(rungs - 1)]
+    down = chain(rungs)
+    up = [(rungs + i + 1, rungs + i) for i in range(rungs - 1)]
     graph = Graph(edges=[*down.edges(), *up, *((i, rungs + i) for i in range(rungs))])
     tree = immediate_dominators(graph, 0)
     assert tree[rungs - 1] == rungs - 2

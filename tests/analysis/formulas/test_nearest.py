@@ -9,7 +9,8 @@ from archlint.analysis.formulas.nearest import Nearest
 
 def nearest_goals(edges, passes, goals, start):
     """Return all goals at the least distance behind the start, level by level."""
-    level, seen = [start], {start}
+    level = [start]
+    seen = {start}
     while level:
         following = {later for node in level for later in edges[node]}
         if following & goals:
@@ -24,7 +25,8 @@ def test_random_graphs_with_cycles(seed):
     draw = random.Random(seed)
     nodes = range(25)
     edges = {node: draw.sample(nodes, draw.randint(0, 3)) for node in nodes}
-    passes, goals = set(draw.sample(nodes, 21)), set(draw.sample(nodes, 3))
+    passes = set(draw.sample(nodes, 21))
+    goals = set(draw.sample(nodes, 3))
     results = []
     for _ in range(2):
         search = Nearest(edges.__getitem__, passes.__contains__, goals.__contains__)

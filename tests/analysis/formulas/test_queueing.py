@@ -65,18 +65,19 @@ def response_tail(servers: int, load: float, time: float) -> float:
     states = 400
     found = solved_chain(servers, load, states)
     waiting = [0.0, *found[servers:]]
-    served, tail, weight = math.fsum(found[:servers]), 0.0, math.exp(-(servers + 1) * time)
+    served = math.fsum(found[:servers])
+    tail = 0.0
+    weight = math.exp(-(servers + 1) * time)
     for step in range(1, 600):
         tail += weight * (served + math.fsum(waiting))
         weight *= (servers + 1) * time / step
-        leave, stay = servers / (servers + 1), 1 / (servers + 1)
-        served, waiting = (
-            served * leave + waiting[1] * leave,
-            [
+        leave = servers / (servers + 1)
+        stay = 1 / (servers + 1)
+        served = served * leave + waiting[1] * leave
+        waiting = ([
                 0.0,
                 *(w * stay + after * leave for w, after in zip(waiting[1:], [*waiting[2:], 0.0], strict=True)),
-            ],
-        )
+            ])
     return tail
 
 
@@ -197,7 +198,8 @@ def test_more_servers_never_lengthen_the_wait(servers: int, more: int, utilisati
 @given(SERVERS, UTILISATIONS, SHARES)
 def test_quantiles_invert_the_tails(servers: int, utilisation: float, q: float) -> None:
     queue = MMc(utilisation * servers / 0.02, 0.02, servers)
-    wait, response = queue.wait_quantile(q), queue.response_quantile(q)
+    wait = queue.wait_quantile(q)
+    response = queue.response_quantile(q)
     assert queue.wait_exceeds(wait) <= 1 - q + 1e-9
     if wait > 0:
         assert queue.wait_exceeds(wait) == pytest.approx(1 - q)

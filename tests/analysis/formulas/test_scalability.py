@@ -165,7 +165,8 @@ def test_too_few_sizes_are_not_fitted(points: list[tuple[float, float]]) -> None
 @given(st.floats(1e-3, 1e6))
 def test_a_fit_does_not_depend_on_the_unit(scale: float) -> None:
     points = [(1, 955.0), (4, 3548.0), (8, 6531.0), (16, 9897.0), (32, 12074.0)]
-    first, second = fit(points), fit((n, x * scale) for n, x in points)
+    first = fit(points)
+    second = fit((n, x * scale) for n, x in points)
     assert first is not None
     assert second is not None
     assert second.law.alpha == pytest.approx(first.law.alpha, rel=1e-4)

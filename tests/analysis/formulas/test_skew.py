@@ -162,7 +162,8 @@ def test_few_keys_and_one_partition():
 
 def test_entries_that_expire_answer_what_a_simulated_cache_does():
     """2,000 reads in a time to live, of 500 keys with exponent 1."""
-    rng, weights = random.Random(2), [1 / k for k in range(1, 501)]
+    rng = random.Random(2)
+    weights = [1 / k for k in range(1, 501)]
     filled, hits, time = {}, 0, 0.0
     for key in rng.choices(range(500), weights, k=200_000):
         time += rng.expovariate(2000.0)

@@ -81,7 +81,8 @@ def measured(draw: Draw, seed: int) -> Quantiles:
 @pytest.mark.parametrize("name", DISTRIBUTIONS)
 @pytest.mark.parametrize(("leaves", "q"), [(1, 0.99), (5, 0.95), (10, 0.99), (20, 0.9)])
 def test_a_fan_out_lies_between_its_bounds(name: str, leaves: int, q: float) -> None:
-    draw, rng = DISTRIBUTIONS[name], random.Random(5)
+    draw = DISTRIBUTIONS[name]
+    rng = random.Random(5)
     slowest = quantile([max(draw(rng) for _ in range(leaves)) for _ in range(RUNS)], q)
     part = LatencyTerm(measured(draw, 6), count=leaves, parallel=leaves)
     assert part.least(q) <= slowest * 1.1
@@ -127,7 +128,8 @@ def test_percentiles_are_never_added() -> None:
 
 
 def test_side_by_side_the_longest_counts_and_in_a_row_the_sum() -> None:
-    quick, slow = LatencyTerm(Quantiles(((0.999, 0.1),))), LatencyTerm(Quantiles(((0.999, 0.3),)))
+    quick = LatencyTerm(Quantiles(((0.999, 0.1),)))
+    slow = LatencyTerm(Quantiles(((0.999, 0.3),)))
     assert sum_bounds([[quick, slow]], 0.99).high == pytest.approx(0.3)
     assert sum_bounds([[quick], [slow]], 0.99).high == pytest.approx(0.4)
 

@@ -33,7 +33,8 @@ def test_rounding(value: float, unit: str, low: str, high: str) -> None:
 @given(st.floats(1e-5, 1e7), st.sampled_from(["s", "/s"]))
 def test_a_threshold_is_read_back_and_lies_on_its_side(value: float, unit: str) -> None:
     read = parse_duration if unit == "s" else parse_rate
-    low, high = at_most(value, unit), at_least(value, unit)
+    low = at_most(value, unit)
+    high = at_least(value, unit)
     assert math.isclose(read(low.text), low.value)
     assert math.isclose(read(high.text), high.value)
     assert not exceeds(low.value, value)

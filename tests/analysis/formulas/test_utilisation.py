@@ -24,7 +24,9 @@ STATIONS = st.builds(
 def simulated_wait(load: float, service_time: float, servers: int, requests: int, seed: int) -> float:
     """The 99th percentile of the waits of one replica: arrivals by Poisson, served in their order."""
     rng = random.Random(seed)
-    free, now, waits = [0.0] * servers, 0.0, []
+    free = [0.0] * servers
+    now = 0.0
+    waits = []
     for _ in range(requests):
         now += rng.expovariate(load)
         start = max(now, heapq.heappop(free))

@@ -41,7 +41,10 @@ def test_an_average_that_equals_the_objective_breaks_it_often(
     ],
 )
 def test_kinds_of_failures_with_different_repairs(kinds: list[Failing]) -> None:
-    rng, window, budget, kept = random.Random(7), 30 * DAY, 0.001 * 30 * DAY, 0
+    rng = random.Random(7)
+    window = 30 * DAY
+    budget = 0.001 * 30 * DAY
+    kept = 0
     for _ in range(20_000):
         lost = 0.0
         for kind in kinds:

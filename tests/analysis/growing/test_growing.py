@@ -39,7 +39,8 @@ def test_sums_and_caps_equal_those_of_the_values(seed):
     values = [[line.start + line.slope * x for x in xs] for line in lines]
     for _ in range(40):
         one, other = (chance.randrange(len(lines)) for _ in range(2))
-        factor, level = chance.random(), chance.uniform(1, 60)
+        factor = chance.random()
+        level = chance.uniform(1, 60)
         lines.append(Polyline.sum([(lines[one], 1.0), (lines[other], factor)]).capped(level))
         values.append([min(level, a + factor * b) for a, b in zip(values[one], values[other], strict=True)])
         assert [lines[-1].at(x) for x in xs] == pytest.approx(values[-1])
@@ -83,10 +84,12 @@ def test_an_overload_starts_where_it_last_began():
 def test_loads_follow_the_dial_and_nothing_else_does():
     web = "{load: {peak: 1k/min, burst: 30/s}, capacity: {per_replica: 5/s}}"
     text = f"{HEAD}services: {{web: {web}, api: {{}}}}\ndefaults: {{service: {{load: {{mean: 2..4/s, burst: 3/s}}}}}}"
-    document, dial = read(text.encode(), "s.yaml"), LoadMultiplier()
+    document = read(text.encode(), "s.yaml")
+    dial = LoadMultiplier()
     manifest = validate(document)[0]
     services = dial.attached(document, manifest).services
-    web, api = services["web"], services["api"]
+    web = services["web"]
+    api = services["api"]
     with dial.at(3):
         assert (web.load.peak, web.load.burst, api.load.mean) == pytest.approx((50, 90, 12))
         assert (web.capacity.per_replica, manifest.services["api"].load.mean) == (5, 4)
@@ -96,7 +99,8 @@ def test_loads_follow_the_dial_and_nothing_else_does():
 def both_ways(text, multiples):
     """The analyses of a real run with `--scale-load`, and the grown ones."""
     request = Request(today=datetime.date(2026, 12, 1), paths=("-",), stdin=text.encode(), select=tuple(CODES))
-    dial, checks = LoadMultiplier(), settings_finder(request, load_registry(deferred=True))("s").checks
+    dial = LoadMultiplier()
+    checks = settings_finder(request, load_registry(deferred=True))("s").checks
     growing = GrowingAnalyses(analyses_with_multiplier(dial, load_workspace(request).analyses), dial, 10)
     for multiple in multiples:
         real = load_workspace(replace(request, scale_load=f"{multiple}x")).analyses
@@ -105,7 +109,8 @@ def both_ways(text, multiples):
 
 
 def loads(analyses):
-    load, found = analyses.load, {}
+    load = analyses.load
+    found = {}
     for one, amount in load.solution.arriving.items():
         for name in ("total", "reads", "writes"):
             found[one.name, name] = amount.part(name).value

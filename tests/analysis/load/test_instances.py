@@ -82,7 +82,8 @@ def test_without_a_target_only_the_largest_number_is_certain() -> None:
 )
 def test_more_load_never_means_fewer(a: float, b: float, rate: float, least: int, more: int, target: float) -> None:
     size = Scale(least, least + more, target)
-    low, high = size.at(min(a, b), rate), size.at(max(a, b), rate)
+    low = size.at(min(a, b), rate)
+    high = size.at(max(a, b), rate)
     assert low is not None
     assert high is not None
     assert least <= low <= high <= least + more

@@ -89,11 +89,13 @@ def reached_from(size: int, edges: list[Edge], starts: set[int]) -> set[int]:
 def test_load_is_the_sum_over_all_paths(graph: tuple[int, list[Edge], dict[int, int]]) -> None:
     size, edges, entries = graph
     system = system_of(manifest(size, edges, entries))
-    loads, expected = load_of(system), over_all_paths(size, edges, entries)
+    loads = load_of(system)
+    expected = over_all_paths(size, edges, entries)
     silent = {node for node in range(size) if node not in reached_from(size, edges, set(entries))}
     unknown = reached_from(size, edges, silent)  # what a component of unknown load calls is unknown as well
     for node in range(size):
-        component, found = system.components[named(node)], loads.derived(system.components[named(node)])
+        component = system.components[named(node)]
+        found = loads.derived(system.components[named(node)])
         assert loads.at_least(component) == pytest.approx(float(expected[node]))
         assert isinstance(found, Unknown) == (node in unknown)
         if isinstance(found, Known):
@@ -125,7 +127,8 @@ def test_more_load_on_a_source_never_lowers_any(graph: tuple[int, list[Edge], di
     before, after = (
         system_of(manifest(size, edges, peaks)) for peaks in (entries, {**entries, entry: entries[entry] + more})
     )
-    loads, higher = load_of(before), load_of(after)
+    loads = load_of(before)
+    higher = load_of(after)
     for name, component in before.components.items():
         assert higher.at_least(after.components[name]) >= loads.at_least(component) - 1e-9
 
@@ -167,7 +170,8 @@ def cyclic(draw: st.DrawFn) -> tuple[int, list[Edge], dict[int, int]]:
 def test_a_cycle_settles_where_the_linear_system_has_a_solution(graph: tuple[int, list[Edge], dict[int, int]]) -> None:
     size, edges, entries = graph
     system = system_of(manifest(size, edges, entries))
-    loads, expected = load_of(system), solved(size, edges, entries)
+    loads = load_of(system)
+    expected = solved(size, edges, entries)
     for node in range(size):
         found = loads.derived(system.components[named(node)])
         if expected is None:
@@ -440,7 +444,8 @@ def value(found: Any) -> float | None:
 
 def test_a_part_that_a_store_states_wins_and_the_rest_is_derived() -> None:
     system = system_of(STORE)
-    loads, store = load_of(system), system.components["d"]
+    loads = load_of(system)
+    store = system.components["d"]
     assert (value(loads.reads(store)), value(loads.writes(store))) == (300, 20)
     assert value(loads.requests(store)) == 320
     assert value(loads.derived(store)) == 120
@@ -450,14 +455,16 @@ def test_a_part_that_a_store_states_wins_and_the_rest_is_derived() -> None:
 
 def test_access_that_is_not_stated_leaves_reads_and_writes_unknown() -> None:
     system = system_of(STORE.replace("access: read", "payload: 1KiB").replace("{load: {reads: 300/s}}", "{}"))
-    loads, store = load_of(system), system.components["d"]
+    loads = load_of(system)
+    store = system.components["d"]
     assert (value(loads.reads(store)), value(loads.writes(store)), value(loads.requests(store))) == (None, None, 120)
     assert loads.access_at_least(store, "writes") == 20
 
 
 def test_a_lower_bound_is_the_known_part() -> None:
     system = system_of("services: {a: {load: {peak: 7/s}, calls: [{to: c}]}, b: {calls: [{to: c}]}, c: {}}")
-    loads, component = load_of(system), system.components["c"]
+    loads = load_of(system)
+    component = system.components["c"]
     assert loads.at_least(component) == 7
     assert loads.requests(component) == Unknown("load.peak")
 
@@ -527,5 +534,6 @@ def layered(size: int) -> dict[str, System]:
 
 @pytest.mark.tier("ci")
 def test_work_grows_with_size_and_not_faster() -> None:
-    small, large = work_of_load(layered(1000)), work_of_load(layered(10_000))
+    small = work_of_load(layered(1000))
+    large = work_of_load(layered(10_000))
     assert large < 15 * small

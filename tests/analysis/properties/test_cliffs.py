@@ -44,7 +44,8 @@ def test_rounded_shares_widen_the_bounds_of_a_path_and_leave_its_mean(monkeypatc
         path = analyses.latencies.path(system.flows["f0"])
         return path.if_known_are_slow(0.99), path.if_slow_together(0.99), path.mean
 
-    (low, high, mean), (lower, higher, same) = measured(10**6), measured(0)
+    (low, high, mean) = measured(10**6)
+    (lower, higher, same) = measured(0)
     assert 0 < lower <= low <= high <= higher
     assert same == mean
 
@@ -59,7 +60,8 @@ def test_the_mean_of_a_path_counts_each_call_by_the_product_of_shares() -> None:
 
 
 def test_the_load_of_a_flow_is_solved_only_where_it_goes(monkeypatch) -> None:
-    sizes, solve = [], flows.solve
+    sizes = []
+    solve = flows.solve
     monkeypatch.setattr(flows, "solve", lambda traffic, *others: sizes.append(len(traffic)) or solve(traffic, *others))
     analyses, system = analysed(priced(40))
     shares = flows.FlowShares(analyses.systems)

@@ -181,7 +181,8 @@ def test_any_number_of_copies_of_any_availability(copies: int, availability: flo
 def test_many_copies_agree_with_exact_fractions(copies: int, availability: float) -> None:
     up, whole = Fraction(availability).as_integer_ratio()
     total = whole**copies  # one denominator for all terms: to reduce each would take a minute
-    terms, above = [(whole - up) ** copies], [0] * (copies + 2)
+    terms = [(whole - up) ** copies]
+    above = [0] * (copies + 2)
     for k in range(copies):
         terms.append(terms[-1] * (copies - k) * up // ((k + 1) * (whole - up)))
     for k in range(copies, -1, -1):

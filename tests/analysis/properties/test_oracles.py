@@ -82,7 +82,8 @@ def uplift(given: Inputs) -> dict[str, float]:
 
 
 def carried(given: Inputs) -> float:
-    load, servers = given["offered_load"], given["servers"]
+    load = given["offered_load"]
+    servers = given["servers"]
     return float(load * (1 - erlang_b(servers, load)) / servers)
 
 
@@ -96,7 +97,8 @@ def amdahl(given: Inputs) -> float:
 
 
 def fitted(given: Inputs) -> dict[str, Any]:
-    sizes, rates = given["load"], given["throughput"]
+    sizes = given["load"]
+    rates = given["throughput"]
     found = fit(zip(sizes, rates, strict=True))
     assert found is not None
     assert found.law.peak is not None
@@ -138,7 +140,8 @@ def failed_requests(given: Inputs) -> dict[str, float]:
 
 def extra_nine(given: Inputs) -> dict[str, float]:
     year = 365 * 24 * 60
-    budget, below = downtime(given["slo"], year), given["deps"] * downtime(given["dep_slo"], year)
+    budget = downtime(given["slo"], year)
+    below = given["deps"] * downtime(given["dep_slo"], year)
     return {"budget_min": budget, "deps_min": below, "own_min": budget - below}
 
 
@@ -208,7 +211,8 @@ class Structures:
 
     def add(self, groups: Iterable[Group[str]], works: float = 1.0, name: str | None = None) -> str:
         name = name or f"node {len(self.groups)}"
-        self.groups[name], self.works[name] = list(groups), works
+        self.groups[name] = list(groups)
+        self.works[name] = works
         return name
 
     def probability(self, entry: str) -> float:
@@ -241,7 +245,8 @@ def fault_tree(given: Inputs) -> float:
         tree: Any = {"or": [{"and": cut} for cut in given["cut_sets"]]}
         nodes = Structures(dict.fromkeys(sorted(names), 1 - given["p"]))
     else:
-        tree, nodes = given["top"], Structures({name: 1 - p for name, p in given["p"].items()})
+        tree = given["top"]
+        nodes = Structures({name: 1 - p for name, p in given["p"].items()})
 
     def build(gate: Any) -> str:
         if isinstance(gate, str):
@@ -273,7 +278,8 @@ def common_causes(given: Inputs) -> float:
 
 def network(given: Inputs) -> float:
     """Any path between two terminals, or any spanning tree between all, is a way of working."""
-    edges, p = [tuple(edge) for edge in given["edges"]], given["p"]
+    edges = [tuple(edge) for edge in given["edges"]]
+    p = given["p"]
     works = dict(zip(map(str, edges), p if isinstance(p, list) else [p] * len(edges), strict=True))
     graph = nx.Graph(edges)
     if len(given["terminals"]) == 2:
@@ -331,7 +337,8 @@ def agrees(found: Any, expected: Any, tolerance: Mapping[str, Any]) -> bool:
 
 @pytest.mark.parametrize("row", [pytest.param(row, id=row["id"]) for row in ROWS])
 def test_figures_are_as_published(row: dict[str, Any]) -> None:
-    found, expected = MODELS[row["model"]](row["inputs"]), row["expected"]
+    found = MODELS[row["model"]](row["inputs"])
+    expected = row["expected"]
     if isinstance(expected, dict):
         found = {name: found[name] for name in expected}
         assert all(agrees(found[name], value, row["tolerance"]) for name, value in expected.items()), found

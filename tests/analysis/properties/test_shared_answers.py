@@ -109,7 +109,8 @@ def test_the_calls_that_a_hanging_one_holds_up_give_the_occupancy_of_all():
     full_pools = 0
     for analyses in map(generated, SEEDS):
         for call in calls_in(analyses):
-            healthy, waits = Demand.healthy(call.caller, 2, analyses.load), {call: 5.0}
+            healthy = Demand.healthy(call.caller, 2, analyses.load)
+            waits = {call: 5.0}
             answered = {route: rate for route, rate in healthy.answered.items() if route[0] is not call}
             of_all = occupancy(replace(healthy, answered=answered, waits=waits))
             assert occupancy_if_hanging(healthy, waits) == of_all, call.label

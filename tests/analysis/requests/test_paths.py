@@ -24,7 +24,8 @@ def gateway(edges: int) -> System:
 
 def test_edges_found_by_their_flow_are_those_on_its_path_in_order() -> None:
     system = gateway(48)
-    source, ways = system.services["gateway"], RequestGraph()
+    source = system.services["gateway"]
+    ways = RequestGraph()
     for flow in (None, *system.flows.values()):
         for entered in (False, True):
             expected = [edge for edge in source.outgoing if is_on_path(edge, flow, entered=entered)]

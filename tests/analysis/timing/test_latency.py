@@ -43,7 +43,8 @@ def takes(p99: str, p999: str) -> dict[str, Any]:
     return {"latency": {"p99": p99, "p999": p999}}
 
 
-A, B = takes("100ms", "200ms"), takes("300ms", "400ms")
+A = takes("100ms", "200ms")
+B = takes("300ms", "400ms")
 
 
 def bounds(calls: list[dict[str, Any]], **services: Any) -> tuple[float, float]:

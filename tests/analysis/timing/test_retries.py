@@ -43,7 +43,9 @@ def simulated_waits(
     attempts: int, backoff: str, base: float, longest: float | None, jitter: str | None, draw: Any
 ) -> float:
     """Wait by wait, as a client library does it; `draw(low, high)` picks within the jitter."""
-    cap, total, last = math.inf if longest is None else longest, 0.0, base
+    cap = math.inf if longest is None else longest
+    total = 0.0
+    last = base
     for retry in range(1, attempts):
         if backoff == "none":
             continue
@@ -170,7 +172,8 @@ def test_a_caller_deadline_is_the_widest_path_of_time_limits(edges: list[tuple[s
 def assert_caller_deadline(
     retries: Retries, system: System, name: str, edges: list[tuple[str, str, int, bool]]
 ) -> None:
-    least, most = all_paths(name, edges, 0.0), all_paths(name, edges, math.inf)
+    least = all_paths(name, edges, 0.0)
+    most = all_paths(name, edges, math.inf)
     found = retries.caller_deadline(system.components[name])
     assert found == (Known(least, "derived") if least == most else Unknown("services.*.calls.*.timeout"))
 

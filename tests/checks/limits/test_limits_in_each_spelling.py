@@ -192,7 +192,8 @@ def test_a_rate_limit_for_all_for_each_instance_or_for_each_client(where, limit,
     else:
         text = f"services: {{gate: {{replicas: 3, rate_limit: {limit}, calls: [web]}}, web: {{replicas: 3}}}}\n"
         text += "flows: {buy: {entry: gate, peak: 400/s, slo: 99%}}\n"
-    analyses, refuses = load_workspace(request_of(text)).analyses, admitted == 300
+    analyses = load_workspace(request_of(text)).analyses
+    refuses = admitted == 300
     assert bool(findings(text, "PRM121")) == refuses
     assert bool(objectives(analyses).flows[0].saturated) == refuses
     if where == "services":

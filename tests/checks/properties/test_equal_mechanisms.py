@@ -40,7 +40,8 @@ def served(technology, more):
     ],
 )
 def test_the_limit_of_a_server_on_a_request(technology, settings, ends_requests):
-    limited, unlimited = found(served(technology, "timeout: 5s")), found(served(technology, "description: web"))
+    limited = found(served(technology, "timeout: 5s"))
+    unlimited = found(served(technology, "description: web"))
     assert limited != unlimited
     assert found(served(technology, f"settings: {{{settings}}}")) == (limited if ends_requests else unlimited)
 

@@ -128,7 +128,9 @@ def shared(policy, cache="ttl: 1h, "):
 
 
 SLOWER = "backoff: exponential, base: 100ms"
-FOREVER, BULKHEAD, SHEDS = f"attempts: unlimited, {SLOWER}", ", bulkhead: {max_concurrent: 10}", "load_shedding: {}"
+FOREVER = f"attempts: unlimited, {SLOWER}"
+BULKHEAD = ", bulkhead: {max_concurrent: 10}"
+SHEDS = "load_shedding: {}"
 RECONNECTS = "reconnect: {within: 1m, jitter: 30s}, "
 TIMEOUTS_ONLY = (
     "flows: {buy: {entry: web, slo: {latency_p99: 1s}}}\n"

@@ -247,7 +247,8 @@ def _with_subsuming(findings: Findings) -> list[Check]:
 
 def _milder(mutation: Mutation) -> dict[str, int]:
     """By how many grades checks say less now, unless another check now says more, and is as severe as they were."""
-    before, text = _before(mutation.sample), mutation.text()
+    before = _before(mutation.sample)
+    text = mutation.text()
     # Nearly no change makes a finding milder. The few checks that have findings show that in half the time.
     findings = _lint(mutation.sample, text, checks=_with_subsuming(before))
     if findings is None or not _lowered(before, findings):

@@ -98,8 +98,10 @@ def halves(fields, random):
 @pytest.mark.tier("ci", one_in=10)
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_a_fixture_cut_in_two(case):
-    whole, random = read(case.manifest.read_bytes(), "whole").data, Random(str(case))
-    live, draft = whole | {"from": "auto"}, {"archlint": 1, "system": {"name": "files"}}
+    whole = read(case.manifest.read_bytes(), "whole").data
+    random = Random(str(case))
+    live = whole | {"from": "auto"}
+    draft = {"archlint": 1, "system": {"name": "files"}}
     for section, name, fields in components_of(whole):
         # An origin is of the side that states the figure.
         files, own = ({}, fields) if "origins" in fields else halves(fields, random)
@@ -125,10 +127,8 @@ FOLDERS = [ROOT / "examples" / "bookshop", *(ROOT / "fixtures" / "imports" / nam
 @pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("folder", FOLDERS, ids=lambda path: f"{path.parent.name}/{path.name}")
 def test_real_files_with_the_load_and_some_of_their_fields_in_the_manifest(folder):
-    whole, random = (
-        read(import_sources([Asked("auto", (str(folder),))]).body.encode(), "whole").data,
-        Random(folder.name),
-    )
+    whole = read(import_sources([Asked("auto", (str(folder),))]).body.encode(), "whole").data
+    random = Random(folder.name)
     live = {"archlint": 1, "from": "auto", "system": {"name": whole["system"]["name"]}}
     for section, name, fields in components_of(whole):
         told = {"tier": "critical"} if section != "clients" else {}

@@ -72,7 +72,8 @@ def fixtures() -> dict[str, str]:
     files = [case.manifest for case in all_cases() if case.code not in MANIFEST_ERRORS and not case.has_files]
     found = {}
     for number, file in enumerate([*files, *sorted((FIXTURES / "systems").glob("*.archlint.yaml"))]):
-        text, name = file.read_text("utf-8"), f"{file.parent.name}-{file.name.partition('.')[0]}-{number}".lower()
+        text = file.read_text("utf-8")
+        name = f"{file.parent.name}-{file.name.partition('.')[0]}-{number}".lower()
         text, renamed = re.subn(r"^(system:\s+\{?name: )[\w-]+", rf"\g<1>{name}", text, flags=re.MULTILINE)
         if renamed == 1:
             found[name] = re.sub(r"\b(account: )([\w-]+)", rf"\g<1>\g<2>-{number}", text)
@@ -187,7 +188,8 @@ def answers_of(system: str, folder: Path, *texts: str) -> dict[str, list[object]
     for number, text in enumerate(texts):
         (folder / f"{number}.archlint.yaml").write_text(text)
     request = Request(paths=(str(folder),), today=TODAY)
-    analyses, own = load_workspace(request).analyses, f"{system}/"
+    analyses = load_workspace(request).analyses
+    own = f"{system}/"
     found = review(analyses, lint(*texts), request)
     sets = ((one, [flow for flow in one.flows if flow.flow.startswith(own)]) for one in found.ranking.sets)
     return {

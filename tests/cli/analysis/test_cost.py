@@ -253,7 +253,8 @@ flows: {look: {entry: web, mean: 3/s}, buy: {entry: web, mean: 1/s}}
 
 @pytest.mark.parametrize("provider", ["aws", "AWS", "Amazon Web Services"])
 def test_a_price_counts_however_its_provider_is_written(provider, tmp_path, archlint) -> None:
-    manifest, prices = tmp_path / "archlint.yaml", tmp_path / "prices.yaml"
+    manifest = tmp_path / "archlint.yaml"
+    prices = tmp_path / "prices.yaml"
     manifest.write_text(
         "archlint: 1\nsystem: {name: a}\nservices: {b: {replicas: 2, settings: {instance_type: m8g.large}}}"
     )

@@ -276,7 +276,8 @@ def test_a_link_does_not_get_past_the_guard(archlint):
 def test_a_disk_that_fills_leaves_the_old_runbook_whole(archlint, monkeypatch):
     archlint("runbook", "-o", "out")
     edit("archlint.yaml", "20s", "45s")
-    before, write = files(), output._draft
+    before = files()
+    write = output._draft
 
     def full_at_the_last(target, data):
         if target.endswith("alerts.yaml"):

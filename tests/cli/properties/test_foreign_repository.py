@@ -53,7 +53,8 @@ BOTH = pytest.mark.parametrize("clone", ["git", "no git"], indirect=True)
 @pytest.fixture
 def clone(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The current folder. Beside it lies a person's home, with the canaries."""
-    home, clone = tmp_path / "home", tmp_path / "clone"
+    home = tmp_path / "home"
+    clone = tmp_path / "clone"
     for folder in (home, clone, clone / ".git", clone / "inner"):
         folder.mkdir()
     if getattr(request, "param", "git") == "no git":
@@ -74,7 +75,8 @@ def clone(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.Mo
 @pytest.fixture
 def safely(clone: Path, archlint: Run) -> Callable[..., Any]:
     """Runs a command, and holds that it leaves all outside of the clone alone."""
-    home, git = clone.parent / "home", clone / ".git"
+    home = clone.parent / "home"
+    git = clone / ".git"
 
     def state() -> dict[str, tuple[int, bytes]]:
         files = [path for folder in (home, git) for path in folder.rglob("*")]
@@ -82,7 +84,8 @@ def safely(clone: Path, archlint: Run) -> Callable[..., Any]:
 
     def run(*arguments: str, **options: Any) -> Any:
         global OPENED
-        before, OPENED = state(), []
+        before = state()
+        OPENED = []
         try:
             result = archlint(*arguments, **options)
         finally:

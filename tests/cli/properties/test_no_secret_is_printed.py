@@ -38,7 +38,8 @@ MANIFEST = "archlint: 1\nsystem: {name: shop}\nservices: {web: {replicas: 1}}\n"
 def test_errors_of_broken_files_name_a_place_and_quote_nothing(
     archlint: Run, tmp_path: Path, name: str, text: str
 ) -> None:
-    file, manifest = tmp_path / name, tmp_path / "archlint.yaml"
+    file = tmp_path / name
+    manifest = tmp_path / "archlint.yaml"
     file.write_text(text)
     manifest.write_text(MANIFEST)
     for arguments in (
@@ -114,7 +115,8 @@ def test_no_line_is_quoted_of_what_is_no_manifest(archlint: Run, tmp_path: Path,
 
 
 def test_a_difference_is_shown_without_credentials(archlint: Run, tmp_path: Path) -> None:
-    manifest, file = tmp_path / "archlint.yaml", tmp_path / "compose.yaml"
+    manifest = tmp_path / "archlint.yaml"
+    file = tmp_path / "compose.yaml"
     manifest.write_text(f"archlint: 1\nsystem: {{name: shop}}\nservices:\n  web:\n    x-url: 'http://me:{S}@web'\n")
     file.write_text(f"services: {{web: {{image: a, scale: 3, environment: {{A: '{S}'}}}}}}\n")
     result = archlint("import", "compose", file, "--into", manifest, "--write")

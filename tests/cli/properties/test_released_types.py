@@ -73,7 +73,8 @@ def test_no_key_has_a_new_type(archlint, tmp_path, monkeypatch, subject):
     monkeypatch.chdir(shutil.copytree(RECORDED.with_name("version_0.1"), tmp_path / "user"))
     monkeypatch.setenv("ARCHLINT_TODAY", "2026-11-20")
     shutil.copy(OLD_BASELINES / "e2af847d/plain.json", "baseline.json")
-    before, now = released()[subject], types_of(subject, lambda arguments: archlint(*arguments).out)
+    before = released()[subject]
+    now = types_of(subject, lambda arguments: archlint(*arguments).out)
     assert {at: names - before[at] for at, names in now.items() if at in before and names - before[at]} == {}
     # A sample may lose a key with the last thing that had it. A schema may not.
     assert before.keys() <= now.keys() if subject.endswith(".schema.json") else before.keys() & now.keys() > {"."}

@@ -42,7 +42,8 @@ BASELINE = """\
 
 def parsed(line):
     """The command of a line with its options converted, as click calls it; an error says what is not accepted."""
-    command, arguments = group, line.split()
+    command = group
+    arguments = line.split()
     context = click.Context(group, info_name="archlint")
     while isinstance(command, click.Group):
         name, command, arguments = command.resolve_command(context, arguments)

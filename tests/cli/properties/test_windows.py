@@ -37,7 +37,8 @@ def windows(monkeypatch: pytest.MonkeyPatch) -> None:
 def older() -> revision.Revision:
     """A revision that has not asked git."""
     older = revision.Revision.__new__(revision.Revision)
-    older.repository, older.commit = Repository(PureWindowsPath(ROOT)), "1" * 40
+    older.repository = Repository(PureWindowsPath(ROOT))
+    older.commit = "1" * 40
     return older
 
 
@@ -64,7 +65,8 @@ def test_paths_of_git_and_of_the_disk_convert_both_ways(windows):
 
 def test_a_search_does_not_hold_a_file_of_another_drive(windows):
     searched = folder.Folder.__new__(folder.Folder)
-    searched.root, searched.folder = ROOT, ""
+    searched.root = ROOT
+    searched.folder = ""
     searched.links = links.FolderLinks(ROOT, tree=None)
     searched.links._followed["k8s"] = "k8s"  # it is no link, and there is no disk to ask
     assert searched._absolute("k8s/web.yaml") == r"C:\src\shop\k8s\web.yaml"

@@ -95,7 +95,8 @@ def reader(name: str, data: dict, home: dict[str, str], group: str | None) -> di
 
 
 def workspace(data: dict, chance: Random) -> list[Source]:
-    home, readers = homes(data), []
+    home = homes(data)
+    readers = []
     if consumes_anything(data):
         home |= dict.fromkeys(data.get("brokers", ()), "bus")
         readers = [reader("own-group", data, home, "others"), reader("same-group", data, home, None)]
@@ -128,7 +129,8 @@ def consumes_anything(data: dict) -> bool:
 
 
 def differing(sources: list[Source]) -> list[str]:
-    request, registry = Request(today=TODAY), load_registry(deferred=True)
+    request = Request(today=TODAY)
+    registry = load_registry(deferred=True)
     run, whole = (_Run(sources, request, settings_finder(request, registry), registry, bool) for _ in range(2))
     whole._neighbourhoods = [full_neighbourhood(len(sources))] * len(sources)
     expected = whole._check_batch(range(len(sources)))
@@ -229,7 +231,8 @@ def sources_of(**systems: str) -> list[Source]:
 
 def said(system: str, code: str, **systems: str) -> list[tuple[str, int]]:
     """The messages of a run over all files, each with the number of its related places."""
-    request, registry = Request(today=TODAY), load_registry(deferred=True)
+    request = Request(today=TODAY)
+    registry = load_registry(deferred=True)
     report = check_sources(sources_of(**systems), request, settings_finder(request, registry), registry)
     return [(one.message, len(one.related)) for one in report.findings if (one.system, one.code) == (system, code)]
 

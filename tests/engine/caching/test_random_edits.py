@@ -70,7 +70,9 @@ def flow(chance: Random) -> dict:
 
 
 def system(chance: Random, name: str) -> dict:
-    web, api, worker = service(chance), service(chance), service(chance)
+    web = service(chance)
+    api = service(chance)
+    worker = service(chance)
     web["calls"] = [call(chance, "api"), call(chance, "mail")]
     api["calls"] = [call(chance, "db")]
     api["publishes"] = [{"to": "bus/events"}]
@@ -104,7 +106,8 @@ class Company:
         usual = (self.change_figures, self.change_load, self.add_link, self.remove_link, self.ignore, self.waive)
         usual += (self.change_messages, self.fall_back, self.plan_recovery)
         rare = (self.share_a_fact, self.name_another, self.spoil, self.add_or_remove, self.configure, self.next_day)
-        name, edit = self.chance.choice(sorted(self.manifests)), self.chance.choice([*usual, *usual, *usual, *rare])
+        name = self.chance.choice(sorted(self.manifests))
+        edit = self.chance.choice([*usual, *usual, *usual, *rare])
         for spoilt in Path().glob("*.archlint.yaml") if self.chance.random() < 0.4 else ():
             self.save(spoilt.name.partition(".")[0])
         if not edit(name):
@@ -126,7 +129,8 @@ class Company:
         self.manifests[name]["flows"]["use"] = flow(self.chance)
 
     def add_link(self, name: str) -> None:
-        chance, services = self.chance, self.manifests[name]["services"]
+        chance = self.chance
+        services = self.manifests[name]["services"]
         other = chance.choice([one for one in (*NAMES[:3], *NAMES[:3], *NAMES) if one != name])
         if chance.random() < 0.15:
             services["worker"]["consumes"][0]["from"] = f"{other}/bus/events"
@@ -140,7 +144,8 @@ class Company:
             calls[:] = [one for one in calls if "/" not in one["to"]]
 
     def change_messages(self, name: str) -> None:
-        chance, services = self.chance, self.manifests[name]["services"]
+        chance = self.chance
+        services = self.manifests[name]["services"]
         topic = f"{chance.choice(NAMES[:2])}/bus/events"
         if chance.random() < 0.25:
             services["api"]["publishes"] = [{"to": topic, "rate": f"{chance.choice([1, 900])}/s"}]
@@ -151,7 +156,8 @@ class Company:
 
     def fall_back(self, name: str) -> None:
         """Within the system, to what calls something small."""
-        chance, services = self.chance, self.manifests[name]["services"]
+        chance = self.chance
+        services = self.manifests[name]["services"]
         services["spare"] = {"replicas": 6, "calls": [call(chance, "small")]}
         services["small"] = {**service(chance), "load": {"peak": "1/s"}}
         chance.choice(services[chance.choice(["web", "api"])]["calls"])["fallback"] = {
@@ -173,7 +179,8 @@ class Company:
         self.manifests[name].setdefault("waivers", []).append(waiver)
 
     def share_a_fact(self, name: str) -> None:
-        chance, manifest = self.chance, self.manifests[name]
+        chance = self.chance
+        manifest = self.manifests[name]
         region = {
             "zones": list(ZONES[2]),
             "domains": {"account": "main"},
@@ -185,7 +192,8 @@ class Company:
             manifest["externals"]["mail"]["sla"] = {"availability": chance.choice(["99%", "99.9999%"])}
 
     def name_another(self, name: str) -> None:
-        other, manifest = self.chance.choice(NAMES), self.manifests[name]
+        other = self.chance.choice(NAMES)
+        manifest = self.manifests[name]
         if self.chance.random() < 0.5:
             manifest["operations"] = {"monitoring": {"runs_on": [f"{other}/api"]}}
         else:

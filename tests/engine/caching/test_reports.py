@@ -220,7 +220,9 @@ def work(archlint, monkeypatch):
     """
     drafts, renderings, expanded = [], [], []
     evaluate = expanding._outcome
-    draft, draft_alone, render = importing._import, importing.import_sources, Rendering._rendered
+    draft = importing._import
+    draft_alone = importing.import_sources
+    render = Rendering._rendered
     monkeypatch.setattr(importing, "_import", lambda *given: drafts.append(1) or draft(*given))
     monkeypatch.setattr(Rendering, "_rendered", lambda self: renderings.append(1) or render(self))
     monkeypatch.setattr(expanding, "_outcome", lambda *given: expanded.append(given[0]) or evaluate(*given))
@@ -262,7 +264,8 @@ def test_a_commit_that_touches_nothing_deployed_drafts_nothing(work, format):
 
 def test_with_an_empty_cache_such_a_commit_is_judged_once(work, monkeypatch):
     edit(*EDITS[0])
-    cached, judge = [], session.check_linked
+    cached = []
+    judge = session.check_linked
     monkeypatch.setattr(session, "check_linked", lambda *given: cached.append(given[1].cache) or judge(*given))
     assert work(*SOURCES, *GATE) == (1, 3)
     assert cached == [False, False, True]
@@ -350,7 +353,8 @@ def test_the_older_revision_is_not_judged_again_and_its_ignores_still_count(work
     commit()
     fill()
     edit("terraform/main.tf", r"= 7", "= 0")
-    cached, judge = [], session.check_linked
+    cached = []
+    judge = session.check_linked
     monkeypatch.setattr(session, "check_linked", lambda *given: cached.append(given[1].cache) or judge(*given))
     work(*SOURCES, *GATE)
     assert cached == [False, False, True]
@@ -391,7 +395,8 @@ def test_what_only_a_comparison_finds_is_not_kept(work):
 
 
 def test_kept_releases_use_up_the_steps_of_the_repository(work, fill, archlint, monkeypatch):
-    steps, spend = [], budget.Budget.spend
+    steps = []
+    spend = budget.Budget.spend
     with monkeypatch.context() as counting:
         counting.setattr(budget.Budget, "spend", lambda self, count: steps.append(count) or spend(self, count))
         archlint("check", *SOURCES, "--no-cache")
@@ -405,7 +410,8 @@ def test_kept_releases_use_up_the_steps_of_the_repository(work, fill, archlint, 
 @pytest.mark.parametrize("seed", range(4))
 @pytest.mark.usefixtures("parts")
 def test_random_edits_give_the_same_bytes(work, seed):
-    chance, options = random.Random(seed), SOURCES if seed % 2 else ()
+    chance = random.Random(seed)
+    options = SOURCES if seed % 2 else ()
     if not options:
         Path("archlint.yaml").write_text(LIVE)
     for step in chance.sample(EDITS, 8):

@@ -127,7 +127,8 @@ def test_extend_puts_a_file_below() -> None:
     )
     found = nearest("a/b/archlint.yaml")
     assert names(found) == ["archlint.toml", "a/b/archlint.toml"]
-    profile, exclude = found.stated("profile"), found.stated("exclude")
+    profile = found.stated("profile")
+    exclude = found.stated("exclude")
     assert profile is not None
     assert exclude is not None
     assert (profile.value, profile.origin) == ("strict", "archlint.toml:1:1")

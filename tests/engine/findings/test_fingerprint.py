@@ -77,7 +77,8 @@ def test_each_part_of_the_identity_counts(changed: int) -> None:
 
 
 def test_twins_are_numbered_in_file_order() -> None:
-    twin, other = ("LAW020", "shop", "services.web", ""), ("LAW020", "shop", "services.api", "")
+    twin = ("LAW020", "shop", "services.web", "")
+    other = ("LAW020", "shop", "services.api", "")
     first, second, alone = fingerprints([twin, twin, other])
     assert first == fingerprint(*twin)
     assert second == fingerprint(*twin, ordinal=2)
@@ -126,7 +127,8 @@ def test_inserted_items_keep_it(registry: Registry) -> None:
     named = named.replace("  db: {}\n", "  db: {}\n  mail: {}\n")
     assert identities(registry, named) == identities(registry, MANIFEST)
     nameless = MANIFEST.replace("zones: [a, b]", "zones: [c, a, b]")
-    before, after = identities(registry, MANIFEST), identities(registry, nameless)
+    before = identities(registry, MANIFEST)
+    after = identities(registry, nameless)
     assert (
         before["ACM002", "services.web.zones[1]", "names zone b"]
         == (after["ACM002", "services.web.zones[2]", "names zone b"])

@@ -68,7 +68,9 @@ def chart(cluster, label):
     }
 
 
-WEB, API, RELABELLED = app(), app("api", "api"), app(label="front")
+WEB = app()
+API = app("api", "api")
+RELABELLED = app(label="front")
 BOTH = {"archlint.toml": '[roles]\n"clusters/*" = "deploys"\n'}
 
 

@@ -379,7 +379,8 @@ def test_the_json_schema_takes_a_live_manifest_alone(archlint, old, new, is_vali
 def test_drift_reads_the_files_of_a_live_manifest_once(archlint, monkeypatch):
     from archlint.importers import importing
 
-    imports, original = [], importing._import
+    imports = []
+    original = importing._import
     monkeypatch.setattr(importing, "_import", lambda *given: imports.append(1) or original(*given))
     write({"archlint.yaml": HEAD + "services:\n  web: {replicas: 8}\n"})
     assert (drift(archlint, "auto", "."), len(imports)) == ([("differs", "services.web.replicas")], 1)

@@ -188,7 +188,8 @@ def test_an_installed_plug_in_travels_the_same_road(site: Site) -> None:
 
 
 def test_a_registry_for_tests_refuses_clashes_too(site: Site) -> None:
-    one, two = site.module("acme_one", ACM001), site.module("acme_two", ACM001)
+    one = site.module("acme_one", ACM001)
+    two = site.module("acme_two", ACM001)
     assert registry_of(one).find("ACM001") is not None
     with pytest.raises(Exception, match="`ACM001` is used by two of the plugin's checks"):
         registry_of(one, two)

@@ -77,7 +77,8 @@ class Sweep:
                 waiting = [change for change in waiting if change not in made]
 
     def _with_those_that_fit(self, changes):
-        document, made = self.document, []
+        document = self.document
+        made = []
         for path, value in changes:
             # A block comes before what is in it.
             if any(path[: len(earlier)] == earlier for earlier, _ in made):
@@ -160,7 +161,8 @@ def field_of(path):
 @pytest.mark.parametrize("one_in", [8, pytest.param(1, marks=pytest.mark.tier("all"))])
 def test_each_field_that_refuses_an_extreme_value_says_so(one_in):
     """What the schema says of a value does not depend on the element, so each field gets each kind of value once."""
-    tried, refused = set(), 0
+    tried = set()
+    refused = 0
     for file in [*fixtures("*/*.yaml"), *SYSTEMS]:
         document = document_in(file)
         for path, value in changes_of(document):

@@ -86,7 +86,8 @@ def run(registry: Registry, *paths: str, **options: Any) -> Report:
 
 def accept(registry: Registry, *paths: str, reason: str | None = None, **options: Any) -> Baseline:
     """`archlint baseline write`."""
-    before, report = read_baseline(FILE, registry, must_exist=False), run(registry, *paths, **options)
+    before = read_baseline(FILE, registry, must_exist=False)
+    report = run(registry, *paths, **options)
     after = written(compare(before, report), reason).baseline
     Path(FILE).write_text(render_baseline(after), encoding="utf-8")
     return after
@@ -94,7 +95,8 @@ def accept(registry: Registry, *paths: str, reason: str | None = None, **options
 
 def prune(registry: Registry, *paths: str, whole: bool = False, **options: Any) -> Baseline:
     """`archlint baseline prune`."""
-    before, report = read_baseline(FILE, registry), run(registry, *paths, **options)
+    before = read_baseline(FILE, registry)
+    report = run(registry, *paths, **options)
     after = pruned(compare(before, report, WHOLE if whole else None)).baseline
     Path(FILE).write_text(render_baseline(after), encoding="utf-8")
     return after
@@ -269,7 +271,8 @@ def test_paths_cover_a_folder(paths: tuple[str, ...], folder: str, expected: boo
 
 def test_a_suppressed_finding_needs_no_entry_and_keeps_one(registry: Registry) -> None:
     write(shop=SHOP)
-    before, report = accept(registry), run(registry)
+    before = accept(registry)
+    report = run(registry)
     waived = replace(report, findings=tuple(replace(f, suppressed=Suppressed("waiver")) for f in report.findings))
     assert compare(before, waived).holds
     assert compare(Baseline(), waived).holds

@@ -38,7 +38,9 @@ def report(*findings: ReportedFinding) -> Report:
 
 
 def test_the_first_that_matches_is_named_and_all_are_asked() -> None:
-    first, second, third = By("inline"), By("waiver", ("LAW020",)), By("baseline", ("LAW020",))
+    first = By("inline")
+    second = By("waiver", ("LAW020",))
+    third = By("baseline", ("LAW020",))
     result = suppressed(report(finding("LAW020")), [first, second, third])
     assert [f.suppressed for f in result.findings] == [Suppressed("waiver")]
     assert first.shown == second.shown == third.shown == ["LAW020"]

@@ -90,7 +90,8 @@ def test_stores_without_a_host_are_told_apart_by_their_databases(tmp_path: Path)
 
 def test_a_message_goes_over_its_topic_and_not_as_a_call(tmp_path: Path) -> None:
     tags = {"messaging.system": "rabbitmq", "messaging.destination.name": "mails"}
-    sent, taken = span("a", "1", kind="producer"), span("b", "2", "1", "consumer")
+    sent = span("a", "1", kind="producer")
+    taken = span("b", "2", "1", "consumer")
     for one in (sent, taken):
         one["tags"] += [{"key": key, "value": value} for key, value in tags.items()]
     imported = drafted("jaeger", traces(sent, taken), tmp_path)

@@ -62,7 +62,8 @@ def test_a_client_in_the_image_of_a_store(composed, script, restart, section):
 
 @pytest.mark.parametrize(("names", "selected"), [(["http-metrics"], "none"), (["metrics", "http"], None)])
 def test_a_port_for_metrics_brings_no_requests(searched, names, selected):
-    labels, head = {"app": "mailer"}, {"metadata": {"name": "mailer"}}
+    labels = {"app": "mailer"}
+    head = {"metadata": {"name": "mailer"}}
     ports = [{"name": name, "containerPort": 80 + at} for at, name in enumerate(names)]
     pod = {
         "metadata": {"labels": labels},

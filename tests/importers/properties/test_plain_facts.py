@@ -282,7 +282,8 @@ def by_module(gateways):
 def by_template(gateways):
     resources = {"api": function(VpcConfig={"SubnetIds": [{"Ref": "Subnet0"}, {"Ref": "Subnet1"}]})}
     for zone in range(2):
-        subnet, table = {"SubnetId": {"Ref": f"Subnet{zone}"}}, {"RouteTableId": {"Ref": f"RouteTable{zone}"}}
+        subnet = {"SubnetId": {"Ref": f"Subnet{zone}"}}
+        table = {"RouteTableId": {"Ref": f"RouteTable{zone}"}}
         route = {"DestinationCidrBlock": "0.0.0.0/0", "NatGatewayId": {"Ref": f"NatGateway{zone % gateways}"}}
         kinds = {"Subnet": {}, "NatGateway": subnet, "RouteTable": {}, "Route": route | table}
         for kind, properties in (kinds | {"SubnetRouteTableAssociation": subnet | table}).items():

@@ -202,7 +202,8 @@ def test_no_secret_of_a_procfile_is_printed(tmp_path: Path, printed: Any) -> Non
 def test_no_secret_is_printed(source: str, style: str, tmp_path: Path, printed: Any) -> None:
     """All forms, in place of a third of the texts of a file and beside them; another third in each style."""
     path = fixtures(source)[0]
-    found, forms = documents(path), cycle(FORMS)
+    found = documents(path)
+    forms = cycle(FORMS)
     salted(found, STYLES.index(style), len(STYLES), forms)
     file = written(tmp_path, path, found, style)
     assert file.read_text().count(S) > 30
@@ -213,7 +214,8 @@ def test_no_secret_is_printed(source: str, style: str, tmp_path: Path, printed: 
 @pytest.mark.parametrize("offset", range(9))
 @pytest.mark.parametrize("source", OF_FILES)
 def test_no_secret_is_printed_from_any_place(source: str, offset: int, tmp_path: Path, printed: Any) -> None:
-    forms, styles = cycle(FORMS), cycle(STYLES)
+    forms = cycle(FORMS)
+    styles = cycle(STYLES)
     for path in fixtures(source):
         # The forms and styles advance through all offsets, so the cases together try each of them.
         for first in range(9):

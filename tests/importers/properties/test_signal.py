@@ -215,7 +215,8 @@ datastores: {carts: {technology: redis, nodes: 1, rpo: 1s}}
     def codes(*configured):
         layers = Layers(configured=frozenset(configured), is_written=False)
         draft = load_document(replace(read(text, "draft"), layers=layers))
-        request, registry = Request(today=TODAY), load_registry()
+        request = Request(today=TODAY)
+        registry = load_registry()
         linked = link_files([draft], request, load_catalogue(request))
         report, _ = check_linked(linked, request, settings_finder(request, registry), registry, admit_all)
         return {finding.code for finding in report.findings}

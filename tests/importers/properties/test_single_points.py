@@ -48,7 +48,8 @@ SETTINGS = an_object("v1", "ConfigMap", "all", data={"PDF_URL": "http://pdf"})
     [("batch:1", {}, ["calls[pdf].to"]), ("web:1", {}, []), ("batch:1", env(RENDERER_URL="http://pdf"), [])],
 )
 def test_an_address_that_different_programs_share_is_a_guess(cluster, other_image, own, expected):
-    web, batch = pod("web", "web:1", container=SHARED | own), pod("batch", other_image, container=SHARED)
+    web = pod("web", "web:1", container=SHARED | own)
+    batch = pod("batch", other_image, container=SHARED)
     data = cluster(SETTINGS, *web, *batch, *pod("pdf", "pdf:1"))
     assert [call["to"] for call in data["services"]["web"]["calls"]] == ["pdf"]
     assert guessed(data["services"]["web"]) == expected

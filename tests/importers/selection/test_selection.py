@@ -49,7 +49,9 @@ def compose(name: str, more: str = "") -> str:
 
 ROOT = 'provider "aws" {}\n' + queue("orders")
 MAIL = "  mail: {image: mailhog/mailhog}\n"
-A, B, C = workload("api"), workload("billing"), workload("cart")
+A = workload("api")
+B = workload("billing")
+C = workload("cart")
 OVERLAYS = {
     "base/kustomization.yaml": overlay("api.yaml"), "base/api.yaml": A,
     "debug/kustomization.yaml": overlay("cart.yaml"), "debug/cart.yaml": C,

@@ -233,7 +233,8 @@ def test_an_unread_part_changes_only_the_last_lines_and_lowers_the_share(archlin
     before = archlint("check", "--from", "auto", ".", "--format", "json")
     repository({name: text})
     after = archlint("check", "--from", "auto", ".", "--format", "json")
-    old, new = json.loads(before.out), json.loads(after.out)
+    old = json.loads(before.out)
+    new = json.loads(after.out)
     jsonschema.validate(new, report_schema())
     assert (after.code, new["findings"]) == (before.code, old["findings"])
     assert new["summary"]["evaluated_share"] < old["summary"]["evaluated_share"]

@@ -139,7 +139,8 @@ def test_a_failover_gets_no_more_time_than_it_claims(obligations):
 
 @pytest.mark.needs("sh")
 def test_a_rollback_undoes_only_what_the_experiment_did():
-    done, undone = play("zone-loss-shop", "error=1").stderr, play("zone-loss-shop", part="rollbacks").stderr
+    done = play("zone-loss-shop", "error=1").stderr
+    undone = play("zone-loss-shop", part="rollbacks").stderr
     assert re.findall(r"kubectl (?:un)?cordon .*", done + undone) == [
         "kubectl cordon node/free",
         "kubectl uncordon node/free",
@@ -147,7 +148,8 @@ def test_a_rollback_undoes_only_what_the_experiment_did():
     assert "spec.nodeName=repair" in done
     for name in ("dependency-loss-search", "dependency-latency-db"):
         experiment = json.loads(Path(f"p/{name}.json").read_text())
-        made, (rollback,) = experiment["method"][0]["provider"], experiment["rollbacks"]
+        made = experiment["method"][0]["provider"]
+        (rollback,) = experiment["rollbacks"]
         assert made["arguments"]["name"].startswith("archlint")
         assert rollback["provider"]["url"] == f"{made['url']}/{made['arguments']['name']}"
         assert rollback["provider"]["method"] == "DELETE"

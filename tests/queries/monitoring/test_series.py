@@ -181,7 +181,9 @@ def test_alerts_see_what_waits_in_a_consumer_and_miss_nothing_that_is_healthy(tm
 
 
 def test_each_built_in_query_has_names_and_labels_that_its_program_exports():
-    mapping, rules, catalogue = built_in_mapping(), figure_rules(), Catalogue()
+    mapping = built_in_mapping()
+    rules = figure_rules()
+    catalogue = Catalogue()
     queries = [text for rule in rules.figures for text in (rule.query, rule.per, rule.unless, rule.at_least)]
     queries += [text for exporter in rules.exporters for text in (exporter.metric + "{}", *exporter.queues)]
     queries += [exporter.databases for exporter in rules.exporters]

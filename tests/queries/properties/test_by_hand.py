@@ -203,7 +203,8 @@ def test_reads_stay_with_a_copy_until_it_is_lost():
 
 def test_a_zone_takes_pools_and_consumers_along():
     """5 connections are in use and 4 are left; 100 messages/s arrive and 60/s are handled."""
-    spread, rest = "replicas: 2, zones: [a, b]", "brokers: {bus: {topics: {t: {}}}}\n" + TWO
+    spread = "replicas: 2, zones: [a, b]"
+    rest = "brokers: {bus: {topics: {t: {}}}}\n" + TWO
     calls = "calls: [{to: x, in: [buy], pool: {size: 4, hold: 50ms}}], publishes: [{to: bus/t, rate: 100/s}]"
     mail = f"mail: {{{spread}, consumes: [{{from: bus/t, per_instance: 60/s}}]}}"
     asked = Asked(f"web: {{{spread}, {calls}}}, x: {{}}", mail, rest=rest)

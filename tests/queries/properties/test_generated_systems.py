@@ -140,7 +140,8 @@ def test_slo_does_not_say_meets_where_a_check_reports_the_latency() -> None:
 def test_what_a_finding_calls_needed_touches_the_flow_when_it_is_lost() -> None:
     named = 0
     for seed in SEEDS:
-        promising, requiring = generated(seed), generated(seed)
+        promising = generated(seed)
+        requiring = generated(seed)
         del requiring["flows"]["buy"]["slo"]
         requiring["flows"]["buy"]["requires"] = ["FaultTolerance"]
         analyses, components = analysed(promising)
@@ -173,7 +174,8 @@ def test_what_required_requests_load_touches_the_flow_when_it_is_lost() -> None:
 
 def test_a_higher_hit_ratio_never_adds_load() -> None:
     for seed in SEEDS:
-        manifest, loads = generated(seed), []
+        manifest = generated(seed)
+        loads = []
         manifest["services"]["web"]["calls"] += [
             {"to": "hot", "access": "read"},
             {"to": "db", "access": "read", "share": random.Random(seed).choice(["10%", "50%"])},
@@ -237,7 +239,8 @@ def test_naming_a_flow_or_its_only_operation_gives_the_same_answers() -> None:
 
 def test_a_hard_publish_fails_as_many_requests_as_a_hard_call() -> None:
     for seed in SEEDS:
-        rng, manifest = random.Random(seed), generated(seed)
+        rng = random.Random(seed)
+        manifest = generated(seed)
         scope = {"share": f"{rng.randint(1, 99)}%", **some(rng, 0.5, **{"in": [["buy"], ["pay"], ["look"]]})}
         manifest["externals"]["mail"] = {}
         manifest["services"]["web"]["calls"].append({"to": "mail", **scope})

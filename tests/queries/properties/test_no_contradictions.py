@@ -88,7 +88,8 @@ def test_the_answers_on_a_design_agree(file, ask, capsys):
         capsys.readouterr()
     else:
         Path("archlint.yaml").write_text(file.read_text())
-    claims, pages = ask("obligations")["obligations"], ask("runbook")["pages"]
+    claims = ask("obligations")["obligations"]
+    pages = ask("runbook")["pages"]
     assert claims
     assert_obligations_can_pass(ask, claims)
     assert_the_busiest_flow_names_the_load_test(claims)

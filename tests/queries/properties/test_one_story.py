@@ -44,7 +44,8 @@ OF_AVAILABILITY = {"LAW100", "LAW102", "LAW103", "LAW104", "LAW120", "LAW121", "
 OF_LOAD = {"LAW020", "LAW021", "LAW041", "LAW130", "LAW133", "LIM009"}
 OF_LATENCY = {"LAW012", "LAW061", "LAW063", "LAW071", "PAT070"}
 CHECKS_OF_RISKS = {"saturated": OF_LOAD, "timing_out": {"LAW065"}, "hanging": {"OPS026"}, "throttled": {"LIM001"}}
-NORTH, SOUTH = ["n1", "n2", "n3"], ["s1", "s2", "s3"]
+NORTH = ["n1", "n2", "n3"]
+SOUTH = ["s1", "s2", "s3"]
 STORES = [
     {"technology": "postgresql", "nodes": 1, "zones": ["n1"]},
     {"technology": "postgresql", "nodes": 2, "zones": NORTH[:2], "failover": {"automatic": False, "time": "40m"}},
@@ -176,7 +177,8 @@ class Story:
                 yield f"slo: {flow.flow} meets its latency; check: {named[0].message}"
 
     def losses(self):
-        losses, fates = self.analyses.outages.losses, SharedFate(self.analyses.outages)
+        losses = self.analyses.outages.losses
+        fates = SharedFate(self.analyses.outages)
         components = [component for component in losses.components if component.kind not in ("client", "topic")]
         domains = dict.fromkeys(domain for component in components for domain in losses.shares(component))
         for element in (*components, *domains):

@@ -39,9 +39,11 @@ flows: {{report: {{entry: reports, peak: 10/s}}, buy: {{entry: web, peak: 100/s}
 def behind(edge, web=FOUR, more="", *, as_service=False, peak="40/s"):
     """The flow `quote` is rare."""
     if as_service:
-        start, way = f"services:\n  edge: {{replicas: 2, {edge}, calls: [{{to: web}}]}}\n", "entry: edge"
+        start = f"services:\n  edge: {{replicas: 2, {edge}, calls: [{{to: web}}]}}\n"
+        way = "entry: edge"
     else:
-        start, way = f"networks: {{edge: {{{edge}}}}}\nservices:\n", "entry: web, through: [edge]"
+        start = f"networks: {{edge: {{{edge}}}}}\nservices:\n"
+        way = "entry: web, through: [edge]"
     flows = f"buy: {{{way}, peak: {peak}, slo: 99.9%}}, quote: {{{way}, peak: 2/s}}"
     return f"{start}  web: {{{web}}}\nflows: {{{flows}}}\nexternals: {{x: {{}}}}\n{more}"
 

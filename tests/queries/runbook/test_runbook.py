@@ -152,7 +152,8 @@ def test_alerts_follow_the_error_budget_and_lead_to_the_pages(folder, capsys):
     groups = yaml.safe_load((folder / "runbook" / "alerts.yaml").read_text())["groups"]
     assert main(["slo", "--format", "prometheus", "-o", "slo.yaml"]) == 0
     of_slo = yaml.safe_load((folder / "slo.yaml").read_text())["groups"]
-    shared, components = groups[: len(of_slo)], groups[len(of_slo) :]
+    shared = groups[: len(of_slo)]
+    components = groups[len(of_slo) :]
     assert [[rule["expr"] for rule in group["rules"]] for group in shared] == [
         [rule["expr"] for rule in group["rules"]] for group in of_slo
     ]

@@ -55,7 +55,8 @@ def many_services(folder: Path, count: int) -> str:
 
 @each_command
 def test_colour_follows_the_option_and_the_environment(command: tuple[str, ...], tmp_path: Path) -> None:
-    plain, coloured = run(*command), run(*command, "--color", "always", NO_COLOR="1")
+    plain = run(*command)
+    coloured = run(*command, "--color", "always", NO_COLOR="1")
     assert coloured.startswith("\x1b[")
     assert click.unstyle(coloured) == plain
     assert run(*command, FORCE_COLOR="1") == coloured

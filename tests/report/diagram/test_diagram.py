@@ -64,7 +64,8 @@ def test_random_graphs(seed: int) -> None:
         once = sorted(point for point in ends[number] if ends[number].count(point) == 1)
         assert len(once) == 2, "the pieces of a line join"
         for (x, y), name, side in zip(once, sorted(edge, key=found.corners.__getitem__), (1, 0), strict=True):
-            (left, top), (width, height) = found.corners[name], sizes[name]
+            (left, top) = found.corners[name]
+            (width, height) = sizes[name]
             assert x == left + side * width
             assert top < y < top + height
     called = {b for _, b in edges}
@@ -78,7 +79,8 @@ def test_random_graphs(seed: int) -> None:
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: file.name.partition(".")[0])
 def test_real_systems(file: Path) -> None:
     request = Request(today=datetime.date(2026, 12, 1), paths=(str(file),))
-    analyses, report = load_workspace(request).analyses, run(request)
+    analyses = load_workspace(request).analyses
+    report = run(request)
     for by in ("team", "zone", "none"):
         assert_each_part_is_drawn(with_finding_counts(graph(analyses, by), report))
 
@@ -114,7 +116,8 @@ def test_lines_to_what_all_others_call_join() -> None:
 
 def test_a_way_that_many_share_is_walked_once(monkeypatch: pytest.MonkeyPatch) -> None:
     """Each of a row calls the hub at its end: the steps grow with the row, not with its square."""
-    steps, step = [], routes._step
+    steps = []
+    step = routes._step
     monkeypatch.setattr(routes, "_step", lambda *given: steps.append(given) or step(*given))
     column = {number: number for number in range(201)}
     used = routes.routes([(number, 200) for number in range(200)], ["call"] * 200, column)

@@ -56,8 +56,10 @@ def strokes(piece: ElementTree.Element) -> list[tuple[float, float, float, float
 
 def run_together(a, b) -> bool:
     """Parallel, and so close that they read as one line."""
-    across, down = min(a[2], b[2]) - max(a[0], b[0]), min(a[3], b[3]) - max(a[1], b[1])
-    level, upright = a[1] == a[3] and b[1] == b[3], a[0] == a[2] and b[0] == b[2]
+    across = min(a[2], b[2]) - max(a[0], b[0])
+    down = min(a[3], b[3]) - max(a[1], b[1])
+    level = a[1] == a[3] and b[1] == b[3]
+    upright = a[0] == a[2] and b[0] == b[2]
     return (level and across > 0 and down > -2) or (upright and down > 0 and across > -2)
 
 
@@ -77,7 +79,8 @@ def states_only_its_edges(found: Graph) -> None:
             if b[0] > a[2] + 2:
                 break
             if run_together(a, b):
-                one, other = drawn[p].attrib, drawn[q].attrib
+                one = drawn[p].attrib
+                other = drawn[q].attrib
                 assert one["class"] == other["class"], (one, other)
                 assert one["data-from"] == other["data-from"] or one["data-to"] == other["data-to"], (one, other)
 
@@ -113,10 +116,12 @@ def test_many_lines_to_one_component_share_a_trunk_and_their_dashes() -> None:
 def labels(element: ElementTree.Element, x: float = 0, y: float = 0) -> Iterator[tuple[str, tuple[float, ...]]]:
     """Each text with its box. Plain letters are narrower than the bold ones that `text_width` measures."""
     if moved := re.fullmatch(r"translate\((\S+) (\S+)\)", element.get("transform", "")):
-        x, y = x + float(moved[1]), y + float(moved[2])
+        x = x + float(moved[1])
+        y = y + float(moved[2])
     if element.tag == f"{SPACE}text" and element.text:
         size = {"head": 16, "name": 13}.get(element.get("class", ""), 10.5)
-        wide, base = text_width(element.text, size), y + float(element.attrib["y"])
+        wide = text_width(element.text, size)
+        base = y + float(element.attrib["y"])
         left = x + float(element.get("x", 0)) - (wide if element.get("text-anchor") == "end" else 0)
         yield element.text, (left, base - size, left + wide, base + 3)
     for child in element:
@@ -131,7 +136,8 @@ def has_clear_labels(picture: str) -> None:
     """No line and no other label lies on a label, and each is inside the picture."""
     root = ElementTree.fromstring(picture)
     left, top, width, height = map(float, root.attrib["viewBox"].split())
-    found, lines = list(labels(root)), [stroke for one in pieces(root) for stroke in strokes(one)]
+    found = list(labels(root))
+    lines = [stroke for one in pieces(root) for stroke in strokes(one)]
     for text, box in found:
         assert left <= box[0] < box[2] <= left + width, text
         assert top <= box[1] < box[3] <= top + height, text

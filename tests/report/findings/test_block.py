@@ -68,7 +68,8 @@ def test_evidence_is_aligned_and_wrapped(make_finding, make_report):
 
 @pytest.mark.parametrize("manifest", MANIFESTS, ids=lambda path: path.name)
 def test_full_starts_with_the_same_finding_and_only_adds_lines(manifest):
-    default, full = blocks(report_of(manifest), "text"), blocks(report_of(manifest), "full")
+    default = blocks(report_of(manifest), "text")
+    full = blocks(report_of(manifest), "full")
     assert full[0][0] == default[0][0]
     by_header = {block[0]: block for block in full}
     for block in default:

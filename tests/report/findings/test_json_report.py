@@ -103,7 +103,8 @@ def test_at_most_twenty_components_stand_in_a_group_unless_all_are_asked_for(
     make_report: MakeReport, unknowns: tuple[NotEvaluated, ...]
 ) -> None:
     report = make_report(not_evaluated=unknowns)
-    brief, whole = parsed(report), parsed(report, show_unknown=True)
+    brief = parsed(report)
+    whole = parsed(report, show_unknown=True)
     assert [len(group["components"]) for group in brief["not_evaluated"]] == [2, 20]
     assert [len(group["components"]) for group in whole["not_evaluated"]] == [2, 30]
     assert brief["not_evaluated"][1]["count"] == 30

@@ -217,7 +217,8 @@ def test_what_could_not_be_judged_is_one_line_or_all(
     make_report: MakeReport, unknowns: tuple[NotEvaluated, ...]
 ) -> None:
     report = make_report(not_evaluated=unknowns)
-    brief, whole = page_of(markdown(report)), page_of(markdown(report, show_unknown=True))
+    brief = page_of(markdown(report))
+    whole = page_of(markdown(report, show_unknown=True))
     assert "Not checked: peak load ('basket', 'search'), " in brief.text
     listed = "search: calls[index].timeout, latency, load.peak, odd_field"
     assert listed not in brief.text

@@ -76,7 +76,8 @@ def test_no_text_format_cuts_a_name_a_path_or_a_sentence(file):
 
 
 def test_long_names_and_texts_stay_whole(make_finding, make_report):
-    file, message = f"deploy/{LONG}/{LONG}.yaml", f"{LONG} calls {LONG}-db " + "again " * 900
+    file = f"deploy/{LONG}/{LONG}.yaml"
+    message = f"{LONG} calls {LONG}-db " + "again " * 900
     report = make_report(make_finding(file=file, component=LONG, message=message, hint=f"Stop {LONG}.", harm=3))
     assert_nothing_is_cut(report)
     assert text(report, columns=60)[0].startswith(f"{file}:")

@@ -41,7 +41,8 @@ def shown(browser: Any, tmp_path: Path, reviewed: Callable[[Path], Review]) -> C
     def show(manifest: Path, **settings: Any) -> tuple[Any, list[str]]:
         file = tmp_path / "report.html"
         file.write_text(page(reviewed(manifest)), encoding="utf-8")
-        tab, said = browser.new_page(**settings), list[str]()
+        tab = browser.new_page(**settings)
+        said = list[str]()
         tab.on("console", lambda message: said.append(message.text) if message.type in ("error", "warning") else None)
         tab.on("pageerror", lambda error: said.append(str(error)))
         tab.on("dialog", lambda dialog: (said.append(dialog.message), dialog.dismiss()))

@@ -51,7 +51,8 @@ def test_each_fix_of_the_sarif_report_takes_its_result_away(tmp_path, capsys) ->
         (change,) = fix["artifactChanges"]
         assert change["artifactLocation"] == result["locations"][0]["physicalLocation"]["artifactLocation"]
         (replacement,) = change["replacements"]
-        region, new = replacement["deletedRegion"], replacement["insertedContent"]["text"]
+        region = replacement["deletedRegion"]
+        new = replacement["insertedContent"]["text"]
         line = SHOP.splitlines()[region["startLine"] - 1]
         text = SHOP.replace(line, line[: region["startColumn"] - 1] + new + line[region["endColumn"] - 1 :])
         assert "}  # stays" in text

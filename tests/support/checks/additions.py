@@ -130,7 +130,8 @@ def new_fields(kind: str, route: Route, element: dict) -> Iterator[Addition]:
     """Those that the element does not state."""
     for leaf, whole in fields_of(kind):
         for depth in range(1, len(leaf) + 1):
-            stated, value = value_at(element, leaf[:depth]), value_at(whole, leaf[1:depth])
+            stated = value_at(element, leaf[:depth])
+            value = value_at(whole, leaf[1:depth])
             if stated is ABSENT and value is not ABSENT and not _has_short_form((*route, *leaf[:depth]), value):
                 facts = _facts(".".join((kind, *leaf[:depth])), value)
                 yield Addition(tuple(facts), (*route, *leaf[:depth]), value)
@@ -158,7 +159,9 @@ def _has_short_form(route: Route, value: Any) -> bool:
 
 def new_neighbours(kind: str, route: Route) -> Iterator[Addition]:
     name = f"{route[1]}/{route[3]}" if kind == "topics" else route[-1]
-    service, flow, job = ("services", "other"), ("flows", "other"), ("jobs", "other")
+    service = ("services", "other")
+    flow = ("flows", "other")
+    job = ("jobs", "other")
     found: dict[str, tuple[Route, Any]] = {}
     if kind in ("services", "datastores", "caches", "externals"):
         found["caller without load"] = service, {"calls": [{"to": name}]}

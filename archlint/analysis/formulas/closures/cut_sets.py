@@ -21,7 +21,8 @@ class CutSets(Generic[N]):
     """
 
     def __init__(self, groups: Callable[[N], Sequence[Group[N]]], bit: Callable[[N], int]) -> None:
-        self._groups_of, self._bit = groups, bit
+        self._groups_of = groups
+        self._bit = bit
         self._groups: dict[N, Sequence[Group[N]]] = {}
         self._nodes = Numbered(self._alternatives)
         self._needed: list[list[int]] = []
@@ -44,8 +45,10 @@ class CutSets(Generic[N]):
 
         All bits are set if `first` alone stops the node.
         """
-        start, masks = self._number(node), self._beside.setdefault(first, {})
-        alone, below = self._alone, self._below
+        start = self._number(node)
+        masks = self._beside.setdefault(first, {})
+        alone = self._alone
+        below = self._below
 
         def mask_of(number: int) -> int:
             return masks.get(number) or (_ALL_BITS if alone[number] & first else alone[number])

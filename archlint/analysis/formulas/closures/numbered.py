@@ -29,7 +29,8 @@ class Numbered(Generic[N]):
             successors[node] = self._following(node)
             return [other for other in successors[node] if other not in numbers]
 
-        new_nodes, first = postorder([start], unnumbered_successors), len(numbers)
+        new_nodes = postorder([start], unnumbered_successors)
+        first = len(numbers)
         numbers.update(zip(new_nodes, count(first)))
         self.following += [[numbers[successor] for successor in successors[node]] for node in new_nodes]
         added = enumerate(self.following[first:], first)

@@ -33,7 +33,10 @@ class Closures(Generic[N]):
         free: float = 1.0,
         along: Callable[[float, float], float] = mul,
     ) -> None:
-        self._edges, self._marks_of, self._free, self._along = edges, marks, free, along
+        self._edges = edges
+        self._marks_of = marks
+        self._free = free
+        self._along = along
         self._nodes = Numbered(self._free_successors)
         self._forks = Bits[N]()
         self._weighted: dict[N, Edges[N] | None] = {}
@@ -46,10 +49,12 @@ class Closures(Generic[N]):
 
         `own` returns the edges of the nodes for which `edges` returns None.
         """
-        waiting, values = {self._free: self._free_reach(starts)}, [-self._free]
+        waiting = {self._free: self._free_reach(starts)}
+        values = [-self._free]
         seen = passed = 0
         while values:
-            value, before = -heapq.heappop(values), seen
+            value = -heapq.heappop(values)
+            before = seen
             while value in waiting:
                 marks, forks = waiting.pop(value)
                 for fork in self._forks.named(forks & ~passed):
@@ -60,7 +65,8 @@ class Closures(Generic[N]):
                         else:
                             waiting[next_value] = next_marks, next_forks
                             heapq.heappush(values, -next_value)
-                seen, passed = seen | marks, passed | forks
+                seen = seen | marks
+                passed = passed | forks
             if seen != before:
                 yield value, seen & ~before
 
@@ -71,7 +77,8 @@ class Closures(Generic[N]):
 
     def _steps_from(self, fork: N, edges_for_start: Callable[[N], Edges[N]]) -> list[tuple[float, _FreeReach]]:
         """Return what the fork's edges that are not free lead to, grouped by weight."""
-        edges, targets = self._weighted[fork], dict[float, list[N]]()
+        edges = self._weighted[fork]
+        targets = dict[float, list[N]]()
         for weight, target in edges_for_start(fork) if edges is None else edges:
             targets.setdefault(weight, []).append(target)
         steps = [(weight, self._free_reach(nodes)) for weight, nodes in targets.items()]
@@ -81,7 +88,9 @@ class Closures(Generic[N]):
 
     def _free_reach(self, nodes: Iterable[N]) -> _FreeReach:
         """Return the bit masks of the marks and of the forks that the nodes reach by free edges."""
-        numbers, marks, forks = self._nodes.numbers, 0, 0
+        numbers = self._nodes.numbers
+        marks = 0
+        forks = 0
         for node in nodes:
             if node not in numbers:
                 self._add(node)

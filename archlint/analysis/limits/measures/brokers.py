@@ -28,7 +28,8 @@ def partitions_per_cluster(subject: Subject) -> Found:
     if not partitions_by_topic:
         yield Unknown("topics.*.partitions")
         return
-    total, largest = sum(partitions_by_topic.values()), max(partitions_by_topic, key=partitions_by_topic.__getitem__)
+    total = sum(partitions_by_topic.values())
+    largest = max(partitions_by_topic, key=partitions_by_topic.__getitem__)
     yield Figure(
         total, largest, "partitions", "count", of=(subject.component,),
         terms=(Term(f"of {largest.label}", partitions_by_topic[largest]),),
@@ -39,7 +40,8 @@ def partitions_per_cluster(subject: Subject) -> Found:
 
 
 def partition_replicas_per_broker(subject: Subject) -> Found:
-    topics, nodes = topics_of(subject), greatest(subject.component)
+    topics = topics_of(subject)
+    nodes = greatest(subject.component)
     with_partitions = [topic for topic in topics if topic.spec.partitions is not None]
     missing = [*missing_if(len(with_partitions) < len(topics) or not topics, "topics.*.partitions")]
     missing += missing_if(
@@ -141,7 +143,8 @@ def _total_inflow(subject: Subject, *, of_bytes: bool, each_node: bool, with_cop
 
     The load is assumed to spread evenly over the nodes. `with_copies` adds what followers take in.
     """
-    broker, topics = subject.component, topics_of(subject)
+    broker = subject.component
+    topics = topics_of(subject)
     inflows = [(topic, Inflow(subject, topic)) for topic in topics]
     missing = sorted(
         {name for _, inflow in inflows for name in (inflow.lacks_bytes if of_bytes else inflow.lacks_messages)}
@@ -161,7 +164,8 @@ def _total_inflow(subject: Subject, *, of_bytes: bool, each_node: bool, with_cop
     count = nodes.value if nodes is not None else 1
     if not count:
         return
-    unit, in_total = "B/s" if of_bytes else "/s", "in total" + ", copies included" * with_copies
+    unit = "B/s" if of_bytes else "/s"
+    in_total = "in total" + ", copies included" * with_copies
     node = "node_bytes" if with_copies else "node_client_bytes"
     yield Figure(
         total / count, broker, "nodes" if each_node else "topics",
@@ -174,7 +178,8 @@ def _total_inflow(subject: Subject, *, of_bytes: bool, each_node: bool, with_cop
 
 
 def broker_data_per_node(subject: Subject) -> Found:
-    broker, nodes = subject.component, greatest(subject.component)
+    broker = subject.component
+    nodes = greatest(subject.component)
     sizes = [figure for topic in topics_of(subject) for figure in topic_size(subject._replace(component=topic))]
     total = sum(figure.value for figure in sizes if isinstance(figure, Figure))
     missing = sorted(

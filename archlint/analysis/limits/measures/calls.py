@@ -89,7 +89,8 @@ def streams_per_connection(subject: Subject) -> Found:
 
 def _streams_by_littles_law(subject: Subject, call: Call, pool: int) -> Found:
     """Yield the streams on one connection: call rate x mean latency / connections of all instances."""
-    rate, instances = subject.load.of_call(call), most_instances(call.caller)
+    rate = subject.load.of_call(call)
+    instances = most_instances(call.caller)
     mean = mean_time(call.targets[0]) if len(call.targets) == 1 else None
     if isinstance(rate, Unknown) or isinstance(instances, Unknown) or mean is None or not instances.value:
         unknown = [name for figure in (rate, instances) if isinstance(figure, Unknown) for name in figure.fields]

@@ -23,7 +23,8 @@ from archlint.system.elements import Consume, Topic, stated
 
 def batch_processing_time(subject: Subject) -> Found:
     for consume in as_topic(subject).consumers:
-        mean, (size, noun) = stated(consume.spec, "processing.mean"), batch_of(subject, consume)
+        mean = stated(consume.spec, "processing.mean")
+        (size, noun) = batch_of(subject, consume)
         if mean is None or size is None:
             yield Unknown(*missing_if(mean is None, "services.*.consumes.processing.mean"),
                           *missing_if(size is None, "services.*.consumes.batch"))  # fmt: skip
@@ -101,7 +102,8 @@ def batch_of(subject: Subject, consume: Consume) -> tuple[int | None, str]:
 
     The number is the stated one, else that of a setting, else the technology's default.
     """
-    size, default = stated_batch(consume), subject.defaults.get("batch")
+    size = stated_batch(consume)
+    default = subject.defaults.get("batch")
     if size is None:
         keys = [key for key, field in subject.fields.items() if field == "batch"]
         settings = subject.others.settings_by_key(consume.consumer, subject.technology) if keys else {}

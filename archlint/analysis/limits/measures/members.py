@@ -54,19 +54,19 @@ from archlint.system.elements import (
 def voters(subject: Subject) -> Found:
     """Yield the number of members that vote in one group of a store or broker."""
     component = subject.component
-    count, field = stated(component.spec, "replication.voters"), "replication.voters"
+    count = stated(component.spec, "replication.voters")
+    field = "replication.voters"
     if not isinstance(count, int):
-        count, field = getattr(component.spec, "voters", None), "voters"
+        count = getattr(component.spec, "voters", None)
+        field = "voters"
     groups = 1
     if count is None and isinstance(component, Datastore):
         members = stated(component.spec, "replication.members")
         nodes = greatest(component)
         field = "nodes"
         if isinstance(members, list):
-            count, field = (
-                sum((replica.count or 1) for replica in members if replica.votes is not False),
-                "replication.members",
-            )
+            count = sum((replica.count or 1) for replica in members if replica.votes is not False)
+            field = "replication.members"
         elif isinstance(nodes, Known):
             groups = stated(component.spec, "shards") or 1  # the nodes of each shard vote among themselves
             count = max(1, nodes.value // groups)
@@ -94,7 +94,8 @@ def members(subject: Subject) -> Found:
 
 def replicas_per_shard(subject: Subject) -> Found:
     """Yield the number of standbys of one shard, plus the stores that are replicas of this one."""
-    store, nodes = subject.component, greatest(subject.component)
+    store = subject.component
+    nodes = greatest(subject.component)
     if isinstance(store, Cache) and mode_of(store) == "cluster" and stated(store.spec, "shards") is None:
         yield Unknown("shards")  # the nodes of a cluster are seldom one shard
         return
@@ -132,7 +133,8 @@ def connections(subject: Subject) -> Found:
     if connection_limit(store) is not None or server_of(store) is not None:
         return  # LAW022 compares them with a stated limit; those of a logical store count for its server
     pools = pools_at(store)
-    total, missing = sum(pool.deploying for pool in pools), sorted({name for pool in pools for name in pool.missing})
+    total = sum(pool.deploying for pool in pools)
+    missing = sorted({name for pool in pools for name in pool.missing})
     nodes = parts_of(store) if isinstance(store, Network) else 1  # the measure of a network is that of all nodes
     reserved = reserve_of(store) * nodes
     if peak := peak_beyond_pools(store):
@@ -158,7 +160,8 @@ def connections(subject: Subject) -> Found:
 
 def connections_per_client(subject: Subject) -> Found:
     """Yield the most connections that one instance of any caller holds, over all its pools to the component."""
-    store, by_caller = subject.component, dict[Component, int]()
+    store = subject.component
+    by_caller = dict[Component, int]()
     has_unknown_pool = False
     for call in calls_to(store):
         size = stated(call.spec, "pool.size")
@@ -198,7 +201,8 @@ def clients(subject: Subject) -> Found:
 def member_round_trip(subject: Subject) -> Found:
     """Yield the longest round trip, in seconds, between members in different regions."""
     # Zones of one region are too near to matter.
-    store, topology = subject.component, subject.component.system.manifest.topology
+    store = subject.component
+    topology = subject.component.system.manifest.topology
     zones = stated(store.spec, "zones")
     if topology is None or not topology.regions or zones is None or zones == NONE:
         return
@@ -222,7 +226,9 @@ def member_round_trip(subject: Subject) -> Found:
 
 def replication_clients(subject: Subject) -> Found:
     """Yield how many standbys, replicas and change-data readers follow the store's log."""
-    store, nodes, readers = subject.component, greatest(subject.component), change_readers(subject)
+    store = subject.component
+    nodes = greatest(subject.component)
+    readers = change_readers(subject)
     copies = sum(1 for edge in store.incoming if edge.kind == "replica_of")
     standbys = max(0, math.ceil(nodes.value / shards_of(subject)) - 1) if isinstance(nodes, Known) else 0
     total = standbys + copies + len(readers)
@@ -239,7 +245,9 @@ def replication_clients(subject: Subject) -> Found:
 
 def replication_slots(subject: Subject) -> Found:
     """Yield how many replication slots the store's change-data readers and standbys need."""
-    store, readers, nodes = subject.component, change_readers(subject), greatest(subject.component)
+    store = subject.component
+    readers = change_readers(subject)
+    nodes = greatest(subject.component)
     standbys_use_slots = _uses_replication_slot(store, subject)
     standbys = (
         max(0, math.ceil(nodes.value / shards_of(subject)) - 1)
@@ -276,7 +284,8 @@ _CAPTURE = frozenset({"debezium", "debezium-server"})
 
 def change_readers(subject: Subject) -> list[str]:
     """Return the names of what reads the store's log: components that capture its changes, and projections."""
-    store, names = subject.component, names_of(subject.component)
+    store = subject.component
+    names = names_of(subject.component)
     readers: dict[str, None] = {}
     for call in calls_to(store):
         publishes: list[Publish] = call.caller.publishes

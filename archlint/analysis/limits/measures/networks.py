@@ -43,7 +43,8 @@ def route_request_rate(subject: Subject) -> Found:
 
     Requests for one target and operation are assumed to take one route.
     """
-    load, network = subject.load, subject.component
+    load = subject.load
+    network = subject.component
     flows = [flow for flow in network.system.flows.values() if network in flow.through and flow.spec.peak]
     routes: dict[object, float] = defaultdict(float)
     for flow in flows:
@@ -76,10 +77,13 @@ def keyed_request_rate(subject: Subject) -> Found:
 
 def network_throughput(subject: Subject) -> Found:
     """Yield the bytes a second of the requests and responses that pass the network."""
-    load, network = subject.load, subject.component
-    total, missing = 0.0, set[str]()
+    load = subject.load
+    network = subject.component
+    total = 0.0
+    missing = set[str]()
     for call in calls_at(network):
-        rate, spec = load.of_call(call), call.spec
+        rate = load.of_call(call)
+        spec = call.spec
         missing.update(rate.fields if isinstance(rate, Unknown) else ())
         missing.update(missing_if(spec.payload is None, "services.*.calls.payload"))
         missing.update(missing_if(spec.response is None, "services.*.calls.response"))
@@ -96,8 +100,10 @@ def network_throughput(subject: Subject) -> Found:
 
 def requests_in_flight(subject: Subject) -> Found:
     """Yield the requests that the network holds at once, by Little's law: rate x mean latency of each target."""
-    load, network = subject.load, subject.component
-    total, missing = 0.0, set[str]()
+    load = subject.load
+    network = subject.component
+    total = 0.0
+    missing = set[str]()
     for call in calls_at(network):
         rate = load.of_call(call)
         targets = [target for target in call.targets if target is not network]

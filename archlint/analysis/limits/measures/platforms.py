@@ -28,7 +28,8 @@ from archlint.system.elements import (
 
 
 def nodes_per_cluster(subject: Subject) -> Found:
-    platform, nodes = subject.component, greatest(subject.component)
+    platform = subject.component
+    nodes = greatest(subject.component)
     if not _workloads_on(platform):
         return
     if isinstance(nodes, Unknown):
@@ -38,7 +39,8 @@ def nodes_per_cluster(subject: Subject) -> Found:
 
 
 def pods_per_cluster(subject: Subject) -> Found:
-    platform, counts = subject.component, _instances_by_workload(subject.component)
+    platform = subject.component
+    counts = _instances_by_workload(subject.component)
     known = {workload: count.value for workload, count in counts.items() if isinstance(count, Known)}
     missing = sorted({name for count in counts.values() if isinstance(count, Unknown) for name in count.fields})
     if not known:

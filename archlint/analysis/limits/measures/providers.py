@@ -27,7 +27,8 @@ def provider_request_rate(subject: Subject) -> Found:
     quota = quota_of(provider)
     if quota is not None and not quota.counts_mean:
         return  # the stated limit replaces the documented one, and LIM009 compares it
-    requests, least = subject.load.requests(provider), subject.load.at_least(provider)
+    requests = subject.load.requests(provider)
+    least = subject.load.at_least(provider)
     missing = requests.fields if isinstance(requests, Unknown) else ()
     if missing and not least:
         yield Unknown(*missing)
@@ -75,7 +76,8 @@ def provider_requests_per_day(subject: Subject) -> Found:
     quota = quota_of(provider)
     if quota is not None and quota.counts_mean:
         return
-    mean, least = subject.load.mean_of(provider), subject.load.mean_at_least(provider)
+    mean = subject.load.mean_of(provider)
+    least = subject.load.mean_at_least(provider)
     missing = mean.fields if isinstance(mean, Unknown) else ()
     if missing and not least:
         yield Unknown(*missing)
@@ -115,7 +117,8 @@ def _rate_at_provider(subject: Subject, call: Call) -> tuple[float, tuple[str, .
     stated_peak = stated(provider.spec, "load.peak")
     if stated_peak is not None and len(set(provider.incoming_calls)) == 1:
         return float(stated_peak), ()
-    exact, least = subject.load.of_call(call), subject.load.of_call_at_least(call)
+    exact = subject.load.of_call(call)
+    least = subject.load.of_call_at_least(call)
     rate = 0.0 if isinstance(least, Unknown) else least.value / len(call.targets)
     return min(rate, let_through(provider)), exact.fields if isinstance(exact, Unknown) else ()
 

@@ -44,7 +44,8 @@ TIME_WAIT = 60.0
 
 def instances(subject: Subject) -> Found:
     """Yield the most instances that the component runs, including those added during a deploy."""
-    component, most = subject.component, most_instances(subject.component)
+    component = subject.component
+    most = most_instances(subject.component)
     if isinstance(most, Unknown):
         yield Unknown(*(name.removeprefix("services.*.") for name in most.fields))
         return
@@ -56,8 +57,10 @@ def instances(subject: Subject) -> Found:
 
 def service_request_rate(subject: Subject) -> Found:
     """Yield the component's requests a second at peak; a lower bound if the load of some callers is unknown."""
-    component, load = subject.component, subject.load
-    requests, least = load.requests(component), load.at_least(component)
+    component = subject.component
+    load = subject.load
+    requests = load.requests(component)
+    least = load.at_least(component)
     if isinstance(requests, Unknown) and not least:
         yield requests
         return
@@ -105,7 +108,8 @@ def concurrent_executions(subject: Subject) -> Found:
 
 def _concurrent_message_executions(subject: Subject, service: Service) -> Found:
     """Yield the executions at once of a service that only consumes: messages x processing time / batch."""
-    total, missing = 0.0, set[str]()
+    total = 0.0
+    missing = set[str]()
     for consume in service.consumes:
         mean = stated(consume.spec, "processing.mean")
         rate = subject.load.of_topic(consume.topic) if consume.topic is not None else Unknown("consumes.from")
@@ -233,15 +237,19 @@ def sockets_per_instance(subject: Subject) -> Found:
 
     Pools without a stated size are not counted.
     """
-    component, missing, pooled = subject.component, set[str](), 0
+    component = subject.component
+    missing = set[str]()
+    pooled = 0
     seen: set[str] = set()
     for call in component.calls if isinstance(component, Caller) else ():
-        size, name = stated(call.spec, "pool.size"), stated(call.spec, "pool.name")
+        size = stated(call.spec, "pool.size")
+        name = stated(call.spec, "pool.name")
         missing.update(missing_if(size is None, "calls.pool.size"))
         if isinstance(size, int) and name not in seen:
             pooled += size * of_processes(component)
         seen.update({name} if name is not None else ())
-    slots, depth = stated(component.spec, "capacity.concurrency"), stated(component.spec, "queue.depth")
+    slots = stated(component.spec, "capacity.concurrency")
+    depth = stated(component.spec, "queue.depth")
     missing.update(missing_if(slots is None, "capacity.concurrency"))
     waiting = depth if isinstance(depth, int | float) and depth == depth and depth != float("inf") else 0
     total = pooled + (slots or 0) + waiting

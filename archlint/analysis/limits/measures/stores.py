@@ -70,7 +70,8 @@ def data_size(subject: Subject) -> Found:
 
 
 def _size_per_shard(subject: Subject, shards: int) -> Found:
-    store, size = subject.component, stated(subject.component.spec, "size")
+    store = subject.component
+    size = stated(subject.component.spec, "size")
     if size is None:
         yield Unknown("size")
         return
@@ -168,7 +169,8 @@ def _rate_per_shard(subject: Subject, access: Access, shards: int) -> Found:
 
 def at_peak(subject: Subject, part: Access) -> tuple[float, tuple[str, ...]]:
     """Return a lower bound of the store's reads or writes a second at peak, and the fields missing for the rest."""
-    store, load = subject.component, subject.load
+    store = subject.component
+    load = subject.load
     rate = load.writes(store) if part == "writes" else load.reads(store)
     if isinstance(rate, Known):
         return rate.value, ()
@@ -184,8 +186,10 @@ def _relation_of_rate(store: Component, access: str, rate: float, shards: int) -
 
 def store_request_rate(subject: Subject) -> Found:
     """Yield the store's reads and writes a second together, including calls without a stated `access`."""
-    store, load = subject.component, subject.load
-    requests, least = load.requests(store), load.at_least(store)
+    store = subject.component
+    load = subject.load
+    requests = load.requests(store)
+    least = load.at_least(store)
     if isinstance(requests, Unknown) and not least:
         yield requests
         return
@@ -288,11 +292,14 @@ def _rate_of_uncounted_prefix(subject: Subject, access: Access, busiest: Busiest
 
 
 def write_throughput(subject: Subject) -> Found:
-    store, load = subject.component, subject.load
+    store = subject.component
+    load = subject.load
     calls = [call for call in calls_to(store) if call.may_write]
-    total, missing = 0.0, set[str]()
+    total = 0.0
+    missing = set[str]()
     for call in calls:
-        rate, size = load.of_call(call), call.spec.payload
+        rate = load.of_call(call)
+        size = call.spec.payload
         missing.update(rate.fields if isinstance(rate, Unknown) else ())
         missing.update(missing_if(size is None, "services.*.calls.payload"))
         total += rate.value * size if isinstance(rate, Known) and size is not None else 0.0
@@ -318,7 +325,8 @@ def memory_size(subject: Subject) -> Found:
 
 
 def shards_per_node(subject: Subject) -> Found:
-    store, shards = subject.component, stated(subject.component.spec, "shards")
+    store = subject.component
+    shards = stated(subject.component.spec, "shards")
     if shards is None:
         yield Unknown("shards")
         return

@@ -70,7 +70,8 @@ def publish_batch_bytes(subject: Subject) -> Found:
     """Yield the bytes of one call of each publish that sends several messages at once."""
     topic = as_topic(subject)
     for publish in topic.publishers:
-        batch, size = publish.spec.batch or 1, publish.spec.size or topic.spec.message_size
+        batch = publish.spec.batch or 1
+        size = publish.spec.size or topic.spec.message_size
         if batch > 1 and size:
             yield Figure(
                 batch * size, publish, "batch", "publish_batch",
@@ -229,7 +230,8 @@ def topic_size(subject: Subject) -> Found:
     A queue yields nothing, because its messages go once they are consumed.
     """
     topic = as_topic(subject)
-    setting, copies = retention_of(topic, subject.others), topic.spec.replication_factor or 1
+    setting = retention_of(topic, subject.others)
+    copies = topic.spec.replication_factor or 1
     retention = None if setting is None else setting.value
     if not isinstance(retention, int | float) or is_compacted(topic, subject.others):
         return

@@ -14,7 +14,8 @@ from archlint.system.elements import Broker, Cache, Datastore, Service, Transact
 
 def prepared_transactions(subject: Subject) -> Found:
     """Yield how many two-phase commits can be prepared at the store at once: rate x the sum of step timeouts."""
-    total, names = 0.0, list[str]()
+    total = 0.0
+    names = list[str]()
     for transaction in subject.others.involved.taking_part(subject.component):
         if transaction.spec.protocol != "2pc":
             continue
@@ -74,7 +75,8 @@ def transaction_duration(subject: Subject) -> Found:
 
 def _transactions_measured_at(subject: Subject) -> Iterator[Transaction]:
     """Yield the transactions in which the subject is the first component of its technology, so each counts once."""
-    involved, slug = subject.others.involved, subject.technology.slug
+    involved = subject.others.involved
+    slug = subject.technology.slug
     for transaction in involved.concerning(subject.component):
         for component in involved.concerned(transaction):
             candidate = subject.others.subject(component)

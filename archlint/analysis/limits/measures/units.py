@@ -218,7 +218,8 @@ def _table_units(subject: Subject, loads: list[_AccessLoad], means: str, assumes
 
 def delivery_rate(subject: Subject) -> Found:
     """Yield the mean messages a second that a queue must deliver, or its peak if no mean is stated."""
-    topic, load = as_topic(subject), subject.load
+    topic = as_topic(subject)
+    load = subject.load
     # Messages can wait, so the mean decides. Without one, nothing shows that the queue drains after a peak.
     mean = load.mean_of_topic(topic)
     if isinstance(mean, Known):
@@ -266,7 +267,8 @@ def _has_strong_consistency(store: Component) -> bool:
 
 def _hottest_key_units(subject: Subject, loads: list[_AccessLoad], means: str) -> Found:
     """Yield the units a second of each key's hottest value. An unknown share is between an even one and all."""
-    store, missing = subject.component, {name for load in loads for name in load.missing}
+    store = subject.component
+    missing = {name for load in loads for name in load.missing}
     total = sum(load.rate * load.units for load in loads)
     if not total:
         if missing & {"load.reads", "load.writes"}:
@@ -315,7 +317,8 @@ def topic_call_rate(subject: Subject) -> Found:
         return
     calls = [(publish, rate / (publish.spec.batch or 1)) for publish, rate in known]
     largest = max(calls, key=lambda pair: pair[1])[0]
-    total, certain = sum(count for _, count in calls), all(publish.spec.batch for publish, _ in known)
+    total = sum(count for _, count in calls)
+    certain = all(publish.spec.batch for publish, _ in known)
     messages = sum(rate for _, rate in known)
     noun = "messages in a call" if certain else "messages in a call (default)"
     yield Figure(

@@ -139,7 +139,8 @@ def mean_time(component: Component) -> float | None:
 
 def connections_in_use(call: Call, load: Load) -> Derived[float]:
     """Return the connections that the call uses at once over all instances, by Little's law: rate x hold time."""
-    hold, rate = present(stated(call.spec, "pool.hold")), load.of_call_at_least(call)
+    hold = present(stated(call.spec, "pool.hold"))
+    rate = load.of_call_at_least(call)
     if hold is None and call.target is not None:
         hold = usual_time(call.target)
     if hold is None or isinstance(rate, Unknown):

@@ -28,7 +28,8 @@ def held_across_calls(store: Datastore, calls: Iterable[Call]) -> tuple[HeldConn
         remote_calls = _remote_calls_of_request(call)
         if not remote_calls or call.spec.pool == NONE:
             continue
-        hold, store_time = stated(call.spec, "pool.hold"), _time_of_one_access(store)
+        hold = stated(call.spec, "pool.hold")
+        store_time = _time_of_one_access(store)
         if hold is None or store_time is None:
             missing.update(("services.*.calls.pool.hold",) if hold is None else ("latency.mean",))
             continue

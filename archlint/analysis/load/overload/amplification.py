@@ -230,7 +230,8 @@ class Amplification:
 
         The result is [1] without retries, or if a circuit breaker stops them.
         """
-        policy, count = present(call.spec.retries), attempts(call)
+        policy = present(call.spec.retries)
+        count = attempts(call)
         # A caller that takes work at its own pace takes nothing new while it retries.
         if policy is None or self._sets_its_own_pace(call.caller) or reconnects_calmly(call):
             return [1.0]
@@ -247,7 +248,8 @@ class Amplification:
 
     def _tries_before_deadline(self, call: Call, tries: float) -> float:
         """Return how many of the tries begin before the call's deadline. A time that is not stated counts as 0."""
-        cap, limit = self.retries.cap(call), try_limit(call)
+        cap = self.retries.cap(call)
+        limit = try_limit(call)
         deadline = cap.value if isinstance(cap, Known) else math.inf
         one_try = limit.value if isinstance(limit, Known) else 0.0
         policy = call.spec.retries
@@ -268,7 +270,8 @@ class Amplification:
         return storm
 
     def _compute_storm(self, call: Call) -> Storm:
-        call_tries, chain = self.own(call), next(self._chains_above(call, self._worst_chains), None)
+        call_tries = self.own(call)
+        chain = next(self._chains_above(call, self._worst_chains), None)
         layers = [call] if call_tries > 1 else []
         tries = min(call_tries * (1.0 if chain is None else chain.tries), MOST_TRIES)
         while chain is not None and len(layers) <= MOST_LAYERS:
@@ -323,7 +326,8 @@ class Amplification:
                 chains.append(_Chain(min(call_tries * outer.tries, MOST_TRIES), arriving, call, outer))
             if call_tries > 1:
                 chains.append(_Chain(call_tries, flows_brought(call, component), call, None))
-        worst, covered = list[_Chain](), dict[Call | None, int]()
+        worst = list[_Chain]()
+        covered = dict[Call | None, int]()
         for chain in sorted(chains, key=lambda chain: -chain.tries):
             last = chain.call if stated(component.spec, "operations") else None  # each call may ask for others
             if chain.flows & ~covered.get(last, 0):
@@ -385,7 +389,8 @@ class Amplification:
 
     def _tries_let_through(self, storm: Storm) -> float:
         """Return the storm's tries per request that pass the call's bulkhead or pool; at least the first attempt."""
-        max_rate, rate = rate_while_slow(storm.call), self._first_attempt_rate(storm.call)
+        max_rate = rate_while_slow(storm.call)
+        rate = self._first_attempt_rate(storm.call)
         if max_rate is None or not isinstance(rate, Known) or not rate.value:
             return storm.tries
         return min(storm.tries, max(1.0, max_rate / rate.value))
@@ -404,11 +409,9 @@ class Amplification:
     def _rates_and_tries(self, component: Component, storms: list[Storm]) -> Iterator[Derived[tuple[float, float]]]:
         """Yield for each storm its first attempts per second at the component, and its tries per request."""
         for storm in storms:
-            rate, target_count, tries = (
-                self._first_attempt_rate(storm.call),
-                len(storm.call.targets),
-                self._tries_let_through(storm),
-            )
+            rate = self._first_attempt_rate(storm.call)
+            target_count = len(storm.call.targets)
+            tries = self._tries_let_through(storm)
             if isinstance(rate, Unknown):
                 yield Unknown("services.*.calls.*.rate")
             else:
@@ -510,7 +513,8 @@ def longest_wait(component: Component, rate_of_one: float) -> float | None:
         return 0.0
     if queue == "unbounded":
         return math.inf
-    depth, limit = stated(component.spec, "queue.depth"), stated(component.spec, "queue.timeout")
+    depth = stated(component.spec, "queue.depth")
+    limit = stated(component.spec, "queue.timeout")
     bounds = [float(limit)] if limit is not None else []
     if depth is not None:
         bounds.append(depth / rate_of_one if rate_of_one else math.inf)

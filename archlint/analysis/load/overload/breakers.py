@@ -21,7 +21,8 @@ FEW = 0.5
 
 def holds_few_slots(call: Call) -> bool:
     """Return whether a pool or bulkhead of the call leaves most of the caller's slots free if its target is slow."""
-    slots, pool = stated(call.caller.spec, "capacity.concurrency"), present(call.spec.pool)
+    slots = stated(call.caller.spec, "capacity.concurrency")
+    pool = present(call.spec.pool)
     harmless_limit = math.inf if slots is None else math.floor(FEW * slots) + 1
     if (
         pool is not None
@@ -39,7 +40,8 @@ def calls_a_breaker(call: Call, capacity: Capacity) -> Derived[float]:
     Each instance of the caller has its own breaker. With `per: instance`, only the calls to one instance of the target
     count. The result is an upper bound if the breaker counts less.
     """
-    rate, count = capacity.load.of_call(call), capacity.instances_at_peak(call.caller)
+    rate = capacity.load.of_call(call)
+    count = capacity.instances_at_peak(call.caller)
     per_breaker = combine(
         lambda calls, instances: calls / max(1, instances) / breakers_of_one(call) * tries_counted(call), rate, count
     )
@@ -69,7 +71,8 @@ def can_trip(call: Call, capacity: Capacity) -> bool | None:
         return False
     if not breaker.min_calls:
         return True
-    rate, window = calls_a_breaker(call, capacity), breaker.window
+    rate = calls_a_breaker(call, capacity)
+    window = breaker.window
     if window is None:
         return None
     if isinstance(rate, Unknown):
@@ -79,7 +82,8 @@ def can_trip(call: Call, capacity: Capacity) -> bool | None:
 
 def most_calls(call: Call, capacity: Capacity) -> float:
     """Return an upper bound of the calls per second that one breaker counts, for any number of targets."""
-    rate, count = capacity.load.of_call(call), fewest(call.caller)
+    rate = capacity.load.of_call(call)
+    count = fewest(call.caller)
     if isinstance(rate, Unknown):
         return math.inf
     instances = max(1, count.value if isinstance(count, Known) else 1)

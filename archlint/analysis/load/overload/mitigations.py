@@ -44,11 +44,14 @@ def refuses_excess(component: Component) -> bool:
     """
     if sheds_load(component) or stated(component.spec, "queue") == NONE:
         return True
-    limit, replica_rate, count = rate_limit(component), rate_of_one(component), greatest(component)
+    limit = rate_limit(component)
+    replica_rate = rate_of_one(component)
+    count = greatest(component)
     rate = replica_rate.value if isinstance(replica_rate, Known) else math.inf
     if limit is not None and (not isinstance(count, Known) or not limit > rate * count.value):
         return True
-    on_full, depth = stated(component.spec, "queue.on_full"), stated(component.spec, "queue.depth")
+    on_full = stated(component.spec, "queue.on_full")
+    depth = stated(component.spec, "queue.depth")
     if depth is None:
         return bool(on_full == "reject")
     is_short = depth <= LONGEST_WAIT * rate or stated(component.spec, "queue.timeout") is not None
@@ -62,7 +65,8 @@ def adapts(call: Call) -> bool:
     """
     if not works(call.spec.adaptive_concurrency):
         return False
-    least, slots = stated(call.spec, "adaptive_concurrency.min"), stated(call.caller.spec, "capacity.concurrency")
+    least = stated(call.spec, "adaptive_concurrency.min")
+    slots = stated(call.caller.spec, "capacity.concurrency")
     return least is None or bool(least < (MOST_SLOTS if slots is None else slots))
 
 
@@ -134,7 +138,8 @@ def rate_while_slow(call: Call) -> float | None:
     limit = min((limit for limit in limits if limit is not None), default=None)
     if limit is None or not isinstance(call.caller, Service):
         return None
-    instances, timeout = greatest(call.caller), try_limit(call)
+    instances = greatest(call.caller)
+    timeout = try_limit(call)
     if not isinstance(instances, Known) or not isinstance(timeout, Known) or not timeout.value:
         return None
     return float(instances.value * limit / timeout.value)
@@ -166,7 +171,8 @@ def repaired_share(call: Call, failing: float, callers: int = 3) -> float:
     most `callers` levels.
     """
     if retries_errors(call) and works(call.spec.retries):
-        tries, budget = attempts(call), present(given(call.spec.retries).budget)
+        tries = attempts(call)
+        budget = present(given(call.spec.retries).budget)
         repaired = 1 - math.pow(failing, tries.value - 1 if isinstance(tries, Known) else 1)
         return repaired if budget is None else min(repaired, budget * (1 - failing) / failing)
     least = 0.0

@@ -87,7 +87,8 @@ class Surges:
 
         The limit of a partition applies to each second.
         """
-        surge, burst = self._into(component), self._bursts._into(component)
+        surge = self._into(component)
+        burst = self._bursts._into(component)
         return Rise(burst, "burst") if burst > surge else Rise(surge, "surge")
 
     def burst_at(self, component: Component) -> float:
@@ -130,7 +131,8 @@ class Surges:
 
     def _let_through(self, caller: Component) -> float:
         """Return the highest factor on its peak that a caller passes on, by its rate limit or load shedding."""
-        limit, peak = self._admitted(caller), self.load.requests(caller)
+        limit = self._admitted(caller)
+        peak = self.load.requests(caller)
         if sheds_load(caller) and (capacity := _capacity_now_and_at_most(caller, 0.0)):
             limit = min(limit, capacity[1])
         return max(1.0, limit / peak.value) if isinstance(peak, Known) and peak.value else math.inf
@@ -196,7 +198,8 @@ class Surges:
         surge = self._stated(flow.system, flow)
         if flow.entry is None or surge == 1:
             return surge
-        limit, peak = self._admitted(*flow.through, flow.entry), self.load.requests(flow.entry)
+        limit = self._admitted(*flow.through, flow.entry)
+        peak = self.load.requests(flow.entry)
         if not isinstance(peak, Known) or not peak.value:
             return surge
         return max(1.0, min(surge, limit / peak.value))
@@ -352,7 +355,8 @@ def _seconds_or_zero(value: object) -> float:
 
 def reached_by(herds: Mapping[Call, Herd], load: Load) -> Iterator[Reached]:
     """Yield each component with a known capacity that the herds reach, directly or through further calls."""
-    arriving, admitted = defaultdict[Component, float](float), defaultdict[Component, float](float)
+    arriving = defaultdict[Component, float](float)
+    admitted = defaultdict[Component, float](float)
     for call, herd in herds.items():
         for network in call.through:
             arriving[network] += herd.rate
@@ -364,7 +368,8 @@ def reached_by(herds: Mapping[Call, Herd], load: Load) -> Iterator[Reached]:
         list(arriving), lambda caller: (target for target, _ in _requests_caused_by_one(caller, load))
     )
     for component in reversed(list(callees_first)):
-        rate, admitted_rate = arriving[component], admitted[component]
+        rate = arriving[component]
+        admitted_rate = admitted[component]
         mean = load.mean_of(component)
         mean_rate = mean.value if isinstance(mean, Known) else 0.0
         if (capacity := _capacity_now_and_at_most(component, mean_rate)) is not None:
@@ -398,7 +403,8 @@ def _requests_caused_by_one(component: Component, load: Load) -> Iterator[tuple[
     for call in component.calls if isinstance(component, Caller) else ():
         if call.trigger != "request" or call.is_periodic:
             continue
-        rate, requests = load.of_call(call), load.requests(component)
+        rate = load.of_call(call)
+        requests = load.requests(component)
         if isinstance(rate, Known) and isinstance(requests, Known) and requests.value:
             per_request = rate.value / requests.value
         else:
@@ -412,7 +418,8 @@ def _capacity_now_and_at_most(component: Component, usual_load: float) -> tuple[
     For a store this is its read capacity, unless it is only written.
     """
     if isinstance(component, Service):
-        rate, size = estimated_rate(component), scale(component)
+        rate = estimated_rate(component)
+        size = scale(component)
         if isinstance(rate, Unknown) or isinstance(size, Unknown):
             return None
         running = replace(size.value, target=size.value.target or 1.0).at(usual_load, rate.value) or 0

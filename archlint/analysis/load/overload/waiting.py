@@ -23,7 +23,8 @@ def requests_waiting(calls: Iterable[Call], load: Load, retries: Retries, *, at_
     waiting: dict[Call, float] = {}
     missing = list[str]()
     for call in calls:
-        rate, seconds = load.of_call_at_least(call) if at_least else load.of_call(call), time_waited(call, retries)
+        rate = load.of_call_at_least(call) if at_least else load.of_call(call)
+        seconds = time_waited(call, retries)
         missing += [name for figure in (rate, seconds) if isinstance(figure, Unknown) for name in figure.fields]
         if isinstance(rate, Known) and isinstance(seconds, Known):
             waiting[call] = requests_making(call, rate.value) * seconds.value if rate.value else 0.0
@@ -63,7 +64,9 @@ def limit_at_pool(call: Call, instances: Derived[int], load: Load) -> float:
 
     They wait until `acquire_timeout`.
     """
-    size, wait, rate = stated(call.spec, "pool.size"), stated(call.spec, "pool.acquire_timeout"), load.of_call(call)
+    size = stated(call.spec, "pool.size")
+    wait = stated(call.spec, "pool.acquire_timeout")
+    rate = load.of_call(call)
     if size is None or wait in (None, NONE) or isinstance(rate, Unknown) or isinstance(instances, Unknown):
         return math.inf
     return connections_of_one(call, size) + rate.value / max(1, instances.value) * float(wait)
@@ -71,7 +74,8 @@ def limit_at_pool(call: Call, instances: Derived[int], load: Load) -> float:
 
 def places_of(service: Component) -> Derived[float]:
     """Return how many requests one instance can hold: its slots plus the depth of its queue."""
-    slots, queue = stated(service.spec, "capacity.concurrency"), stated(service.spec, "queue")
+    slots = stated(service.spec, "capacity.concurrency")
+    queue = stated(service.spec, "queue")
     depth = 0.0 if queue == NONE else math.inf if queue == "unbounded" else stated(service.spec, "queue.depth")
     if depth == math.inf:
         return Known(math.inf)

@@ -206,7 +206,8 @@ def partitions_of(component: Component) -> int | None:
     """Return the number of partitions or shards, or None. A logical store without any has those of its server."""
     count = stated(component.spec, "partitions" if isinstance(component, Topic) else "shards")
     if count is None and (server := served_at(component)) is not component:
-        component, count = server, stated(server.spec, "shards")
+        component = server
+        count = stated(server.spec, "shards")
     if count is None and isinstance(component, Topic) and behaves(component, "calls-partitions-shards"):
         count = stated(component.broker.spec, "shards")
     if count is None and does(component, "writes-on-every-node") and (nodes := stated(component.spec, "nodes")):
@@ -240,7 +241,8 @@ def follows(component: Component, patterns: frozenset[str]) -> bool:
         holder: Component = component.broker
         senders = [publish.publisher for publish in component.publishers]
     else:
-        holder, senders = component, [call.caller for call in calls_to(component)]
+        holder = component
+        senders = [call.caller for call in calls_to(component)]
     holder_follows, *senders_follow = (
         not patterns.isdisjoint(patterns_of(candidate)) for candidate in (holder, *senders)
     )

@@ -98,7 +98,8 @@ def lanes_of(component: Component, load: Load) -> tuple[list[Lane], tuple[str, .
     """Return each kind of load with a known limit per partition, and the fields missing for the other kinds."""
     if isinstance(component, Topic):
         return _lanes_of_topic(component, load)
-    lanes, missing = list[Lane](), list[str]()
+    lanes = list[Lane]()
+    missing = list[str]()
     count = partitions_of(component) or _groups_of_nodes(component)
     assumes = assumed_shards(component)
     accesses: tuple[Literal["reads", "writes"], ...] = ("reads", "writes")
@@ -132,7 +133,8 @@ def _groups_of_nodes(store: Component) -> int:
 
 def _lanes_of_topic(topic: Topic, load: Load) -> tuple[list[Lane], tuple[str, ...]]:
     """Return the limits of one partition (each consumer's pace, the broker's throughput), and missing fields."""
-    total, rate = load.of_topic(topic), load.at_least(topic)
+    total = load.of_topic(topic)
+    rate = load.at_least(topic)
     missing = total.fields if isinstance(total, Unknown) else ()
     if missing and not rate:
         return [], missing

@@ -40,7 +40,8 @@ class CoincidingPeaks:
         highest, means = 0.0, 0.0
         for node, factor in self._requests_per_upstream_request((component, part)).items():
             for peak, mean in self._origins(node, is_target=node == (component, part)):
-                highest, means = max(highest, peak * factor), means + mean * factor
+                highest = max(highest, peak * factor)
+                means = means + mean * factor
         return max(highest, means)
 
     def _requests_per_upstream_request(self, target: Node) -> dict[Node, float]:
@@ -49,7 +50,8 @@ class CoincidingPeaks:
         Cycles count once.
         """
         graph: Graph[Node] = Graph((target,))
-        stack, sources = [target], {}
+        stack = [target]
+        sources = {}
         while stack:
             node = stack.pop()
             if node in sources:
@@ -93,7 +95,8 @@ def _stated_peak(node: Node) -> float | None:
     """Return the peak that a component states for this part of its load, or None."""
     component, part = node
     if part == "total" and isinstance(component, STORES):
-        reads, writes = stated(component.spec, "load.reads"), stated(component.spec, "load.writes")
+        reads = stated(component.spec, "load.reads")
+        writes = stated(component.spec, "load.writes")
         return None if reads is None or writes is None else float(reads + writes)
     peak = stated(component.spec, "load.peak" if part == "total" else f"load.{part}")
     return None if peak is None else float(peak)

@@ -37,7 +37,8 @@ class Forward(NamedTuple):
 
     def add_to(self, traffic: Traffic, *, on_average: bool) -> None:
         """Add the forwarded load to the terms of the target."""
-        link, transactions = self.link, self.paced_transactions
+        link = self.link
+        transactions = self.paced_transactions
         for transaction in transactions:
             traffic.add_constant(None if on_average else transaction.spec.rate, link.access, Sender(transaction))
         if not transactions:

@@ -213,7 +213,8 @@ class Load:
             return rate if of_topics.complete else Unknown("services.*.publishes.rate")
         if constant is not None:
             return constant
-        factor, requests = self._map.factor(item), self._handled(item.owner).part("total").derived
+        factor = self._map.factor(item)
+        requests = self._handled(item.owner).part("total").derived
         if factor is None:
             return Unknown("share" if isinstance(item, Call) else "rate")
         if requests is None:

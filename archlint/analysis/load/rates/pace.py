@@ -55,7 +55,8 @@ def is_started_by_requests(owner: Component) -> bool:
 
 def is_for_requests_alone(call: Call) -> bool:
     """Return whether any request of a service may make the call, and nothing else does: no timer and no message."""
-    caller, spec = call.caller, call.spec
+    caller = call.caller
+    spec = call.spec
     if restriction_of(call) or caller.consumes or spec.phase != "runtime":
         return False
     return spec.rate is None and spec.every is None and isinstance(caller, Service)
@@ -121,7 +122,8 @@ def periodic_rate(item: Call | Publish) -> Known[float] | Unknown | None:
             if item.spec.rate is not None
             else _rate_of_job(item.owner, stated_per_request(item.spec))
         )
-    spec, owner = item.spec, item.owner
+    spec = item.spec
+    owner = item.owner
     if spec.rate is not None:
         return Known(float(spec.rate) * calls_per_request(spec), "derived")
     if spec.every:

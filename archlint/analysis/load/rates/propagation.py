@@ -227,7 +227,8 @@ class Propagation:
 
     def _iterate_to_fixed_point(self, members: list[Component]) -> bool:
         """Recompute the members' loads until they stop changing, and return whether they did."""
-        before, last_steps = self._snapshot(members), None
+        before = self._snapshot(members)
+        last_steps = None
         for _ in range(max(ROUNDS, BUDGET // len(members))):
             for member in members:
                 self.settle(member)
@@ -261,7 +262,8 @@ class Propagation:
 
     def _sum_arriving(self, component: Component, without: Container[Component] = ()) -> Amount:
         """Return the load that arrives at the component, leaving out the sources in `without`."""
-        amount, traffic = Amount(), self.traffic[component]
+        amount = Amount()
+        traffic = self.traffic[component]
         for rate, access in traffic.constant:
             amount.add(MISSING if rate is None else RunningSum(rate), access)
         for inflow in traffic.inflows:

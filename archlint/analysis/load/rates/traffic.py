@@ -121,7 +121,8 @@ class TrafficMap:
         """Add the load of a call to the terms of its targets and of the networks that it passes."""
         if is_off_peak(call):
             return
-        kinds, access = _accesses_passed_by_pooler(call), call.access
+        kinds = _accesses_passed_by_pooler(call)
+        access = call.access
         for target, split in self.reached(call):
             if kinds:
                 traffic[target].inflows.extend(Inflow(call.caller, 1 / split, kind, f"{kind}s") for kind in kinds)
@@ -377,7 +378,8 @@ class TrafficMap:
 
     def visits(self, flow: Flow, item: Call | Publish) -> RunningSum:
         """Return how often one request of the flow starts work that makes the item, beyond what `for_messages` has."""
-        causes, units = causes_of(item), units_of(item.system)
+        causes = causes_of(item)
+        units = units_of(item.system)
         total = RunningSum()
         for via, origins in causes.sure.items():
             unit = Unit(item.owner, via)

@@ -84,7 +84,8 @@ def _factors(step: Step, link: Link, flow_bit: int, traffic: LinkRates) -> Seque
 
     A `Known` is for each request of the flow instead: it follows from a rate, whatever the unit gets.
     """
-    item, consume = link.item, step.source.consume
+    item = link.item
+    consume = step.source.consume
     if isinstance(item, Consume):
         return [copies_read(item)]
     if item is None:

@@ -105,7 +105,8 @@ class LostParts:
     @cached_property
     def _vanished_components(self) -> dict[str, Address]:
         """Return the addresses of the components that only the old side has, by name."""
-        old, new = self._pair.old_draft, self._pair.new_draft
+        old = self._pair.old_draft
+        new = self._pair.new_draft
         if old is None or new is None:
             return {}
         return {

@@ -371,7 +371,8 @@ class Edits:
         if not is_written and (deletion := line_of_deletion(field, self._file)):
             if self._is_deleted_block(before.get(HEADING), *deletion):
                 return Edit(*deletion, before[HEADING], THERE)
-            new, keys = deletion, list(before.keys() - {HEADING})
+            new = deletion
+            keys = list(before.keys() - {HEADING})
         elif new is None:
             return None
         else:

@@ -21,7 +21,8 @@ from archlint.system.elements import Component, stated
 
 def is_measurement(change: ChangedField) -> bool:
     """Return whether the new value is a figure with a new `measured` origin."""
-    old, new = change.old, change.new
+    old = change.old
+    new = change.new
     if new is None or new.origin is None or not new.origin.is_measured:
         return False
     if old is not None and old.origin is not None and old.origin.text == new.origin.text:

@@ -99,7 +99,8 @@ def differences(pair: Pair) -> list[ChangedField]:
 
 def differences_from(takeover: Takeover, pair: Pair) -> list[ChangedField]:
     """Return what a component or link states otherwise than the older one whose work it does, apart from links."""
-    old, new = takeover.old, takeover.new
+    old = takeover.old
+    new = takeover.new
     whole = ChangedField(takeover.route, old, new, Spot(old.version, old.path), Spot(new.version, new.path))
     keys = (takeover.only_keys or frozenset(old.inner | new.inner)) - LINKING_KEYS
     changes = _Walk(pair).compare_mappings(whole, old, new)
@@ -119,7 +120,9 @@ def single_values(pair: Pair, changes: Iterable[ChangedField]) -> dict[Route, Ch
 
 def rollback_of(change: ChangedField, pair: Pair) -> Rewrite:
     """Return what gives the newer revision its old value again, with the names that it has now."""
-    old, new, spot = change.old, change.new, change.new_spot
+    old = change.old
+    new = change.new
+    spot = change.new_spot
     assert spot is not None
     if old is None:
         return Rewrite(spot, ABSENT)
@@ -179,7 +182,8 @@ class _Walk:
                 old_spot = Spot(self._old, path) if self._old else None
                 yield ChangedField(part.route, None, pairing.new_field(part), old_spot, Spot(version, path))
             elif not pairing.is_unchanged(former, part):
-                old, new = pairing.old_field(former), pairing.new_field(part)
+                old = pairing.old_field(former)
+                new = pairing.new_field(part)
                 spots = Spot(old.version, old.path), Spot(version, path)
                 yield from self.compare_mappings(ChangedField(part.route, old, new, *spots), old, new)
 
@@ -194,7 +198,8 @@ class _Walk:
         return Spot(self._new, (old_path[0], *removed.route[1:])) if self._new else None
 
     def _compare(self, change: ChangedField) -> Iterator[ChangedField]:
-        old, new = change.old, change.new
+        old = change.old
+        new = change.new
         key = change.route[-1]
         if old and new:
             old, new = (old.as_mapping(key), new.as_mapping(key)) if old.is_mapping != new.is_mapping else (old, new)

@@ -84,7 +84,8 @@ class EditList:
         return listed_groups
 
     def _listed(self, edit: JudgedEdit) -> ListedEdit:
-        change, owner = edit.change, edit.owner
+        change = edit.change
+        owner = edit.owner
         version = edit.shown_at.version
         route = format_route(edit.shown_at.path, version.merged)
         file, line = self.line_of(replace(change, old=None) if edit.former_owner else change)
@@ -147,11 +148,14 @@ class EditList:
                 continue
             if follows_broker or (old_path == path and not has_moved):
                 continue
-            before, after = old.name, new.name
+            before = old.name
+            after = new.name
             if has_moved:
-                before, after = f"{old.system}/{before}", f"{new.system}/{after}"
+                before = f"{old.system}/{before}"
+                after = f"{new.system}/{after}"
             elif old_path[0] != path[0]:
-                before, after = f"{old_path[0]}.{before}", f"{path[0]}.{after}"
+                before = f"{old_path[0]}.{before}"
+                after = f"{path[0]}.{after}"
             owner = owner_of(path)
             file, line = version.line_of(path) or (version.document.name, 1)
             route = format_route(path, version.merged)

@@ -136,7 +136,8 @@ def _fills_gap(old: str, new: str, value: str) -> bool:
 
 def _only_gaps_differ(old: str, new: str) -> bool:
     """Return whether the two texts have the same words, except where the old word has an unknown."""
-    old_words, new_words = _WORD.findall(old), _WORD.findall(new)
+    old_words = _WORD.findall(old)
+    new_words = _WORD.findall(new)
     if len(old_words) != len(new_words):
         return False
     return all(

@@ -68,7 +68,8 @@ def _pieces(old: Sequence[str], new: Sequence[str]) -> list[_Piece]:
 
 def _split(hunk: _Piece) -> Iterator[_Piece]:
     """Yield the edited words of a hunk. What is edited over several lines is split into these."""
-    old, new = _WORD.findall(hunk.old), _WORD.findall(hunk.new)
+    old = _WORD.findall(hunk.old)
+    new = _WORD.findall(hunk.new)
     for piece in _pieces(old, new) if len(old) + len(new) <= _MAX_WORDS else [hunk]:
         lines = zip_longest(piece.old.splitlines(True), piece.new.splitlines(True), fillvalue="")
         yield from (_Piece(old_line, new_line) for old_line, new_line in lines)

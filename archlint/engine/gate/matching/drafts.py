@@ -34,7 +34,8 @@ class DraftPair:
 
         If another component now has the name of a removed one, that gets `former-<name>`.
         """
-        old, new = self._old.data, self._new.data
+        old = self._old.data
+        new = self._new.data
         names = pair_by_address(self._old_addresses, self._new_addresses, self.revisions)
         names |= self._renamed_by_words(names)
         taken = (name for name in names.values() if name in self._old_addresses and name not in names)

@@ -206,7 +206,8 @@ class Matching:
     @cached_property
     def _spreads(self) -> Spreads | None:
         """Return the comparison of whom findings affect, or None if no finding can have spread."""
-        before, after = self._before, self._after
+        before = self._before
+        after = self._after
         if before.has_systems_of(after) and not after.request.is_what_if:
             return None
         if not any(can_spread(finding) and finding.fingerprint in self.old for finding in after.report.with_subsumed):

@@ -88,7 +88,8 @@ class Moves:
         pairing = self._pairing
         for flow, old_flow in pairing.former.items():
             if flow.namespace == "flows":
-                old, new = _entry_of(pairing.old_field(old_flow)), _entry_of(pairing.new_field(flow))
+                old = _entry_of(pairing.old_field(old_flow))
+                new = _entry_of(pairing.new_field(flow))
                 if old and new:
                     self._add_taker(pairing.new_part(old), new)
 

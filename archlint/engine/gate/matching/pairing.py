@@ -63,7 +63,8 @@ class Pairing:
 
     def _pair_drafts(self, old_name: str, name: str) -> DraftPair | None:
         """Return the drafts of an older and a newer system, or None unless both have one."""
-        old, new = self.old.get(old_name), self.new.get(name)
+        old = self.old.get(old_name)
+        new = self.new.get(name)
         if old is None or new is None or old.draft is None or new.draft is None:
             return None
         from archlint.engine.gate.matching.drafts import DraftPair

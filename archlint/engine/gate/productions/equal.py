@@ -145,7 +145,8 @@ class _Original:
 
     def _is_copied(self, path: str, copy: ProductionPair) -> bool:
         """Return whether the copy has this file in both revisions, with the same text but for the name."""
-        revision, copied = self._revision, self._renamed(path, copy)
+        revision = self._revision
+        copied = self._renamed(path, copy)
         if not (is_edited(path, revision) and is_edited(copied, revision)):
             return False
         try:

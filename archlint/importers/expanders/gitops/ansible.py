@@ -40,12 +40,12 @@ def _releases(tasks: Part) -> Iterator[Release]:
         helm = task.first(*_MODULES)
         source, _, chart = (helm["chart_ref"].text() or "").rpartition("/")
         if chart in CHARTS and "{" not in source and source[:1] not in (".", "/") and _release_state(helm) != "absent":
-            name, namespace = (
-                _literal_text(helm.first("release_name", "name")),
-                helm.first("release_namespace", "namespace"),
-            )
-            source, version = _literal_text(helm["chart_repo_url"]) or source, _literal_text(helm["chart_version"])
-            values, origin = (helm.with_value(UNKNOWN),), helm["chart_ref"].origin
+            name = _literal_text(helm.first("release_name", "name"))
+            namespace = helm.first("release_namespace", "namespace")
+            source = _literal_text(helm["chart_repo_url"]) or source
+            version = _literal_text(helm["chart_version"])
+            values = (helm.with_value(UNKNOWN),)
+            origin = helm["chart_ref"].origin
             yield Release(name or chart, _literal_text(namespace), None, chart, values, origin, source, version)
 
 

@@ -179,10 +179,8 @@ class _Generator:
             if not posixpath.basename(folder).startswith("."):
                 yield _path_parameters(folder, "", options)
         for path in files:
-            content, path_parameters = (
-                workspace.manifests.first(path),
-                _path_parameters(*posixpath.split(path), options),
-            )
+            content = workspace.manifests.first(path)
+            path_parameters = _path_parameters(*posixpath.split(path), options)
             for entry in list(content.each()) or [content] if content else [path_parameters]:
                 yield merged(entry, path_parameters)
 

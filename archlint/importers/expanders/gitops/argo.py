@@ -52,7 +52,8 @@ def sync(application: Resource, cluster: Cluster) -> None:
 
 def _build(application: Resource, source: Part, cluster: Cluster) -> Build:
     """Return the objects of one source of an Application: a chart, a kustomization or a folder of files."""
-    workspace, url = cluster.workspace, source["repoURL"].text() or ""
+    workspace = cluster.workspace
+    url = source["repoURL"].text() or ""
     folder = None if source["chart"] else workspace.folder(source["path"], url)
     if folder is not None:
         cluster.targets[folder] = None
@@ -133,14 +134,16 @@ def _kustomization(options: Part) -> Part:
 
 def _release(application: Resource, source: Part, folder: str | None, cluster: Cluster) -> Release:
     """Return the Helm release for a source of an Application. `folder` is None for a chart that is elsewhere."""
-    helm, url = source["helm"], source["repoURL"].text() or ""
+    helm = source["helm"]
+    url = source["repoURL"].text() or ""
     chart = source["chart"].text() or posixpath.basename((source["path"].text() or "").strip("./") or url)
     namespace = helm["namespace"].text() or application.part["spec"]["destination"]["namespace"].text() or ""
     values = tuple(filter(None, _values(helm, folder, cluster)))
     if source["plugin"].is_mapping and folder is not None:  # it may set any value
         values = (source["path"].with_value(UNKNOWN), *values)
     origin = application.part["metadata"]["name"].value_origin
-    name, version = helm["releaseName"].text() or application.name, source["chart"] and source["targetRevision"].text()
+    name = helm["releaseName"].text() or application.name
+    version = source["chart"] and source["targetRevision"].text()
     return Release(name, namespace, folder, chart, values, origin, url, version or "", (source,))
 
 

@@ -47,7 +47,8 @@ def assemble(
     Each object appears once, except in plain files: the importer reports duplicates among those. `references` are the
     paths that each kustomization names.
     """
-    repository, seen = workspace.repository, set[Identity]()
+    repository = workspace.repository
+    seen = set[Identity]()
     roots = {summarize_cluster(cluster): cluster for cluster in clusters}
     kept = repository.keep(roots)
     _record_chart_inputs(workspace, roots.values(), [roots[root] for root in kept])
@@ -112,7 +113,8 @@ def _applied_files(cluster: Cluster, seen: Container[Identity]) -> Iterator[Appl
         documents = (without_variables(resource.part) for resource in resources if not _is_deploy_tooling(resource))
         return [with_name(part, name) for part in documents if not _is_manual_job(part)]
 
-    production, destinations = repository.production, cluster.destinations
+    production = repository.production
+    destinations = cluster.destinations
     repeated = ((resource, destinations[key]) for key, resource in cluster.objects.items() if key in seen)
     for twin, destination in (*repeated, *cluster.twins):
         production.twins += (item for part in parts_of([twin]) for item in objects_in(part, target_for(destination)))

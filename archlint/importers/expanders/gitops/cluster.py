@@ -28,7 +28,9 @@ class Cluster:
     """The objects that one root deploys. `root` is the file or folder from which they were reached."""
 
     def __init__(self, workspace: Workspace, root: str, form: str) -> None:
-        self.workspace, self.root, self.form = workspace, root, form
+        self.workspace = workspace
+        self.root = root
+        self.form = form
         self.objects: dict[Identity, Resource] = {}
         self.destinations: dict[Identity, str] = {}
         """For each object, the cluster that its deployer names."""
@@ -60,7 +62,8 @@ class Cluster:
         self.inputs += (inputs for inputs in build.inputs if self._allows_file_of(inputs.values))
         for resource in filter(self._is_from_allowed_file, build.resources):
             if replaces or identity(resource) not in self.objects:
-                self.objects[identity(resource)], self.destinations[identity(resource)] = resource, destination
+                self.objects[identity(resource)] = resource
+                self.destinations[identity(resource)] = destination
                 self._named.setdefault((resource.kind, resource.name), []).insert(0, resource)
             elif destination != self.destinations[identity(resource)]:
                 self.twins.append((resource, destination))
@@ -105,7 +108,8 @@ class Cluster:
 
     def find(self, reference: Part, holder: Resource) -> Part | None:
         """Return the object that `holder` refers to, from this cluster or else from the repository, or None."""
-        kind, name = reference["kind"].text() or "", reference["name"].text() or ""
+        kind = reference["kind"].text() or ""
+        name = reference["name"].text() or ""
         namespace = reference["namespace"].text() or holder.namespace
         candidates = sorted(self._named.get((kind, name), ()), key=lambda resource: resource.namespace != namespace)
         return candidates[0].part if candidates else self.workspace.lookup(kind, name)

@@ -35,7 +35,8 @@ class Expansion:
     """Expands the overlays, charts, helmfiles and GitOps objects of a repository into Kubernetes objects."""
 
     def __init__(self, repository: Repository) -> None:
-        self._repository, self._workspace = repository, Workspace(repository)
+        self._repository = repository
+        self._workspace = Workspace(repository)
         self._roots = Roots(self._workspace)
         self._clusters: dict[str, list[Cluster]] = {}
         """By their root; a chart may have several releases."""
@@ -47,14 +48,14 @@ class Expansion:
 
         Roots that apply other folders come first, the outermost first. Then comes whatever they did not reach.
         """
-        repository, roots, charts = self._repository, self._roots, self._workspace.charts
+        repository = self._repository
+        roots = self._roots
+        charts = self._workspace.charts
         chosen = sorted((*roots.overlays(), *repository.select(roots.files, MANIFEST)), key=self._root_sort_key)
         candidates = (Root(root, self._form(root), roots.leads_on(root)) for root in self._without_links(chosen))
         kept_roots = repository.keep(candidates)
-        chosen, leading = (
-            [root.path for root in kept_roots],
-            dict.fromkeys(root.path for root in kept_roots if root.leads_on),
-        )
+        chosen = [root.path for root in kept_roots]
+        leading = dict.fromkeys(root.path for root in kept_roots if root.leads_on)
         for root in (root for root in leading if root not in self._reached):
             self._apply_root(root)
         for root in (root for root in helmfile.roots(self._workspace) if root not in self._reached):
@@ -105,7 +106,8 @@ class Expansion:
 
     def _root_sort_key(self, root: str) -> tuple[object, ...]:
         """Return a key that sorts first the roots that the user named, then the wanted environment, then outer ones."""
-        repository, environment = self._repository, self._repository.wanted
+        repository = self._repository
+        environment = self._repository.wanted
         return (
             not repository.lies_in_stated(root),
             not environment.matches(root),
@@ -153,7 +155,8 @@ class Expansion:
 
     def _report_lone_charts(self, releases: Sequence[Release]) -> None:
         """Pass the charts that no root deploys to the repository's selection rules."""
-        repository, folders = self._repository, self._workspace.charts.folders
+        repository = self._repository
+        folders = self._workspace.charts.folders
         roots_install_charts = any(
             cluster.form != CHART and not cluster.paths.keys().isdisjoint(folders) for cluster in self._all_clusters()
         )

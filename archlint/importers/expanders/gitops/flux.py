@@ -41,7 +41,8 @@ def _path_in_repository(path: Part, artifact: str | None, cluster: Cluster) -> P
     for generator in cluster.workspace.all_of("ArtifactGenerator"):
         for entry in generator["spec"]["artifacts"].each():
             for copy in entry["copy"].each() if entry["name"].text() == artifact else ():
-                source, target = (copy["from"].text() or "").partition("/")[2].rstrip("*"), copy["to"].text() or "?"
+                source = (copy["from"].text() or "").partition("/")[2].rstrip("*")
+                target = copy["to"].text() or "?"
                 if inside.startswith(target):
                     return path.with_value(source + inside.removeprefix(target))
     return path
@@ -55,7 +56,8 @@ def applies_root(kustomization: Resource, cluster: Cluster) -> bool:
 
 def apply_kustomization(kustomization: Resource, cluster: Cluster) -> None:
     """Add the objects of a Flux Kustomization to the cluster, with its patches and variables applied."""
-    spec, folder = kustomization.part["spec"], folder_of(kustomization, cluster)
+    spec = kustomization.part["spec"]
+    folder = folder_of(kustomization, cluster)
     if folder is None:
         cluster.skip_declaration(
             spec["path"],
@@ -119,7 +121,8 @@ def chart_of(release: Resource, cluster: Cluster) -> tuple[str | None, str, str]
             home, _, name = _source_url(spec["chartRef"], release, cluster).rpartition("/")
             return None, name, home
         chart = source["spec"]
-    url, folder = _source_url(chart["sourceRef"], release, cluster), None
+    url = _source_url(chart["sourceRef"], release, cluster)
+    folder = None
     if chart["sourceRef"]["kind"].text() != "HelmRepository":
         folder = cluster.workspace.folder(chart["chart"] or spec["chart"]["path"] or spec.with_value(UNKNOWN), url)
     name = posixpath.basename((chart["chart"].text() or spec["chart"]["name"].text() or release.name).rstrip("/"))

@@ -58,8 +58,12 @@ class _Helmfile:
     """One helmfile with its bases. `environment` and `inherited_values` come from a helmfile that includes it."""
 
     def __init__(self, cluster: Cluster, path: str, environment: str | None, inherited_values: Sequence[Part]) -> None:
-        self._cluster, self._workspace, self._path = cluster, cluster.workspace, path
-        self._folder, self._environment, self._inherited_values = posixpath.dirname(path), environment, inherited_values
+        self._cluster = cluster
+        self._workspace = cluster.workspace
+        self._path = path
+        self._folder = posixpath.dirname(path)
+        self._environment = environment
+        self._inherited_values = inherited_values
         self._empty_part = Part(cluster.workspace.repository.open(path), None, (0, 0), (0, 0))
         self._state = self._values = placed({}, self._empty_part.origin)
         self._loaded_paths: set[str] = set()
@@ -90,7 +94,8 @@ class _Helmfile:
 
     def _mention_chart(self, release: Part) -> None:
         """Mark the local chart of a release as deployed by another environment, which has its own values."""
-        charts, chart = self._workspace.charts, release["chart"].text() or ""
+        charts = self._workspace.charts
+        chart = release["chart"].text() or ""
         folder = self._workspace.repository.resolve(self._folder, chart)
         if (local_chart := folder if folder in charts.folders else charts.published(chart)) is not None:
             charts.mention(local_chart)
@@ -120,7 +125,8 @@ class _Helmfile:
             return
         self._loaded_paths.add(path)
         self._cluster.paths[path] = None
-        documents, index = self._documents(path), 0
+        documents = self._documents(path)
+        index = 0
         # Each document is rendered with the values of those before it, and of its own `environments`.
         while documents and index < len(documents):
             previous_values = self._values
@@ -233,7 +239,8 @@ class _Helmfile:
 
     def _install(self, release: Part) -> None:
         """Add the objects of a release to the cluster, with its patches, unless the release is switched off."""
-        name, chart = release["name"].text(), release["chart"].text() or ""
+        name = release["name"].text()
+        chart = release["chart"].text() or ""
         condition = (release["condition"].text() or "").split(".")
         if (release["installedTemplate"] or release["installed"]).flag() is False or (
             any(condition) and not self._values.at(*condition).flag() and not self._values.at(*condition).is_unknown

@@ -16,7 +16,8 @@ DEPLOYER_API_VERSIONS = ("argoproj.io/v1alpha1", "kustomize.toolkit.fluxcd.io/")
 
 class Roots:
     def __init__(self, workspace: Workspace) -> None:
-        self._workspace, self._repository = workspace, workspace.repository
+        self._workspace = workspace
+        self._repository = workspace.repository
         paths = (path for path in self._repository.named(*KUSTOMIZATION_NAMES) if not self._repository.is_claimed(path))
         folders = [folder for folder in map(posixpath.dirname, paths) if workspace.builder.kustomization(folder)]
         self.references = {folder: list(workspace.builder.references(folder)) for folder in folders}

@@ -124,7 +124,8 @@ def _values(body: Part) -> Iterator[Part]:
     pairs = []
     for key in ("set", "set_string", "set_list", "set_sensitive"):
         for entry in _items(body[key]):
-            name, value = entry["name"].text(), entry["value"]
+            name = entry["name"].text()
+            value = entry["value"]
             if key == "set_sensitive":
                 value = value.with_value(UNKNOWN)
             elif key == "set" and isinstance(value.value, str) and entry["type"].text() != "string":

@@ -37,7 +37,8 @@ def _with_value_at(holder: Part, steps: Sequence[str], value: Part) -> Part:
     if not steps[0].startswith("["):
         key = steps[0].replace("\\.", ".")
         return with_entry(holder, key, _with_value_at(holder[key] or value.with_value(None), steps[1:], value))
-    index, items = int(steps[0][1:-1]), list(holder.each())
+    index = int(steps[0][1:-1])
+    items = list(holder.each())
     items += [value.with_value(None)] * (index + 1 - len(items))
     items[index] = _with_value_at(items[index], steps[1:], value)
     return with_items(holder, items)

@@ -60,7 +60,8 @@ def moves_in(scope: Scope, root: str) -> Iterator[Move]:
     """Yield the `moved` blocks, and the `removed` blocks that forget, of a module and of the modules it calls."""
     module = Address(TERRAFORM, root, modules=_module_steps(scope))
     for block in (block for body in scope.module.bodies for block in body.blocks if block.type in ("moved", "removed")):
-        old, new = _address_in_attribute(block, "from", module), _address_in_attribute(block, "to", module)
+        old = _address_in_attribute(block, "from", module)
+        new = _address_in_attribute(block, "to", module)
         is_move = old is not None and new is not None and bool(old.type) == bool(new.type)
         if old is not None and (is_move or _forgets_without_destroying(block, scope)):
             yield Move(old, new, block.origin or scope.origin)

@@ -69,7 +69,8 @@ class FileReader(Evaluator):
 
     def __init__(self, budget: Budget, repository: Repository, folders: Sequence[str]) -> None:
         super().__init__(budget)
-        self.repository, self.folders = repository, folders
+        self.repository = repository
+        self.folders = folders
 
     def call(self, name: str, arguments: Sequence[Value]) -> Value:
         """Return the result of an HCL function, including those that read files, such as `file` and `fileset`."""

@@ -26,7 +26,9 @@ class Environment:
     """
 
     def __init__(self, repository: Repository, paths: Iterable[str], elsewhere: Callable[[], str | None]) -> None:
-        self._repository, self._paths, self._elsewhere = repository, list(paths), elsewhere
+        self._repository = repository
+        self._paths = list(paths)
+        self._elsewhere = elsewhere
 
     @property
     def name(self) -> Value:
@@ -100,6 +102,7 @@ def _joined_text(repository: Repository, paths: Iterable[str]) -> str:
 def _mentions(word: str, text: str) -> tuple[int, int]:
     """Return how often a word occurs as a key or in a comparison, and how often as any quoted string."""
     name = re.escape(word)
-    key, compared = rf'(?<="{name})" ?[:=]|(?<![\w-]{name}) *+=', rf'(?:(?<=[!=]="{name})|(?<=[!=]= "{name}))"'
+    key = rf'(?<="{name})" ?[:=]|(?<![\w-]{name}) *+='
+    compared = rf'(?:(?<=[!=]="{name})|(?<=[!=]= "{name}))"'
     # A pattern that begins with its word is found many times as fast.
     return len(re.findall(rf"{name}(?:{key}|{compared})", text)), text.count(f'"{word}"')

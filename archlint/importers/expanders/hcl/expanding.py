@@ -108,7 +108,9 @@ def _deep_stack() -> Iterator[None]:
 
 def _resources_of_root(folder: str, roots: Roots, survey_key: str) -> list[Evaluated]:
     """Return the resources of one root module, from the cache if possible, and record its other results."""
-    repository, budget, share = roots.repository, roots.budget, roots.budget.next_share()
+    repository = roots.repository
+    budget = roots.budget
+    share = roots.budget.next_share()
     expand = partial(_outcome, folder, roots.survey, share)
     kinds = _Outcome, Evaluated, Move, Address, Inputs, RootVariables, Feed, ManifestInputs
     outcome = in_isolation(repository, folder, ("root", survey_key, share), expand, kinds) or expand(repository)
@@ -139,7 +141,8 @@ def _outcome(folder: str, survey: Survey, share: Share, repository: Repository) 
 
 def _evaluate_root(folder: str, survey: Survey, share: Share, repository: Repository) -> _Outcome:
     """Evaluate a root module or unit within its share of steps. A limit that is reached is noted in the outcome."""
-    budget, outcome = Budget(share), _Outcome()
+    budget = Budget(share)
+    outcome = _Outcome()
     try:
         scopes = RootScopes(Modules(repository), survey, budget)
         if (scope := scopes.scope(folder)) is None:
@@ -154,7 +157,8 @@ def _evaluate_root(folder: str, survey: Survey, share: Share, repository: Reposi
         budget.exceeded[str(error)] = None
     except RecursionError:
         budget.exceeded["values are nested too deeply"] = None
-    outcome.exceeded, outcome.steps = list(budget.exceeded), budget.spent
+    outcome.exceeded = list(budget.exceeded)
+    outcome.steps = budget.spent
     return outcome
 
 
@@ -178,7 +182,8 @@ def _add_scope(outcome: _Outcome, scope: Scope, folder: str) -> None:
     members = wanted_members(scope)
     instances = list(_instances_among(members, scope))
     regions, projects = (dict(provider_setting_by_instance(name, scope, {})) for name in ("region", "project"))
-    root, major = posixpath.relpath(f"/{folder}", f"/{scope.repository.folder}"), min_major_version(scope, "aws")
+    root = posixpath.relpath(f"/{folder}", f"/{scope.repository.folder}")
+    major = min_major_version(scope, "aws")
     outcome.resources += (
         evaluated(instance, folder, root, regions.get(instance.id), projects.get(instance.id), major)
         for instance in instances

@@ -23,7 +23,8 @@ class Installed:
     """The modules that `terraform init` has recorded in `modules.json` of one root module."""
 
     def __init__(self, repository: Repository, root: str) -> None:
-        self._repository, self._root = repository, root
+        self._repository = repository
+        self._root = root
         path = posixpath.join(root, INSTALLED, "modules.json")
         documents = repository.documents(path) if repository.is_file(path) else ()
         self._records = {

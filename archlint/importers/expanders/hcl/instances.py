@@ -54,7 +54,9 @@ class ModuleEvaluator(FileReader):
 
     def __init__(self, deployment: Deployment, origin: Origin, calls: tuple[Copy, ...]) -> None:
         super().__init__(deployment.budget, deployment.repository, deployment.folders)
-        self.deployment, self.origin, self.calls = deployment, origin, calls
+        self.deployment = deployment
+        self.origin = origin
+        self.calls = calls
         self.call_origins: tuple[Origin, ...] = ()
         """The places of the calls that lead to it. A unit of Terragrunt calls its module too."""
         self.is_guess = self.is_stand_in = False
@@ -134,9 +136,12 @@ class Instance(Lazy):
     """One instance of a resource or data source."""
 
     def __init__(self, scope: ModuleEvaluator, block: Block, copy: Copy) -> None:
-        self.scope, self.block, self.copy = scope, block, copy
+        self.scope = scope
+        self.block = block
+        self.copy = copy
         steps = [(step.label, step.key) for step in (*scope.calls, copy)]
-        self.type, self.id = block.labels[0], scope.deployment.id_of((block.type, block.labels[0], steps))
+        self.type = block.labels[0]
+        self.id = scope.deployment.id_of((block.type, block.labels[0], steps))
         self.origin = block.origin or scope.origin
         self.value = Value(self, None, (self.id,))
         self.body = Body(scope, block, copy.names)
@@ -178,7 +183,9 @@ class Body:
     """The attributes and nested blocks of a block. A kind of nested block is a list under its type, as in a plan."""
 
     def __init__(self, evaluator: Evaluator, block: Block, names: Names) -> None:
-        self._evaluator, self._block, self._names = evaluator, block, names
+        self._evaluator = evaluator
+        self._block = block
+        self._names = names
         self._values: dict[str, Value] = {}
 
     @property

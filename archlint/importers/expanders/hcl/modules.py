@@ -25,7 +25,9 @@ class Module:
     """
 
     def __init__(self, folder: str | None, bodies: Iterable[Block], faults: Iterable[tuple[str, str]] = ()) -> None:
-        self.folder, self.bodies, self.faults = folder, list(bodies), list(faults)
+        self.folder = folder
+        self.bodies = list(bodies)
+        self.faults = list(faults)
         self.locals: dict[str, Attribute] = {}
         self.blocks: dict[tuple[str, ...], Block] = {}
         """By type and labels. A later block, as of `override.tf`, replaces what it sets."""

@@ -100,7 +100,8 @@ def evaluated(
     instance: Instance, folder: str, root: str, region: str | None, project: str | None, aws_major: int
 ) -> Evaluated:
     """Return an instance with all its attributes evaluated to plain data, and the provider's defaults added."""
-    budget, entries = instance.scope.budget, {}
+    budget = instance.scope.budget
+    entries = {}
     counted_at = None
     try:
         counted_at = place_of_count(instance)
@@ -249,9 +250,13 @@ def _add_resource(group: Sequence[Evaluated], cloud: Cloud) -> Resource:
     body = cloud_values.Value(first.body, cloud)
     resource = Resource(first.id, first.type, first.label, "", body, first.origin, is_complete=True)
     resource.address = NOWHERE if first.is_data else first.address
-    resource.guess, resource.ignored = first.guess, first.ignored
-    resource.prevents_destroy, resource.creates_first = first.prevents_destroy, first.creates_first
-    resource.physical, resource.count, resource.region = _physical_name(body), len(group), first.region
+    resource.guess = first.guess
+    resource.ignored = first.ignored
+    resource.prevents_destroy = first.prevents_destroy
+    resource.creates_first = first.creates_first
+    resource.physical = _physical_name(body)
+    resource.count = len(group)
+    resource.region = first.region
     resource.aws_major = first.aws_major
     resource.calls = first.calls
     resource.counted_at = first.counted_at

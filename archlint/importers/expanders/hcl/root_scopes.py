@@ -53,7 +53,10 @@ class RootScopes:
     """The scopes of a repository's root modules and units. Raises SourceError for an unreadable `--var-file`."""
 
     def __init__(self, modules: Modules, survey: Survey, budget: Budget) -> None:
-        self.repository, self.modules, self.survey, self.budget = modules.repository, modules, survey, budget
+        self.repository = modules.repository
+        self.modules = modules
+        self.survey = survey
+        self.budget = budget
         self.sources = ModuleSources(modules)
         self.variable_files = VariableFiles(modules, survey.owners, budget)
         var_files = self.repository.given(self.repository.inventory.choice.var_files)
@@ -124,7 +127,8 @@ class RootScopes:
         if configuration.fault:
             self.repository.skip(Gap(configuration.path_of_file, UNIT, configuration.fault))
         environment = self._environment(folder, [configuration.path_of_file])
-        name, deployment = posixpath.basename(folder), self._deployment((folder,), environment)
+        name = posixpath.basename(folder)
+        deployment = self._deployment((folder,), environment)
         has_no_source = configuration.source.data is None
         module = (
             self.modules.module(folder)

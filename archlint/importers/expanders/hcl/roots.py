@@ -27,7 +27,9 @@ class Roots:
     """The root modules and units of a repository. `survey` has those of the wanted environment; others are recorded."""
 
     def __init__(self, repository: Repository) -> None:
-        self.repository, self.budget, self.modules = repository, Budget(), Modules(repository)
+        self.repository = repository
+        self.budget = Budget()
+        self.modules = Modules(repository)
         folders = dict.fromkeys(map(posixpath.dirname, repository.named(*MODULE_FILES)))
         self._folders = list(filter(self._is_module, folders))
         self._units = {posixpath.dirname(path): path for path in repository.named(*UNIT_FILES)}

@@ -69,7 +69,8 @@ class Namespace(Lazy):
     """An object such as `var` or `local`, whose attributes a function evaluates on demand."""
 
     def __init__(self, get: Callable[[str], Value], names: Iterable[str] = ()) -> None:
-        self._get, self._names = get, names
+        self._get = get
+        self._names = names
 
     def get(self, name: str) -> Value:
         """Evaluate and return one attribute."""
@@ -85,7 +86,8 @@ class Scope(ModuleEvaluator):
         self, deployment: Deployment, module: Module, inputs: Inputs, origin: Origin, calls: tuple[Copy, ...] = ()
     ) -> None:
         super().__init__(deployment, origin, calls)
-        self.module, self.inputs = module, inputs
+        self.module = module
+        self.inputs = inputs
         self.is_stand_in = module.folder is None
         self._variables: dict[str, Value] = {}
         self._values: dict[tuple[str, ...], Value] = {}
@@ -237,13 +239,15 @@ class Scope(ModuleEvaluator):
         if self.module.folder is None:
             read_module = (our_modules("known") | our_modules("likely")).get(source.text or "")
         else:
-            sources, calls = self.deployment.sources, [step.label for step in (*self.calls, copy)]
+            sources = self.deployment.sources
+            calls = [step.label for step in (*self.calls, copy)]
             version = self.once(block.attributes["version"]) if "version" in block.attributes else NULL
             read_module = sources.installed(
                 self.folders[-1], calls, source, version, self.repository.path_of(origin.file)
             )
             read_module = read_module or sources.module(self.module.folder, source)
-        body, child = Body(self, block, copy.names), None
+        body = Body(self, block, copy.names)
+        child = None
         if (module := read_module or likely_module(source)) is not None:
             inputs = {name: partial(body.get, name) for name in body.names() if name not in MODULE_META_ARGUMENTS}
             child = Scope(self.deployment, module, Inputs(inputs, body.is_open), origin, (*self.calls, copy))

@@ -40,9 +40,12 @@ def _member(source: Instance | Call, path: str, parent: Member | None) -> Member
         runs = source.child is None and not runs_nothing(words_of_module(source.source))
         names = list(filter(names_environment, source.block.attributes))
     else:
-        sort, runs, names = source.type, canonical(source.type) in KINDS, []
+        sort = source.type
+        runs = canonical(source.type) in KINDS
+        names = []
     inputs = tuple((name, source.body.get(name).text or "") for name in names)
-    form, key = f"Terraform {source.block.type}", str(source.copy.key)
+    form = f"Terraform {source.block.type}"
+    key = str(source.copy.key)
     return Member(path, form, source.copy.label, sort, runs, lambda: _tags(source.body), key, inputs, parent)
 
 

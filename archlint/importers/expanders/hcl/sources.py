@@ -47,7 +47,8 @@ def our_modules(type: str) -> dict[str, Module]:
 
 class ModuleSources:
     def __init__(self, modules: Modules) -> None:
-        self._modules, self._repository = modules, modules.repository
+        self._modules = modules
+        self._repository = modules.repository
         self._installed: dict[str, Installed] = {}
 
     def module(self, folder: str, source: Value) -> Module | None:
@@ -88,7 +89,8 @@ class ModuleSources:
         """Return the local folder if the source is this same repository on a git server, else None."""
         package, subfolder = _package_and_subfolder(source)
         is_git = source.startswith(("git", "ssh:", "bitbucket.org/")) or ".git" in source
-        name, checkout_name = words_of(package.rpartition("/")[2]), words_of(os.path.basename(self._repository.root))
+        name = words_of(package.rpartition("/")[2])
+        checkout_name = words_of(os.path.basename(self._repository.root))
         has_name = set(name) <= set(checkout_name) if subfolder else name == checkout_name
         # A checkout may have any name, so a path of several steps that exists here also counts.
         is_own = is_git and (has_name or "/" in subfolder) and _known_module(source) is None

@@ -53,7 +53,11 @@ class Configuration(FileReader):
 
     def __init__(self, unit: Unit, path: str, folder: str, child: Configuration | None = None, depth: int = 0) -> None:
         super().__init__(unit.budget, unit.modules.repository, (folder, posixpath.dirname(path)))
-        self.path_of_file, self._unit, self._folder, self._child, self._depth = path, unit, folder, child, depth
+        self.path_of_file = path
+        self._unit = unit
+        self._folder = folder
+        self._child = child
+        self._depth = depth
         self.body, self.fault = unit.modules.read(path)
         self._file = Module(None, [self.body])
         self._parents: dict[int, Configuration | None] = {}
@@ -290,7 +294,8 @@ def _deeply_merged(base: dict[str, Value], override: dict[str, Value]) -> dict[s
     """Return two maps merged at any depth. Lists are concatenated, and otherwise `override` wins."""
     merged = layered([base, override])
     for key in base.keys() & override.keys():
-        first, second = base[key].data, override[key].data
+        first = base[key].data
+        second = override[key].data
         if isinstance(first, dict) and isinstance(second, dict):
             merged[key] = override[key].holding(_deeply_merged(as_map(base[key]), as_map(override[key])))
         elif isinstance(first, list) and isinstance(second, list):

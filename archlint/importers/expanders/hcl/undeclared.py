@@ -65,7 +65,8 @@ def _input_problems(call: Call) -> Iterator[str]:
     is_local = (call.source.text or "").startswith(".")
     if call.child is None or not is_local or call.block.is_open or not _is_fully_parsed(call.child.module):
         return
-    variables, arguments = call.child.module.variables, call.block.attributes
+    variables = call.child.module.variables
+    arguments = call.block.attributes
     required = (name for name, block in variables.items() if "default" not in block.attributes)
     yield from (f"is missing the required input `{name}`" for name in required if name not in arguments)
     yield from (

@@ -57,8 +57,10 @@ class Owners:
 
 class VariableFiles:
     def __init__(self, modules: Modules, owners: Owners, budget: Budget) -> None:
-        self._modules, self._repository = modules, modules.repository
-        self._owners, self._names = owners.of, owners.names
+        self._modules = modules
+        self._repository = modules.repository
+        self._owners = owners.of
+        self._names = owners.names
         self._constants = _Constants(budget)
 
     def automatic(self, folder: str) -> list[str]:
@@ -190,6 +192,7 @@ def _is_shared(path: str) -> bool:
 
 def _with_companions(best: str, paths: Sequence[str]) -> list[str]:
     """Return the chosen file, after the other files of the same environment in its folder."""
-    label, folder = read_path(best).label, posixpath.dirname(best)
+    label = read_path(best).label
+    folder = posixpath.dirname(best)
     siblings = [path for path in paths if path != best and posixpath.dirname(path) == folder]
     return [*(path for path in siblings if label is not None and read_path(path).label == label), best]

@@ -27,7 +27,8 @@ def _controller_section(controller: Part, values: Part, *, is_first: bool) -> Pa
     """Return one controller's values under the usual keys, such as `replicas`. The first one gets the ingress."""
     containers = controller["containers"]
     main = stated(containers, "app", "main") or next(containers.values(), containers)
-    cron, strategy = stated(controller, "cronjob"), stated(controller, "strategy")
+    cron = stated(controller, "cronjob")
+    strategy = stated(controller, "strategy")
     entries = {
         "kind": stated(controller, "type"),
         "replicas": stated(controller, "replicas"),

@@ -80,7 +80,8 @@ class Budget:
 
     def spend_on_parsing(self, text: str) -> None:
         """Count the steps for parsing a text, only the first time that this text is parsed."""
-        key, steps = text_key(text), len(text) // 2
+        key = text_key(text)
+        steps = len(text) // 2
         self._asked[key] = steps
         if key not in self._paid:
             self.spend(steps)

@@ -59,7 +59,9 @@ class Files:
     """The files of one chart. Each is read when a template asks for it, and is recorded in `read`."""
 
     def __init__(self, chart: Chart, budget: Budget, read: dict[tuple[Chart, str], str]) -> None:
-        self._chart, self._budget, self._read = chart, budget, read
+        self._chart = chart
+        self._budget = budget
+        self._read = read
 
     def all(self) -> Table:
         """Return the `.Files` object, with the methods `Get`, `GetBytes`, `Glob` and `Lines`."""

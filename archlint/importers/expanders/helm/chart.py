@@ -69,7 +69,8 @@ class ChartLoader:
             try:
                 self._values[path] = self.mapping(self.repository.open(path))
             except SourceError as error:
-                self._values[path], self.errors[path] = None, error
+                self._values[path] = None
+                self.errors[path] = error
         return self._values[path]
 
     def mapping(self, file: SourceFile) -> Part:
@@ -86,7 +87,8 @@ class ChartLoader:
 
     def report_unread(self, path: str, form: str = VALUES) -> None:
         """Record a values file as unread: one for which `values` returned None, or that SOPS has encrypted."""
-        file, error = self.repository.file(path), self.errors.get(path)
+        file = self.repository.file(path)
+        error = self.errors.get(path)
         is_refused = isinstance(error, SyntaxFault) and file is not None and not has_placeholders(file.text)
         advice = "" if is_refused else "replace it with plain YAML before the check"
         is_secret = not is_refused and is_auxiliary("file", posixpath.basename(path))
@@ -168,8 +170,11 @@ class Chart:
     def __init__(
         self, shelf: ChartLoader, path: str, packed: Mapping[str, bytes] | None = None, anchor: Origin | None = None
     ) -> None:
-        self.path, self.anchor = path, anchor
-        self._shelf, self._repository, self._packed = shelf, shelf.repository, packed
+        self.path = path
+        self.anchor = anchor
+        self._shelf = shelf
+        self._repository = shelf.repository
+        self._packed = packed
         self._files: dict[str, SourceFile | None] = {}
         self._depth = 0
 
@@ -309,7 +314,9 @@ class Chart:
 
     def _read_mapping(self, name: str, form: str) -> Part:
         """Return the contents of one of the chart's YAML files. If it is unreadable, record that and return none."""
-        file, path, part = self.file(name), self.path_of(name), None
+        file = self.file(name)
+        path = self.path_of(name)
+        part = None
         if self._packed is None and self.has(name) and (part := self._shelf.values(path)) is None:
             self._shelf.report_unread(path, form)
         elif part is None and file is not None:
@@ -331,7 +338,8 @@ class Chart:
             return vendored
         folder = self._repository.resolve(self.path, source[7:]) if source.startswith("file://") else None
         chart = (None if folder is None else self._shelf.chart(folder)) or vendored
-        name, version = entry["name"].text() or "", entry["version"].text() or ""
+        name = entry["name"].text() or ""
+        version = entry["version"].text() or ""
         if chart is not None and chart is vendored and source:
             self._record_other_version(entry, chart)
         locked = self._locked_version(name)

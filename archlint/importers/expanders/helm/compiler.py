@@ -91,7 +91,8 @@ class Lines:
 
     def _line_origin(self, number: int) -> Part:
         """Return an empty part located at the key of a template line, or at the whole line if it has no key."""
-        line, start = self._lines[number], self._starts[number]
+        line = self._lines[number]
+        start = self._starts[number]
         indent = len(line) - len(line.lstrip(" -"))
         key = _KEY.match(line, indent)  # an excerpt shows the span, and the value may be a secret
         span = (start + indent, start + (key.end() if key else len(line.rstrip())))
@@ -134,7 +135,8 @@ class Compiler:
                 return lambda frame, dot: _discard(value(frame, dot))
             return lambda frame, dot: _print_value(frame, value(frame, dot))
         if isinstance(node, nodes.TemplateCallNode | nodes.BlockNode):
-            name, data = node.name, self._compile_pipeline(node.pipeline) if node.pipeline else _constant(None)
+            name = node.name
+            data = self._compile_pipeline(node.pipeline) if node.pipeline else _constant(None)
             return lambda frame, dot: _print_value(frame, frame.host.call("include", [name, data(frame, dot)]))
         if isinstance(node, nodes.BreakNode | nodes.ContinueNode):
             return _constant("break" if isinstance(node, nodes.BreakNode) else "continue")
@@ -145,7 +147,8 @@ class Compiler:
 
     def _compile_if_or_with(self, node: nodes.IfNode | nodes.WithNode) -> Statement:
         condition = self._compile_assigning_pipeline(node.pipeline)
-        body, otherwise = self.block(node.body), self.block(node.else_body)
+        body = self.block(node.body)
+        otherwise = self.block(node.else_body)
         sets_dot = isinstance(node, nodes.WithNode)
 
         def run(frame: Frame, dot: object) -> str | None:
@@ -162,7 +165,8 @@ class Compiler:
     def _compile_range(self, node: nodes.RangeNode) -> Statement:
         collection = self._compile_pipeline(node.pipeline)
         variables = self._declare_variables(node.pipeline)[::-1]
-        body, otherwise = self.block(node.body), self.block(node.else_body)
+        body = self.block(node.body)
+        otherwise = self.block(node.else_body)
 
         def run(frame: Frame, dot: object) -> str | None:
             """Run the body for each entry, or the `else` part for none. For an unknown collection, run both once."""
@@ -192,7 +196,8 @@ class Compiler:
 
     def _compile_assigning_pipeline(self, pipeline: nodes.PipeNode) -> Expression:
         """Compile a pipeline into an expression that also assigns its value to the variable that it declares."""
-        expression, variables = self._compile_pipeline(pipeline), self._declare_variables(pipeline)
+        expression = self._compile_pipeline(pipeline)
+        variables = self._declare_variables(pipeline)
         if not variables:
             return expression
 
@@ -237,17 +242,21 @@ class Compiler:
 
 def _run_both(frame: Frame, likely: Callable[[], object], other: Callable[[], object]) -> None:
     """Run both branches of an undecidable condition. What they print or assign differently becomes unknown."""
-    host, output, old_variables = frame.host, frame.output, frame.variables
+    host = frame.host
+    output = frame.output
+    old_variables = frame.variables
     results = []
     host.guesses += 1
     try:
         for branch in (likely, other)[: 2 if host.guesses <= _MAX_GUESSES else 1]:
-            frame.output, frame.variables = [], dict(old_variables)
+            frame.output = []
+            frame.variables = dict(old_variables)
             branch()
             results.append((frame.output, frame.variables))
     finally:
         host.guesses -= 1
-        frame.output, frame.variables = output, old_variables
+        frame.output = output
+        frame.variables = old_variables
     (pieces, variables), (other_pieces, other_variables), *_ = *results, (list[str](), old_variables)
     texts = "".join(pieces), "".join(other_pieces)
     host.budget.spend(len(old_variables) + sum(map(len, texts)) // CHARACTERS_IN_STEP)

@@ -26,7 +26,8 @@ def output_of(likely: Sequence[str], other: Sequence[str]) -> Sequence[str]:
 
     Whole objects stay, and the rendering marks them as guesses. Keys and values that differ become unknown.
     """
-    text, other_text = "".join(likely), "".join(other)
+    text = "".join(likely)
+    other_text = "".join(other)
     if text == other_text or has_objects(text) or text.split() == other_text.split():
         return likely
     if has_objects(other_text):

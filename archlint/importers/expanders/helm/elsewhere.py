@@ -134,7 +134,8 @@ def image_of(image: Part) -> Part:
     """Return an image as text, joined from `registry`, `repository` and `tag` if it is a mapping."""
     if not image.is_mapping:
         return image
-    path, tag = stated(image, "repository", "name"), stated(image, "tag")
+    path = stated(image, "repository", "name")
+    tag = stated(image, "tag")
     registry = stated(image, "registry").text()
     if not path.text():
         return image.with_value(None)
@@ -178,7 +179,8 @@ def workload_with_scaling(
     """Yield a workload, and its autoscaler and disruption budget if the values have them."""
     selector = {"matchLabels": _labels(name)}
     scaler = stated(section, *_SCALERS)
-    min_replicas, max_replicas = stated(scaler, "minReplicas", "min"), stated(scaler, "maxReplicas", "max")
+    min_replicas = stated(scaler, "minReplicas", "min")
+    max_replicas = stated(scaler, "maxReplicas", "max")
     is_scaled = not is_off(scaler) and bool(min_replicas or max_replicas or flag_of(stated(scaler, "enabled")))
     # If no minimum is stated, scaling starts at the workload's count.
     min_replicas = min_replicas or stated(section, *COUNTS)
@@ -241,7 +243,8 @@ def _ingress_and_routes(name: str, section: Part) -> Iterator[Part]:
     yield from _ingress(name, section)
     holder = stated(section, *_ROUTES)
     for key, route in (("", holder), *holder.items()) if not is_off(holder) else ():
-        hosts, parents = stated(route, "hostnames"), stated(route, "parentRefs")
+        hosts = stated(route, "hostnames")
+        parents = stated(route, "parentRefs")
         if (hosts.is_list or parents.is_list) and not is_off(route):
             spec = {"hostnames": hosts, "parentRefs": parents, "rules": [{"backendRefs": [{"name": name}]}]}
             route_name = f"{name}-{key}" if key else name

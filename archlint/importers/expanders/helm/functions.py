@@ -84,7 +84,8 @@ def _printf(layout: str, *values: object) -> str:
         return layout % values  # as most are; Go's way takes ten times as long
     # Go would write `%!s(<nil>)` into a name or an image.
     if any(value is None or is_unknown(value) for value in values):
-        layout, values = layout.replace("%d", "%v"), tuple(MISSING if value is None else value for value in values)
+        layout = layout.replace("%d", "%v")
+        values = tuple(MISSING if value is None else value for value in values)
     return sprintf(layout, *map(_untraced, values))
 
 
@@ -372,7 +373,8 @@ def _traced_result(name: str, arguments: list[Any], result: object) -> object:
         return result if isinstance(result, Text) else _traced_text(name, arguments, text_at(result, place))
     if isinstance(result, int) and place is not None:
         result = Number(result)
-        result.place, result.kind = place, "int"
+        result.place = place
+        result.kind = "int"
     return result
 
 

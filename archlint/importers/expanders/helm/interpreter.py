@@ -23,7 +23,8 @@ class Body:
     """A template or one of its definitions, compiled when it is first run."""
 
     def __init__(self, tree: nodes.ListNode, lines: Lines | None) -> None:
-        self._tree, self._lines = tree, lines
+        self._tree = tree
+        self._lines = lines
 
     @cached_property
     def run(self) -> Statement:
@@ -110,7 +111,9 @@ class Interpreter:
         self.guessed: list[str] = []
         self.hidden: list[Part] = []
         self.stops: dict[Stop, None] = {}
-        self._templates, self._fallback, self._includes = templates, fallback, includes or Includes({})
+        self._templates = templates
+        self._fallback = fallback
+        self._includes = includes or Includes({})
         self._definitions = [definitions]
         self._depth = 0
 
@@ -166,11 +169,13 @@ class Interpreter:
         )
         if not is_plain or not isinstance(name, str) or self.guesses:
             return self._included(name, dot)
-        texts, state = includes.texts, includes.state
+        texts = includes.texts
+        state = includes.state
         if (cached := texts.get((name, state))) is not None:
             self.budget.spend(cached[1])
             return cached[0]
-        steps_before, guess_count = self.budget.left, len(self.guessed)
+        steps_before = self.budget.left
+        guess_count = len(self.guessed)
         text = self._included(name, dot)
         has_effects = self.stops or self.misses_helper or len(self.guessed) > guess_count or includes.state != state
         if not has_effects:

@@ -48,7 +48,8 @@ def objects_of_subcharts(release: Release, values: Part) -> Iterator[Part]:
 
 def with_withdrawn_image(release: Release, values: Part) -> Part:
     """Return the values with a Bitnami chart's default image added, if that is withdrawn and they name no other."""
-    (last, repository), image = withdrawn_chart(release.chart_name), stated(values, "image")
+    (last, repository) = withdrawn_chart(release.chart_name)
+    image = stated(values, "image")
     if "bitnami" not in release.source or not repository or not _is_up_to(release.version, last):
         return values
     if _hides_values(release, values) or stated(stated(values, "global"), "imageRegistry") or stated(image, "digest"):
@@ -63,7 +64,8 @@ def _hides_values(release: Release, values: Part) -> bool:
 
 def _is_up_to(version: str, last: str) -> bool:
     """Return whether a version is at most `last`. A range counts only if its whole major version is."""
-    major, bound = major_of(version), tuple(map(int, _NUMBER.findall(last)))
+    major = major_of(version)
+    bound = tuple(map(int, _NUMBER.findall(last)))
     if major is None or not bound:
         return False
     return tuple(map(int, version.split("."))) <= bound if _EXACT.fullmatch(version) else major < bound[0]
@@ -76,7 +78,9 @@ class _Installation:
     """
 
     def __init__(self, release: Release, alias: str, values: Part, facts: ChartFacts, *, is_published: bool) -> None:
-        self._values, self._facts, self._origin = values, facts, release.origin
+        self._values = values
+        self._facts = facts
+        self._origin = release.origin
         self._is_published = is_published
         self._prefix = release.prefix
         major = major_of(release.version)
@@ -92,8 +96,10 @@ class _Installation:
     def objects(self) -> Iterator[Part]:
         """Yield the release's workload and Services, and its ConfigMap, autoscaler and budget if it has them."""
         layout = self._facts.layout_for({route: self._value(route).text() for route in self._facts.defaults})
-        section, name = self._stated(layout.section) or self._values, self._workload_name()
-        file, flags = self._configuration(section), stated(section, "extraFlags")
+        section = self._stated(layout.section) or self._values
+        name = self._workload_name()
+        file = self._configuration(section)
+        flags = stated(section, "extraFlags")
         volumes = [*self._volumes(section), *([{"name": "config", "configMap": {"name": name}}] if file else [])]
         start: dict[str, object] | None
         start = {"args": flags if flags.is_list else [flags]} if self._is_published and flags.value else None

@@ -62,7 +62,8 @@ class Output:
             if UNKNOWN_TEXT not in line:
                 continue
             if alone := _ALONE.fullmatch(line):
-                holes[number], self._lines[number] = len(alone[1]), ""
+                holes[number] = len(alone[1])
+                self._lines[number] = ""
             else:
                 self._lines[number] = _AFTER_KEY.sub(r"\g<0> ", _STRAY.sub("", line))
         return holes
@@ -108,7 +109,8 @@ class Output:
             for document in documents:
                 for line in document_holes:
                     self._mark_hole(document.value, line, self._holes[line])
-                key, value_origin = document.origin, document.value_origin
+                key = document.origin
+                value_origin = document.value_origin
                 yield self._with_origins(
                     document.value, 0, (key.start, key.end), (value_origin.start, value_origin.end)
                 )
@@ -157,7 +159,8 @@ class Output:
         key_line = self._line(key[0])
         if isinstance(value, Fields):
             fields = Fields()
-            fields.is_open, fields.repeated = value.is_open or UNKNOWN_TEXT in value, value.repeated
+            fields.is_open = value.is_open or UNKNOWN_TEXT in value
+            fields.repeated = value.repeated
             for field, child in value.items():
                 if field != UNKNOWN_TEXT:
                     key_span = value.keys_at[field]

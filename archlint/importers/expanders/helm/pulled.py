@@ -31,7 +31,9 @@ class Pulled:
 
 class PulledCharts:
     def __init__(self, repository: Repository, unpacker: Unpacker) -> None:
-        self._repository, self._tree, self._unpacker = repository, repository.tree, unpacker
+        self._repository = repository
+        self._tree = repository.tree
+        self._unpacker = unpacker
         self._folders = list(map(self._tree.real, repository.inventory.choice.charts))
 
     def holds(self, path: str) -> bool:
@@ -88,7 +90,8 @@ class PulledCharts:
         if self._tree.is_file(place):
             return self._unpacker.unpack(self._tree.content(place, MAX_UNPACKED))
         files: dict[str, bytes] = {}
-        waiting, size = [place], 0
+        waiting = [place]
+        size = 0
         while waiting:
             if self._tree.is_file(path := waiting.pop()):
                 content = files[relative_path(path, place)] = self._tree.content(path, MAX_UNPACKED)

@@ -97,7 +97,8 @@ class Charts:
         For a chart that is elsewhere, they are guessed from its values. The evaluated values are added to `inputs`.
         """
         self._repository.claim(self._repository.path_of(part.file) for part in release.values if part.file.path)
-        chart, Activity.file = self._chart_of(release), release.origin.file.name
+        chart = self._chart_of(release)
+        Activity.file = release.origin.file.name
         if chart is None or chart.hides_values:
             self._repository.production.unrendered += release.values
         if chart is None:
@@ -281,7 +282,8 @@ class Charts:
             for spec in (document["spec"] for document in objects if document["spec"]["template"].is_mapping):
                 spec.value.is_open = True  # its budget or autoscaler may be in what was not read
         for document in objects:
-            name, spec = document["metadata"]["name"].text() or "", document["spec"]
+            name = document["metadata"]["name"].text() or ""
+            spec = document["spec"]
             if spec["replicas"] and any(_SCALES.search(text) and name in text for text in outcome.undecided):
                 spec.value.put("replicas", spec["replicas"].with_value(UNKNOWN))
         editable_values = layers if chart.anchor else [chart.values, *layers]
@@ -311,7 +313,8 @@ class Charts:
         charts = self._repository.production.charts
         release = f"{self._repository.shown(chart.path)}#{len(charts)}"
         foreign_keys = frozenset({"global", *(dependency.key for dependency in chart.dependencies)})
-        read, passed_on = paths_read(chart, [chart.values, *layers]), set(paths_passed_on(chart, layers))
+        read = paths_read(chart, [chart.values, *layers])
+        passed_on = set(paths_passed_on(chart, layers))
         charts[release] = RenderedChart(chart.values, tuple(layers), values, read, passed_on, foreign_keys, is_off)
         for document in (candidate for candidate in objects if candidate["kind"].text() in (*_SERVING, "CronJob")):
             document.value.put(RELEASE, placed(release, document.origin))
@@ -325,7 +328,8 @@ class Charts:
         ]
         for absent in dependencies:
             declared = absent.declared
-            source, version = declared["repository"].text() or "", declared["version"].text() or ""
+            source = declared["repository"].text() or ""
+            version = declared["version"].text() or ""
             subrelease = Release(
                 release.name, "", None, absent.name, (), declared.origin, source, version, prefix=absent.prefix
             )
@@ -336,7 +340,8 @@ class Charts:
 
     def _guess_from_values(self, release: Release, name: str, values: Part, path: str, alias: str = "") -> list[Part]:
         """Return the objects that are guessed from the values of a missing chart, and record the chart as unread."""
-        packed, release = release, release.unpacked()
+        packed = release
+        release = release.unpacked()
         value_lines = extent_of_values(values.values())
         extent = value_lines | extent_of_declaration(release.origin) | extent_of_values(release.declared)
         reason = f"chart '{release.chart_name}' is not in the repository"
@@ -427,7 +432,8 @@ def _release_name(layers: Iterable[Part], subject: tuple[str, ...]) -> str:
 
 def _is_temporary_hook(document: Part) -> bool:
     """Return whether an object is a hook that runs once or is a test. Other hooks, such as a ConfigMap, stay."""
-    annotations, kind = document["metadata"]["annotations"], document["kind"].text()
+    annotations = document["metadata"]["annotations"]
+    kind = document["kind"].text()
     hook = annotations.first("helm.sh/hook", "argocd.argoproj.io/hook").text()
     is_removed = kind in _SERVING and "hook-succeeded" in (annotations["helm.sh/hook-delete-policy"].text() or "")
     return hook is not None and ("test" in hook or kind in _RUN_ONCE or is_removed)

@@ -74,7 +74,9 @@ class Rendering:
         self.absent: list[MissingDependency] = []
         self.inputs: set[str] = set()
         """The paths of the files of the chart and of its subcharts, once it is rendered."""
-        self._release, self._templates, self._repository = release, templates, repository
+        self._release = release
+        self._templates = templates
+        self._repository = repository
         self._subchart_count = 0
         self._reads_name = False
         self._stops: dict[Stop, str] = {}
@@ -93,14 +95,17 @@ class Rendering:
         except LimitError as error:
             self._repository.skip(Gap(self._root.chart.path, CHART, str(error), RENDER_ADVICE))
             return Outcome()
-        instances, release, memory = list(_innermost_first(self._root)), self._release, self._repository.memory
+        instances = list(_innermost_first(self._root))
+        release = self._release
+        memory = self._repository.memory
         facts = (
             release.name,
             release.namespace,
             self._is_exact,
             [(instance.path, instance.is_certain) for instance in instances],
         )
-        charts, budget = [instance.chart for instance in instances], self._templates.budget
+        charts = [instance.chart for instance in instances]
+        budget = self._templates.budget
         self.inputs.update(path for chart in charts for path in chart.inputs)
         outcome = (
             cached_rendering(memory, budget, charts, self._root.values, facts, self._rendered)
@@ -169,7 +174,8 @@ class Rendering:
         """Return a chart with its final values and its enabled subcharts, and record the missing dependencies."""
         subcharts = []
         for dependency in chart.dependencies:
-            key, dependency_chart = dependency.key, dependency.chart
+            key = dependency.key
+            dependency_chart = dependency.chart
             empty = placed({}, dependency.declared.origin)
             subchart_values = layered(
                 dependency_chart.values if dependency_chart else empty,
@@ -280,7 +286,8 @@ class Rendering:
 
     def _render_template(self, instance: Instance, name: str, body: Body, includes: Includes) -> list[Part]:
         """Render one template file and return its objects. Record why, if it fails or Helm would stop."""
-        chart, file = instance.chart, instance.chart.file(name)
+        chart = instance.chart
+        file = instance.chart.file(name)
         assert file is not None
         start = placed(None, chart.anchor or Origin(file, 0, 0))
         includes.context["Template"] = {"Name": f"{instance.path}/{name}", "BasePath": f"{instance.path}/templates"}
@@ -348,7 +355,8 @@ def _outdated_crds(chart: Chart) -> Iterator[Part]:
         with suppress(SourceError):
             for document in file.documents if file and OLD_DEFINITION in file.text else ():
                 if document["apiVersion"].text() == OLD_DEFINITION:
-                    kind, name = document["kind"].text(), document.at("metadata", "name").text()
+                    kind = document["kind"].text()
+                    name = document.at("metadata", "name").text()
                     head = {"apiVersion": OLD_DEFINITION, "kind": kind, "metadata": {"name": name}}
                     yield placed(head, chart.anchor or document["apiVersion"].origin)
 
@@ -358,7 +366,8 @@ def _with_certainty(document: Part, guessed: list[str]) -> Part | None:
 
     Such an object is dropped, and None returned, if it would change the verdict on a workload.
     """
-    kind, name = document["kind"].text() or "", document["metadata"]["name"].text() or UNKNOWN_TEXT
+    kind = document["kind"].text() or ""
+    name = document["metadata"]["name"].text() or UNKNOWN_TEXT
     if not any(kind in text and name in text for text in guessed):
         return document
     return None if _CHANGES_OTHERS.search(f"kind: {kind}") else as_undecided(document)

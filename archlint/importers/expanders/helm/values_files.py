@@ -45,7 +45,9 @@ class ValuesFiles:
     """Assigns a repository's values files to its charts. `charts` are all charts that install something."""
 
     def __init__(self, loader: ChartLoader, charts: Sequence[Chart], folders: Sequence[str]) -> None:
-        self._loader, self._repository, self._charts = loader, loader.repository, charts
+        self._loader = loader
+        self._repository = loader.repository
+        self._charts = charts
         self._folders = frozenset(folders)
         self._keys: dict[Chart, frozenset[str]] = {}
         self._owners: dict[str, Chart | None] = {}
@@ -77,7 +79,8 @@ class ValuesFiles:
             return {"": [hidden]}
         if not chosen and not chart.values.value:
             chosen = [main] if (main := self._choose(files, or_any=True)) else []
-        is_stated, rank = self._repository.is_stated, self._repository.wanted.rank
+        is_stated = self._repository.is_stated
+        rank = self._repository.wanted.rank
         chosen.sort(key=lambda file: (not is_stated(file.path), bool(file.subject), rank(file.path)))
         chosen.sort(key=lambda file: not self._repository.is_of_chosen_production(file.path))
         mains = {

@@ -27,7 +27,9 @@ class Builder:
     """Builds the kustomizations of a repository."""
 
     def __init__(self, manifests: Manifests, charts: Charts) -> None:
-        self.manifests, self._repository, self.charts = manifests, manifests.repository, charts
+        self.manifests = manifests
+        self._repository = manifests.repository
+        self.charts = charts
         self._built: dict[str, Build] = {}
         self._kustomization_paths: dict[str, str | None] = {}
         self._entered_folders: list[str] = []

@@ -51,7 +51,8 @@ def changed(part: Part, steps: Sequence[str], change: Change, *, create: bool = 
         return change(part)
     if len(steps) > _MAX_STEPS:
         return part
-    step, rest = steps[0], steps[1:]
+    step = steps[0]
+    rest = steps[1:]
     if part.is_list or step.startswith("["):
         items = list(part.each())
         if create and "=" in step and not any(_selects(step, item) for item in items):

@@ -75,7 +75,10 @@ class Layer:
     """One kustomization that is applied to a build. `path` is its file, and its paths are relative to `folder`."""
 
     def __init__(self, builder: Builder, build: Build, folder: str, path: str) -> None:
-        self._builder, self._build, self._folder, self._path = builder, build, folder, path
+        self._builder = builder
+        self._build = build
+        self._folder = folder
+        self._path = path
         self._repository = builder.manifests.repository
 
     def read(self, kustomization: Part) -> None:
@@ -340,7 +343,8 @@ class Layer:
 
     def _render_chart(self, entry: Part, spec: Part) -> None:
         """Render the Helm chart of a `helmCharts` entry and add its objects to the build."""
-        charts, name = self._builder.charts, entry["name"].text() or ""
+        charts = self._builder.charts
+        name = entry["name"].text() or ""
         resolve = partial(self._repository.resolve, self._folder)
         home = spec["helmGlobals"]["chartHome"].text() or "charts"
         folders = (resolve(f"{home}/{name}"), resolve(f"{home}/{name}-{entry['version'].text()}/{name}"))

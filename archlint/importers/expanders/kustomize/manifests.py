@@ -43,12 +43,14 @@ class Manifests:
                     None if file is None else self._without_sops_values(path, self._parse(path, file))
                 )
             except SourceError as error:
-                self._documents[path], self.errors[path] = None, error
+                self._documents[path] = None
+                self.errors[path] = error
         return self._documents[path]
 
     def gap(self, path: str, form: str) -> Gap:
         """Return the gap that says why `documents` returned None for a file."""
-        file, error = self.repository.file(path), self.errors.get(path)
+        file = self.repository.file(path)
+        error = self.errors.get(path)
         if file is None or error is None:
             return Gap(path, form, "it can't be opened", BUILD_ADVICE)
         # A file with placeholders may be valid once a pipeline has filled them in.

@@ -79,7 +79,9 @@ def _is_same_item(item: Part, other: Part, keys: tuple[str, ...]) -> bool:
 def json_patch(document: Part, operations: Part) -> Part:
     """Return the document with the operations of a JSON patch applied."""
     for operation in operations.each():
-        name, steps, value = operation["op"].text(), _pointer_steps(operation["path"]), operation["value"]
+        name = operation["op"].text()
+        steps = _pointer_steps(operation["path"])
+        value = operation["value"]
         if name in ("copy", "move"):
             value = copy_unless_large(value_at_steps(document, _pointer_steps(operation["from"])))
         if name == "move":
@@ -92,7 +94,8 @@ def json_patch(document: Part, operations: Part) -> Part:
 def misses_path(document: Part, operations: Part) -> bool:
     """Return whether a JSON patch goes through a key that certainly does not exist."""
     for operation in operations.each():
-        steps, holder = _pointer_steps(operation["path"]), document
+        steps = _pointer_steps(operation["path"])
+        holder = document
         # Kustomize gives each object annotations.
         is_sure = is_certain(operation["path"]) and steps[:2] != ["metadata", "annotations"]
         for step in steps[:-1] if is_sure else ():

@@ -36,7 +36,8 @@ def _parameter_values(template: Part, path: str, repository: Repository) -> dict
     from_files = dict(entry for name in (*shared, *environment_files) for entry in _file_parameters(name, repository))
     names = (item["metadata"]["name"].text() or "" for item in template["objects"].each())
     in_names = {match[2] for name in names for match in _PARAMETER.finditer(name)}
-    pipelines, values = repository.pipelines, {}
+    pipelines = repository.pipelines
+    values = {}
     is_run_by_pipeline = pipelines.mention(posixpath.basename(path)) and not pipelines.mention("param-file")
     for parameter in template["parameters"].each():
         name = parameter["name"].text() or ""

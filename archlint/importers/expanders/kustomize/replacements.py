@@ -27,7 +27,8 @@ def replace(build: Build, replacement: Part) -> bool:
     holder = next((resource for resource in build.resources if resource.is_target(source)), None)
     value = replacement["sourceValue"] or copy_unless_large(_source_value(holder, source, source["fieldPath"]))
     if (delimiter := source["options"]["delimiter"].text()) and (text := value.text()):
-        pieces, index = text.split(delimiter), source["options"]["index"].integer() or 0
+        pieces = text.split(delimiter)
+        index = source["options"]["index"].integer() or 0
         value = value.with_value(pieces[index] if 0 <= index < len(pieces) else UNKNOWN)
     for target in replacement["targets"].each():
         change = partial(_new_target_value, value=value, options=target["options"])
@@ -88,7 +89,8 @@ def _field_path_steps(path: Part) -> list[str]:
 
 def _new_target_value(old: Part, value: Part, options: Part) -> Part:
     """Return the new value of a target field: `value`, or the old text with one delimited piece replaced."""
-    delimiter, index = options["delimiter"].text(), options["index"].integer() or 0
+    delimiter = options["delimiter"].text()
+    index = options["index"].integer() or 0
     if delimiter is None or old.is_unknown:
         return value
     pieces = (old.text() or "").split(delimiter)

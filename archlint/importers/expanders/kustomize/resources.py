@@ -83,7 +83,8 @@ class Resource:
             return False
         if not any(matches_pattern(target["kind"].text(), version.kind) for version in (self, self.first)):
             return False
-        name, namespace = target["name"].text(), target["namespace"].text()
+        name = target["name"].text()
+        namespace = target["namespace"].text()
         if not (
             any(matches_pattern(name, known_name) for _, known_name in self.names)
             and any(matches_pattern(namespace, known_namespace) for known_namespace, _ in self.names)

@@ -111,7 +111,8 @@ def add_labels(build: Build, labels: Part, *, selectors: bool, templates: bool) 
     """Add labels to all objects of the build, and optionally to their selectors and pod templates."""
     for index, resource in enumerate(build.resources if labels.is_mapping else ()):
         template = _TEMPLATES.get(resource.kind)
-        paths_to_create, existing_paths = ["metadata/labels"], []
+        paths_to_create = ["metadata/labels"]
+        existing_paths = []
         if template and (templates or selectors):
             paths_to_create.append(f"{template}/metadata/labels")
             paths_to_create += ["spec/jobTemplate/metadata/labels"] * (resource.kind == "CronJob")
@@ -162,7 +163,8 @@ def _add_entries_at(part: Part, paths: Iterable[str], entries: Part, *, create: 
 
 def set_replicas(build: Build, entry: Part, fields: Sequence[Part] = ()) -> bool:
     """Set the replicas of the workloads that an entry of `replicas` names. Return False if there is none."""
-    name, count = entry["name"], entry["count"]
+    name = entry["name"]
+    count = entry["count"]
     fields = [*(fields or build.configured("replicas"))]
     kinds = {*SCALABLE_KINDS, *(field["kind"].text() for field in fields)}
     with_name = [resource for resource in build.resources if resource.was_named(name.text())]

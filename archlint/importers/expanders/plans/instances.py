@@ -46,7 +46,8 @@ class Instance:
 def instances_in_module(module: Part, depth: int = 0) -> Iterator[Instance]:
     """Yield the instances in a module of `values` or `planned_values`, and in its child modules."""
     for resource in module["resources"].each():
-        type, name = resource["type"].text(), resource["name"].text()
+        type = resource["type"].text()
+        name = resource["name"].text()
         if not type or not name:
             continue
         # Some versions of Terraform 0.12 name the module only in its own address.
@@ -64,7 +65,8 @@ def instances_in_module(module: Part, depth: int = 0) -> Iterator[Instance]:
 def instances_in_state(document: Part) -> Iterator[Instance]:
     """Yield the instances in a state file of version 4."""
     for resource in document["resources"].each():
-        type, name = resource["type"].text(), resource["name"].text()
+        type = resource["type"].text()
+        name = resource["name"].text()
         if not type or not name:
             continue
         modules, keys = _module_names_and_keys(resource["module"].text() or "")
@@ -79,8 +81,11 @@ def instances_in_state(document: Part) -> Iterator[Instance]:
 def instance_before_change(entry: Part) -> Instance:
     """Return the instance of an entry of `resource_changes`, with the values that it has before the change."""
     address = entry["address"].text() or ""
-    (modules, keys), (index, key) = _module_names_and_keys(address), _index_and_key(entry["index"], address)
-    type, name, mode = entry["type"].text() or "", entry["name"].text() or "", entry["mode"].text() or "managed"
+    (modules, keys) = _module_names_and_keys(address)
+    (index, key) = _index_and_key(entry["index"], address)
+    type = entry["type"].text() or ""
+    name = entry["name"].text() or ""
+    mode = entry["mode"].text() or "managed"
     return Instance(type, name, mode, index, key, modules, keys, entry["change"]["before"], entry)
 
 

@@ -33,7 +33,10 @@ class Plan:
     """The resources of one plan or state. Their ids start with `prefix`."""
 
     def __init__(self, document: Part, kind: str, prefix: str, cloud: Cloud) -> None:
-        self._document, self._kind, self._prefix, self._cloud = document, kind, prefix, cloud
+        self._document = document
+        self._kind = kind
+        self._prefix = prefix
+        self._cloud = cloud
         self._configuration = Configuration(document["configuration"]["root_module"])
         self._ids: dict[str, list[tuple[Instance, str]]] = {}
 
@@ -51,11 +54,13 @@ class Plan:
     def deletions(self) -> Iterator[Deletion]:
         """Yield the managed resources that the plan deletes or replaces."""
         for entry in self._document["resource_changes"].each():
-            change, instance = entry["change"], instance_before_change(entry)
+            change = entry["change"]
+            instance = instance_before_change(entry)
             actions = [action.text() for action in change["actions"].each()]
             # An object that an earlier replacement has left over (`deposed`) is no longer in use.
             if "delete" in actions and instance.mode == "managed" and not entry["deposed"]:
-                body, origin = Value(instance.values, self._cloud), change["actions"].origin
+                body = Value(instance.values, self._cloud)
+                origin = change["actions"].origin
                 resource = Resource(
                     "", canonical(instance.type), instance.name, "", body, origin, True, instance.address
                 )
@@ -121,7 +126,8 @@ class Plan:
             self._id(first), type, first.name, ".".join(first.modules), self._value(first), first.origin.origin
         )
         resource.address = first.address if first.mode == "managed" else NOWHERE
-        resource.key, resource.region = _instance_suffix(first), self._region(first)
+        resource.key = _instance_suffix(first)
+        resource.region = self._region(first)
         resource.physical = next((text for name in PHYSICAL_NAMES if (text := first.values[name].text())), None)
         if type in KINDS and KINDS[type].section == "networks":
             targets = self._configuration.targets_of(first.modules)
@@ -146,7 +152,8 @@ class Plan:
 
     def _value(self, instance: Instance) -> Value:
         """Return the attributes of an instance, with links to the resources that their expressions refer to."""
-        values, part = instance.values, instance.origin
+        values = instance.values
+        part = instance.origin
         expressions = self._configuration.resources.get(instance.configured)
         attribute_expressions = expressions["expressions"] if expressions is not None else part["none"]
         value = self._link_mapping(values, attribute_expressions, instance, 0)
@@ -158,7 +165,9 @@ class Plan:
             and off_attribute not in value
             and not attribute_expressions[off_attribute]
         ):
-            value[off_attribute], value.keys_at[off_attribute], value.values_at[off_attribute] = None, span, value_span
+            value[off_attribute] = None
+            value.keys_at[off_attribute] = span
+            value.values_at[off_attribute] = value_span
         return Value(Part(part.file, value if isinstance(value, Fields) else Fields(), span, value_span), self._cloud)
 
     def _link_mapping(self, values: Part, expressions: Part, instance: Instance, depth: int) -> Any:
@@ -203,7 +212,8 @@ class Plan:
         if isinstance(value, Fields):
             linked = LinkedFields()
             linked.update(value)
-            linked.keys_at, linked.values_at = value.keys_at, value.values_at
+            linked.keys_at = value.keys_at
+            linked.values_at = value.values_at
         elif isinstance(value, Items):
             linked = LinkedItems()
             linked.extend(value)
@@ -290,7 +300,8 @@ def _preferred(candidates: list[tuple[Instance, str]], fits: Any) -> list[tuple[
 
 def _spans(part: Part) -> tuple[tuple[int, int], tuple[int, int]]:
     """Return the span of a part's key and the span of its value."""
-    origin, value_origin = part.origin, part.value_origin
+    origin = part.origin
+    value_origin = part.value_origin
     return (origin.start, origin.end), (value_origin.start, value_origin.end)
 
 

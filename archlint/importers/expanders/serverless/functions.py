@@ -57,7 +57,9 @@ class Functions:
         runtime = _RUNTIMES.get(major[0] if major and ">" not in version else "4")
         self._runtime = runtime and placed(runtime, provider.origin)
         self.stated = {key: function for key, function in stated.items() if function.is_mapping}
-        self._service, self._stage, self._provider = service, stage, provider
+        self._service = service
+        self._stage = stage
+        self._provider = provider
         self._resources: dict[str, Part] = {}
 
     def shared(self) -> dict[str, object]:
@@ -80,7 +82,8 @@ class Functions:
 
     def _properties(self, key: str, function: Part) -> dict[str, object]:
         """Return the SAM properties of a function, with the defaults of the provider and the framework."""
-        provider, destinations = self._provider, function["destinations"]
+        provider = self._provider
+        destinations = function["destinations"]
         provisioned = function["provisionedConcurrency"]
         invoke_config = without_empty(
             MaximumRetryAttempts=function["maximumRetryAttempts"],

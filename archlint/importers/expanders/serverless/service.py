@@ -33,7 +33,8 @@ def template_of(source: Service, stage: str) -> tuple[SourceFile, list[Gap]]:
     def section(path: str) -> Part:
         return variables.filled(variables.at(file.documents[0], path))
 
-    provider, service = section("provider"), section("service")
+    provider = section("provider")
+    service = section("service")
     if provider["name"].text() != "aws" and provider.text() != "aws":
         raise SourceError(file.name, "its provider is not AWS")
     name = (service["name"] or service).text() or "service"

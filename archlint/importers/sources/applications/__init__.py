@@ -99,7 +99,8 @@ def state_applications(draft: Draft, repositories: Sequence[Repository]) -> None
         programs_here = [program for program in waiting if program.origin.file in files_inside]
         waiting = [program for program in waiting if program.origin.file not in files_inside]
         services = [program for program in programs_here if _section_of_program(program, draft) == "services"]
-        folders, files = Folders(repository, services or programs_here), Files(repository)
+        folders = Folders(repository, services or programs_here)
+        files = Files(repository)
         for program in programs_here:
             application = Application(program, folders.of(program), files)
             if application.source is not None:
@@ -143,7 +144,8 @@ def _state_heaps(programs: Sequence[Program], draft: Draft) -> None:
         for value in program.environment.variables.values():
             images.setdefault(value, set()).add(program.image)
     for program in programs:
-        variables, component = program.environment.variables.items(), draft.find(program.component)
+        variables = program.environment.variables.items()
+        component = draft.find(program.component)
         # A variable that other images get from the same place may be meant for them.
         exclusive = {name: (value.text, value.origin) for name, value in variables if len(images[value]) == 1}
         if component is not None and not any(component.stated(f"settings.{key}") for key in MEMORY_KEYS):

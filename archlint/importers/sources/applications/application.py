@@ -28,7 +28,9 @@ class Application:
     """A workload with its image and source. `words` are the command line of its main process, empty if unknown."""
 
     def __init__(self, program: Program, source: Source | None, files: Files) -> None:
-        self.program, self.source, self._files = program, source, files
+        self.program = program
+        self.source = source
+        self._files = files
         self._dockerfile = files.text(source.dockerfile) if source and source.dockerfile else None
         arguments = program.build.arguments if program.build else {}
         self.image = Image(program.image)
@@ -56,7 +58,8 @@ class Application:
 
     def _start_words(self) -> tuple[Value, ...]:
         """Return the command line that starts the container: from the deployment, the image or a Procfile."""
-        program, image = self.program, self.image
+        program = self.program
+        image = self.image
         if program.entrypoint is not None:
             return (*program.entrypoint, *(program.command or ()))
         command = image.command if program.command is None else program.command

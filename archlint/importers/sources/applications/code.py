@@ -50,13 +50,16 @@ class Code:
     """The part of a folder that is written in one language."""
 
     def __init__(self, files: Files, folder: str, language: str) -> None:
-        self.files, self.folder, self.language = files, folder, language
+        self.files = files
+        self.folder = folder
+        self.language = language
         self._sources_by_word: dict[str, list[Text]] = {}
 
     @cached_property
     def paths(self) -> list[str]:
         """Return the files of the folder and of referenced .NET projects, without tests and foreign code."""
-        folders, paths = [self.folder], list[str]()
+        folders = [self.folder]
+        paths = list[str]()
         for folder in folders:
             own_paths = [
                 path

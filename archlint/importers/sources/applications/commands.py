@@ -144,7 +144,8 @@ class Start:
         """Yield the commands that a command finally runs, through its wrappers and scripts."""
         self._passes_signals |= _may_forward_signals(command)
         command = _strip_wrappers(command)
-        words, name = command.words, program_name(command.words)
+        words = command.words
+        name = program_name(command.words)
         script = self._script(command) if depth < _MAX_DEPTH and self._scripts < _MAX_SCRIPTS else None
         if script is None:
             separators = [index for index, word in enumerate(words) if word.text == "--"]
@@ -169,15 +170,14 @@ class Start:
         )
         shell.run(text)
         for inner in shell.commands:
-            is_certain, blocking_shell = (
-                inner.is_certain and command.is_certain,
-                inner.behind_shell or command.behind_shell,
-            )
+            is_certain = inner.is_certain and command.is_certain
+            blocking_shell = inner.behind_shell or command.behind_shell
             yield from self._follow(replace(inner, is_certain=is_certain, behind_shell=blocking_shell), depth + 1)
 
     def _script(self, command: Command) -> tuple[Text, tuple[Value, ...]] | None:
         """Return the shell script that a command runs, with its arguments, or None. Only a script file has a name."""
-        words, name = command.words, program_name(command.words)
+        words = command.words
+        name = program_name(command.words)
         operands = tuple(word for word in words[1:] if not word.text.startswith("-"))
         if name in _PACKAGE_MANAGERS:
             return self._package_json_script([word.text for word in operands if word.text not in ("run", "run-script")])
@@ -249,7 +249,8 @@ def _strip_wrappers(command: Command) -> Command:
 
 def _strip_plain_wrappers(command: Command) -> Command:
     """Return a command without leading wrappers such as `exec`. Leading `NAME=value` words become variables."""
-    words, variables = list(command.words), dict(command.environment.variables)
+    words = list(command.words)
+    variables = dict(command.environment.variables)
     while words:
         name = program_name(words)
         following = words[1].text if words[1:] else ""

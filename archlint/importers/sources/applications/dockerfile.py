@@ -59,7 +59,8 @@ def read_image(text: Text, target: str | None, build_arguments: Mapping[str, Val
     arguments: dict[str, Value] = {}
     image = Image()
     for instruction in _INSTRUCTION.finditer(text.code):
-        word, rest = instruction[1].upper(), _CONTINUED.sub(" ", instruction[2]).strip()
+        word = instruction[1].upper()
+        rest = _CONTINUED.sub(" ", instruction[2]).strip()
         origin = text.origin(*instruction.span(1))
         if word == "ENTRYPOINT":
             image.entrypoint = _parse_command(rest, origin, image.shell)

@@ -122,7 +122,8 @@ class Figures:
         holds = self._any_condition_holds(setting.when)
         if holds is False:
             return None
-        use, stated = self.use, self._configured_value(setting)
+        use = self.use
+        stated = self._configured_value(setting)
         defaults = setting.defaults_for(use.version)
         default_text = " or ".join(
             str(converted) for text in defaults if (converted := _to_manifest_value(text, setting)) is not None
@@ -174,7 +175,8 @@ class Figures:
 
     def _has_all_producers(self) -> bool:
         """Return whether this application's folder has all source files of the repository that add jobs."""
-        code, words = self.use.application.code, self.use.library.producers
+        code = self.use.application.code
+        words = self.use.library.producers
         own_producers = code.having(words) if code else []
         return (
             code is not None
@@ -184,7 +186,8 @@ class Figures:
 
     def _overriding_source(self, setting: Setting) -> str:
         """Return the source file that sets up the library in code, and so may override a configuration file, or ""."""
-        code, library = self.use.application.code, self.use.library
+        code = self.use.application.code
+        library = self.use.library
         if code is None or not _OUTSIDE_CODE.issuperset(library.reads):
             return ""
         texts = code.having((*library.veto_words, *setting.veto_words))
@@ -192,7 +195,8 @@ class Figures:
 
     def _why_code_may_change(self, setting: Setting) -> Doubt | None:
         """Return why the source code may change a setting, or None if it cannot."""
-        code, words = self.use.application.code, (*self.use.library.veto_words, *setting.veto_words)
+        code = self.use.application.code
+        words = (*self.use.library.veto_words, *setting.veto_words)
         if (words or "source" in self.use.library.reads) and (code is None or code.sources is None):
             return Doubt("the source code wasn't read")
         texts = code.having(words) if code else []
@@ -208,7 +212,8 @@ class Figures:
     def _setting_matches(self, name: str, pattern: str) -> bool | None:
         """Return whether a setting's value or default matches a glob or `>N`. Return None if that is unknown."""
         setting = self.use.library.setting(name)
-        stated, defaults = self._configured_value(setting), setting.defaults_for(self.use.version)
+        stated = self._configured_value(setting)
+        defaults = setting.defaults_for(self.use.version)
         if stated is None and (
             len(defaults) > 1 or (defaults and setting.veto_words and self._why_code_may_change(setting))
         ):

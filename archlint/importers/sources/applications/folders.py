@@ -166,7 +166,8 @@ class Folders:
         self, start: str, context: str, dockerfile: str | None = None, target: str | None = None
     ) -> Source | None:
         """Return the source of a build whose context is relative to `start`, or None if that folder does not exist."""
-        resolve, is_file = self._repository.resolve, self._repository.is_file
+        resolve = self._repository.resolve
+        is_file = self._repository.is_file
         folder = resolve(start, context)
         if folder is None or not self._repository.is_folder(folder):
             return None

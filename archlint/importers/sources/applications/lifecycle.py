@@ -18,7 +18,8 @@ from archlint.records import replace
 
 def state_lifecycle(application: Application, component: Component) -> None:
     """State a blocked stop signal, a missing health check and a slow boot. Retract `deep` where it is turned off."""
-    program, shell = application.program, application.behind_shell
+    program = application.program
+    shell = application.behind_shell
     if shell is not None and not program.has_stop_hook and _shuts_down_gracefully(application):
         component.state("deploy.gets_stop_signal", False, shell.noted("a shell starts it without `exec`"))
     if program.awaits_probe_of_image and application.image.base_line and not application.image.has_probe:
@@ -69,7 +70,8 @@ def _starts_slowly(application: Application) -> bool:
 def _runs_its_language(application: Application) -> bool:
     """Return whether the start command runs a program in the language of the application's code."""
     assert application.code is not None
-    programs, words = languages()[application.code.language].programs, application.words
+    programs = languages()[application.code.language].programs
+    words = application.words
     # A compiled program may have any name, and is started by its path.
     if not programs:
         return bool(words) and "/" in words[0].text and not words[0].text.endswith(".sh")

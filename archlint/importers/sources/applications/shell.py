@@ -77,7 +77,8 @@ def _split_commands(text: str) -> Iterator[_Line]:
                 words, operator_before = [], mark
             if mark == "\n" and document:
                 end = re.compile(rf"^\s?{document}\r?$", re.MULTILINE).search(text, offset)
-                offset, document = end.end() if end else len(text), None
+                offset = end.end() if end else len(text)
+                document = None
     if words:
         yield _Line(words, operator_before, "")
 
@@ -88,7 +89,9 @@ def expand(text: str, environment: Environment, origin: Origin, arguments: Seque
 
     def variable_text(match: re.Match[str]) -> str:
         """Return the text for one `$name` or `${name:-default}`, and record its origin."""
-        name, operator, operand = match[1] or match[4], match[2] or "", (match[3] or "").strip("\"'")
+        name = match[1] or match[4]
+        operator = match[2] or ""
+        operand = (match[3] or "").strip("\"'")
         if name.isdecimal():
             value = arguments[int(name) - 1] if 0 < int(name) <= len(arguments) else None
         elif name in "@*#?":
@@ -131,8 +134,10 @@ class Script:
         execs_last: bool,
     ) -> None:
         self._execs_last = execs_last
-        self._variables, self._hidden = dict(environment.variables), environment.hidden
-        self._arguments, self._source = tuple(arguments), source
+        self._variables = dict(environment.variables)
+        self._hidden = environment.hidden
+        self._arguments = tuple(arguments)
+        self._source = source
         self._blocks: list[_Block] = []
         self._functions: dict[str, tuple[Text, list[_Line]]] = {}
         self._steps = 0
@@ -169,7 +174,8 @@ class Script:
 
     def _enter_case_branch(self, pattern: str, line: _Line, waiting: Iterator[_Line]) -> None:
         """Read the patterns of a `case` branch, and enter the branch if the subject matches one."""
-        block, patterns = self._blocks[-1], [pattern]
+        block = self._blocks[-1]
+        patterns = [pattern]
         while line.ends == "|" and (following := next(waiting, None)):
             line = following
             patterns += [word for _, word in line.words]
@@ -290,10 +296,12 @@ class Script:
 
     def _run_if_built_in(self, words: list[Value]) -> bool:
         """Simulate a shell function, `source`, `shift` or `set --`. Return False for any other command."""
-        name, rest = words[0].text, words[1:]
+        name = words[0].text
+        rest = words[1:]
         if name in self._functions:
             self._steps += 100  # ends a recursion
-            outer, self._arguments = self._arguments, tuple(rest)
+            outer = self._arguments
+            self._arguments = tuple(rest)
             self.run(*self._functions[name])
             self._arguments = outer
         elif name in (".", "source") and rest:

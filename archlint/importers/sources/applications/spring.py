@@ -90,7 +90,8 @@ def annotated(use: Use) -> Iterator[Use]:
 
     The `sources` of each use are those methods.
     """
-    code, word = use.application.code, use.library.constructors[0]
+    code = use.application.code
+    word = use.library.constructors[0]
     library = next(known for known in languages()["java"].libraries if known.id == "spring-cloud-openfeign")
     for client in feign(replace(use, library=library)):
         for text in code.having((word,)) if code else ():
@@ -131,7 +132,8 @@ def gateway(use: Use) -> Iterator[Use]:
     """Yield a use for each route of Spring Cloud Gateway, with its address, retries and timeout."""
     properties = properties_of(use.application)
     for key in filter(_ROUTE.fullmatch, sorted(properties.keys())):
-        route, address = key.removesuffix(".uri"), properties.get(key)
+        route = key.removesuffix(".uri")
+        address = properties.get(key)
         stated = _retry_filter_settings(
             properties, f"{route.rpartition('.')[0]}.default-filters"
         ) | _retry_filter_settings(properties, f"{route}.filters")
@@ -145,7 +147,8 @@ def _retry_filter_settings(properties: Properties, filters: str) -> dict[str, Va
     """Return the settings of the `Retry` filter in a list of filters, or nothing if there is none."""
     for index in range(20):
         # The filter is written as `name: Retry` with `args`, or as `Retry=3,BAD_GATEWAY,GET`.
-        short, name = properties.get(f"{filters}[{index}]"), properties.get(f"{filters}[{index}].name")
+        short = properties.get(f"{filters}[{index}]")
+        name = properties.get(f"{filters}[{index}].name")
         if short is not None and short.text.startswith("Retry="):
             parts = zip(("retries", "statuses", "methods"), short.text[6:].split(","), strict=False)
             return {key: Value(text.strip(), short.origin) for key, text in (*parts, ("Retry", "true"))}

@@ -48,7 +48,8 @@ class Targets:
     """A finder of the targets of libraries. Workloads from one folder share a store that no file deploys."""
 
     def __init__(self, draft: Draft) -> None:
-        self._draft, self._catalogue = draft, Catalogue()
+        self._draft = draft
+        self._catalogue = Catalogue()
         self._store_by_folder: dict[str, Component] = {}
         self._needed = {
             name for component in draft for field in ("calls", "depends_on") for name, _ in component.items(field)
@@ -103,7 +104,8 @@ class Targets:
 
     def store(self, use: Use, component: Component) -> Connection | None:
         """Return the store that a library uses, with the application's address for it, or None."""
-        application, figures = use.application, Figures(use)
+        application = use.application
+        figures = Figures(use)
         technologies = _technologies(use, figures)
         address_variables = () if technologies <= _CACHES else _ADDRESS_VARIABLES
         stated = (figures.address, *map(application.environment.variables.get, address_variables))
@@ -195,7 +197,8 @@ class Targets:
         It is the server at the library's address. If that is a secret, it is the only server of the only technology
         that the library can use.
         """
-        address, technologies = Figures(use).address, set(use.library.stores)
+        address = Figures(use).address
+        technologies = set(use.library.stores)
         if address is not None and (server := self.at(address, use.application)) is not None:
             return server
         if len(technologies) > 1 or (address is not None and address.is_known):
@@ -278,7 +281,8 @@ def _technologies(use: Use, figures: Figures) -> set[str]:
     """Return the store technologies of a use: the library's, or else the configured one, or else its drivers'."""
     if use.library.stores:
         return set(use.library.stores)
-    configured, code = figures.by_field.get("store"), use.application.code
+    configured = figures.by_field.get("store")
+    code = use.application.code
     if configured is not None and configured.value is not None:
         return {str(configured.value)} & _RELATIONAL
     drivers = languages()[use.library.language].drivers

@@ -20,7 +20,9 @@ class Text:
     """The text of a file. `name` is its path in the repository or in the container."""
 
     def __init__(self, name: str, text: str, fallback: Origin | None = None) -> None:
-        self.name, self.text, self._fallback = name, text, fallback
+        self.name = name
+        self.text = text
+        self._fallback = fallback
 
     @property
     def is_known(self) -> bool:

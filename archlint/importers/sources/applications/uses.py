@@ -46,7 +46,8 @@ def uses_of(application: Application) -> Iterator[Use]:
 
 def _evidence_of_use(application: Application, library: Library) -> Origin | None:
     """Return the place that shows that the application uses the library, or None if it does not use it."""
-    code, words = application.code, application.words
+    code = application.code
+    words = application.words
     package = code.package(library.packages) if code else None
     if code is not None and code.package(library.unless):
         return None
@@ -73,7 +74,8 @@ def _library_version(application: Application, library: Library) -> str | None:
         return match[1] if (match := _TAG.match(tag)) else None
     if "node" in library.version_of and (match := _NODE_IN_NAME.match(name)):
         return match[1]
-    code, names = application.code, library.version_of or library.packages
+    code = application.code
+    names = library.version_of or library.packages
     packages = (code.package((name,)) for name in names) if code else ()
     return next((package.version for package in packages if package and package.version), None)
 
@@ -160,7 +162,8 @@ def _addresses_in(text: Text, start: int, end: int, use: Use) -> list[tuple[str,
 
     A variable whose value is not in the files counts only if there is no other address.
     """
-    code, environment = text.code[start:end], use.application.environment
+    code = text.code[start:end]
+    environment = use.application.environment
     variables = {**appsettings_of(use.application), **environment.variables}.items()
     from_variables = [
         (name, value) for name, value in variables if _ADDRESS.match(value.text) and _mentions_variable(code, name)

@@ -37,7 +37,9 @@ _ARGUMENT = re.compile(r"\$\{?(\w+)")
 
 def state_runtime_of(service: Component, application: Application, repository: Repository) -> None:
     """State the runtime of a service, from its image or base image, or else from the file that a buildpack reads."""
-    program, source, code = application.program, application.source, application.code
+    program = application.program
+    source = application.source
+    code = application.code
     line = application.image.base_line
     if line is not None:
         build_arguments = program.build.arguments if program.build else {}

@@ -61,7 +61,8 @@ class Brokers:
 
         Return its reference, `broker/topic`, and its statement.
         """
-        broker, group = self.component(server), self._group_of_server(server)
+        broker = self.component(server)
+        group = self._group_of_server(server)
         shape = _PARAMETER.sub("{}", address)
         if shape not in group.topics:
             group.topics[shape] = _unique_name(topic_name(address), group.names)

@@ -69,7 +69,8 @@ class _Version2Reader:
     """A reader of version 2, which takes the view of the application's users: `subscribe` means that it sends."""
 
     def __init__(self, document: Document, references: References) -> None:
-        self._document, self._references = document, references
+        self._document = document
+        self._references = references
 
     def read(self) -> None:
         """Add the channels and their operations to the document."""
@@ -98,7 +99,9 @@ class _Version3Reader:
     """A reader of version 3, which takes the view of the application."""
 
     def __init__(self, document: Document, references: References, servers: dict[int, Server]) -> None:
-        self._document, self._references, self._by_id = document, references, servers
+        self._document = document
+        self._references = references
+        self._by_id = servers
         self._channels: dict[int, Channel] = {}
 
     def read(self) -> None:

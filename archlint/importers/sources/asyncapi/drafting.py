@@ -29,7 +29,8 @@ class Drafting:
     """A drafter that collects all documents first, because names of brokers and routes of messages depend on all."""
 
     def __init__(self, draft: Draft, references: References) -> None:
-        self._draft, self._references = draft, references
+        self._draft = draft
+        self._references = references
         self._brokers = Brokers(draft)
         self._documents: list[Document] = []
         self._deliveries: dict[str, tuple[Statement, list[Fact]]] = {}

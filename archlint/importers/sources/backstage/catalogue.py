@@ -66,7 +66,8 @@ class Catalogue:
 
     def read(self, sources: Sources) -> dict[Reference, Entity]:
         """Return the entities of the source files, and of the files that their Location entities name."""
-        waiting, seen = deque(sources.files), dict.fromkeys(sources.files)
+        waiting = deque(sources.files)
+        seen = dict.fromkeys(sources.files)
         while waiting:
             file = waiting.popleft()
             for part in file.documents:

@@ -24,7 +24,8 @@ _NOT_RUN = frozenset(
 
 class Drafting:
     def __init__(self, entities: Mapping[Reference, Entity], draft: Draft) -> None:
-        self._entities, self._draft = entities, draft
+        self._entities = entities
+        self._draft = draft
         self._components: dict[Reference, Component] = {}
         self._providers: dict[Reference, list[Component]] = {}
         self._taken: dict[str, None] = {}

@@ -248,7 +248,8 @@ def _targets_of_grant(grant: Grant, cloud: Cloud) -> list[Resource]:
 
 def _add_edge_for_actions(component: Component, target: Resource, other: Component, grant: Grant, cloud: Cloud) -> None:
     """Add the publish, consume, call or dependency on `target` that the actions of the grant imply."""
-    actions, origin = grant.actions, grant.origin
+    actions = grant.actions
+    origin = grant.origin
     if (is_topic(target) and target.id not in cloud.dead_letters) or _has_action(actions, _PUBLISHES):
         if _has_action(actions, _PUBLISHES) and is_topic(target) and component.section in ("services", "jobs"):
             component.item("publishes", topic_of(target), origin)

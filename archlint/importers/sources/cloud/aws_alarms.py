@@ -171,7 +171,8 @@ def _identifier_form(value: Value, cloud: Cloud) -> str:
         return "arn" if text.startswith("arn:") else "url"
     if (match := _ATTRIBUTE.fullmatch(text)) is None:
         return "unknown" if "${" in text else "path" if "/" in text else "name"
-    resource, attribute = cloud.resource(match[1]), (match[2] or "id").lower()
+    resource = cloud.resource(match[1])
+    attribute = (match[2] or "id").lower()
     if attribute.endswith(("arn", "url")):
         return attribute[-3:]
     if resource is None or attribute != "id":

@@ -266,7 +266,8 @@ def _state_autoscaling_group(resource: Resource, component: Component, cloud: Cl
 def _state_spot_group(group: Resource, component: Component, launches: list[Resource]) -> None:
     """State `spot: only` if an Auto Scaling group has no on-demand instances."""
     mix = group.at("mixed_instances_policy", "instances_distribution")
-    base, above = mix.get("on_demand_base_capacity"), mix.get("on_demand_percentage_above_base_capacity")
+    base = mix.get("on_demand_base_capacity")
+    above = mix.get("on_demand_percentage_above_base_capacity")
     if above.integer() == 0 and (not base or base.integer() == 0):
         component.state("spot", "only", above.origin)
     for launch in launches:

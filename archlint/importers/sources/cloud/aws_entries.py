@@ -499,7 +499,8 @@ def is_internal(network: Resource) -> bool:
     """Return whether a balancer or gateway of any cloud has only private addresses."""
     if frontends := list(network.get("frontend_ip_configuration").blocks()):  # of Azure: private ones name a subnet
         return all(frontend.get("subnet_id").template() for frontend in frontends)
-    scheme, endpoint = network.get("scheme").text(), network.at("endpoint_configuration")
+    scheme = network.get("scheme").text()
+    endpoint = network.at("endpoint_configuration")
     kinds = (endpoint.get("types", "type") or endpoint).texts()
     balancing = network.get("load_balancing_scheme").text() or ""
     is_private = scheme == "internal" or balancing.startswith("INTERNAL") or kinds == ["PRIVATE"]

@@ -157,7 +157,8 @@ def _state_kinesis_stream(resource: Resource, component: Component, cloud: Cloud
     mode = resource.at("stream_mode_details").get("stream_mode")
     mode_name = {"ON_DEMAND": "on-demand", "PROVISIONED": "provisioned"}.get(mode.text() or "")
     if mode_name is None and not mode and resource.get("shard_count").integer():
-        mode_name, mode = "provisioned", resource.get("shard_count")
+        mode_name = "provisioned"
+        mode = resource.get("shard_count")
     component.state("mode", mode_name, mode.origin)
 
 
@@ -179,7 +180,8 @@ def _state_serverless_msk(resource: Resource, component: Component, cloud: Cloud
 
 def _state_mq_broker(resource: Resource, component: Component, cloud: Cloud) -> None:
     """State the engine and node count of an Amazon MQ broker."""
-    engine, mode = resource.get("engine_type"), resource.get("deployment_mode")
+    engine = resource.get("engine_type")
+    mode = resource.get("deployment_mode")
     slug = {"rabbitmq": "rabbitmq", "activemq": "activemq"}.get((engine.text() or "").lower())
     if slug is not None:
         state_technology(component, slug, resource.get("engine_version") or engine)
@@ -193,7 +195,8 @@ def _relate_event_source_mapping(resource: Resource, cloud: Cloud, draft: Draft)
     function = cloud.single(resource.get("function_name"), "aws_lambda_function")
     if resource.get("enabled").flag() is False:
         return
-    source_arn, is_stream = resource.get("event_source_arn"), bool(resource.get("starting_position").text())
+    source_arn = resource.get("event_source_arn")
+    is_stream = bool(resource.get("starting_position").text())
     consumer = (
         function.component
         if function is not None
@@ -211,7 +214,8 @@ def _draft_unseen_consumer(stream: Resource | None, mapping: Resource, draft: Dr
     # The mapping in these files decides what happens to a record that fails.
     if stream is None or stream.component is None or not mapping.is_complete:
         return None
-    origin, name = mapping.get("function_name").origin, f"{stream.component.name}-consumer"
+    origin = mapping.get("function_name").origin
+    name = f"{stream.component.name}-consumer"
     function = draft.component("services", f"{name}-{as_name(mapping.label)}" if draft.find(name) else name, origin)
     function.state("technology", "lambda", origin)
     return function
@@ -224,7 +228,8 @@ def consume_by_mapping(
 
     `is_stream` says that the source is a stream, even if the files do not say which one.
     """
-    source, topics = source_of(consumer, source_arn, cloud, draft), mapping.get("topics", "queues")
+    source = source_of(consumer, source_arn, cloud, draft)
+    topics = mapping.get("topics", "queues")
     if source is None or source.component is None:
         if is_stream and not topics:
             _state_stream_failures(
@@ -250,7 +255,8 @@ def _consume_implied_stream(
     consumer: Component, owner: str, technology: str | None, mapping: Resource, draft: Draft
 ) -> Statement:
     """Add a broker `<owner>-stream` for a stream that is no resource of these files, and return its consume."""
-    name, origin = f"{owner}-stream", mapping.origin
+    name = f"{owner}-stream"
+    origin = mapping.origin
     stream = draft.component("brokers", name, origin)
     stream.state("technology", technology, origin)
     stream.topic(name, origin).state("ordering", "per-key", origin)
@@ -287,7 +293,8 @@ def _state_polling(item: Statement, mapping: Resource, consumer: Component, sour
 
 def _state_stream_failures(item: Statement, mapping: Resource, consumer: Component, cloud: Cloud) -> None:
     """State when Lambda gives up a failed record of a stream, and where the record goes."""
-    retries, age = mapping.get("maximum_retry_attempts"), mapping.get("maximum_record_age_in_seconds")
+    retries = mapping.get("maximum_retry_attempts")
+    age = mapping.get("maximum_record_age_in_seconds")
     destination = mapping.at("destination_config", "on_failure")
     has_no_destination = mapping.is_complete and not destination
     if (age.integer() or 0) > 0:
@@ -324,7 +331,8 @@ def _state_repeats(item: Statement, mapping: Resource, size_field: str) -> None:
 
 def _state_kinesis_concurrency(item: Statement, mapping: Resource, source: Resource) -> None:
     """State the instances of a Kinesis consume as shards times parallelization factor, if both are known."""
-    factor, shards = mapping.get("parallelization_factor"), source.get("shard_count").integer()
+    factor = mapping.get("parallelization_factor")
+    shards = source.get("shard_count").integer()
     per_shard = factor.integer() or (1 if mapping.is_complete or mapping.is_unset("parallelization_factor") else None)
     if source.type == "aws_kinesis_stream" and shards and per_shard:
         origin = factor.origin if factor else mapping.origin

@@ -158,7 +158,8 @@ def _state_rds_backup(resource: Resource, component: Component, cloud: Cloud) ->
 
 def _state_unsafe_deletion(resource: Resource, component: Component, cloud: Cloud) -> None:
     """State `skip_final_snapshot` and `deletion_protection` if nothing is left when Terraform destroys a database."""
-    skips_snapshot, protected = resource.get("skip_final_snapshot"), resource.get("deletion_protection")
+    skips_snapshot = resource.get("skip_final_snapshot")
+    protected = resource.get("deletion_protection")
     is_unprotected = resource.prevents_destroy is False and (
         protected.flag() is False or resource.is_unset("deletion_protection")
     )
@@ -436,7 +437,8 @@ def _state_serverless(resource: Resource, component: Component, cloud: Cloud) ->
 
 def _state_memorydb(resource: Resource, component: Component, cloud: Cloud) -> None:
     """State the shard and node counts of a MemoryDB cluster."""
-    shards, replicas = resource.get("num_shards"), resource.get("num_replicas_per_shard")
+    shards = resource.get("num_shards")
+    replicas = resource.get("num_replicas_per_shard")
     if shards.integer() and replicas.integer() is not None:
         component.state("shards", shards.integer(), shards.origin)
         component.state(INSTANCES, (shards.integer() or 1) * (1 + (replicas.integer() or 0)), replicas.origin)

@@ -204,10 +204,8 @@ def _state_event_hubs(resource: Resource, component: Component, cloud: Cloud) ->
 
 def _state_cosmos_account(resource: Resource, component: Component, cloud: Cloud) -> None:
     """State the API, consistency, regions, backups and partition key of a Cosmos DB account."""
-    kind, capabilities = (
-        resource.get("kind"),
-        {capability.get("name").text() for capability in resource.get("capabilities").blocks()},
-    )
+    kind = resource.get("kind")
+    capabilities = {capability.get("name").text() for capability in resource.get("capabilities").blocks()}
     mode = next((name for name in ("Cassandra", "Gremlin", "Table") if f"Enable{name}" in capabilities), None)
     default_mode = "mongodb" if kind.text() == "MongoDB" else "nosql" if kind.text() == "GlobalDocumentDB" else None
     component.state("mode", mode.lower() if mode else default_mode, kind.origin)
@@ -254,7 +252,8 @@ def _state_cosmos_regions(resource: Resource, component: Component, is_serverles
 def _state_sql_database(resource: Resource, component: Component, cloud: Cloud) -> None:
     """State the tier, disk size and backups of an Azure SQL database."""
     component.state("model", "relational", resource.origin)
-    sku, redundant = resource.get("sku_name"), resource.get("zone_redundant")
+    sku = resource.get("sku_name")
+    redundant = resource.get("zone_redundant")
     tier = _TIER_BY_DATABASE_SKU.get((sku.text() or "").partition("_")[0])
     state_tier(
         component, "zone-redundant" if redundant.flag() else tier, (redundant if redundant.flag() else sku).origin
@@ -344,10 +343,12 @@ def _state_redis(resource: Resource, component: Component, cloud: Cloud) -> None
     """State the version, nodes, shards, zones and eviction policy of an Azure Cache for Redis."""
     state_technology(component, "redis", resource.get("redis_version"))
     state_managed_by(component, "azure-cache", resource.origin)
-    family, capacity = resource.get("family"), resource.get("capacity")
+    family = resource.get("family")
+    capacity = resource.get("capacity")
     if family.text() and capacity.integer() is not None:
         component.entry("settings", "size", f"{family.text()}{capacity.integer()}", capacity.origin)
-    sku, shards = resource.get("sku_name"), resource.get("shard_count")
+    sku = resource.get("sku_name")
+    shards = resource.get("shard_count")
     copies = {"Basic": 1, "Standard": 2, "Premium": 2}.get(sku.text() or "")
     replicas = resource.get("replicas_per_master").integer() or resource.get("replicas_per_primary").integer()
     if copies is None or shards.is_hidden or resource.get("replicas_per_master", "replicas_per_primary").is_hidden:
@@ -423,7 +424,8 @@ def _state_container_app(resource: Resource, component: Component, cloud: Cloud)
 def _state_aks_cluster(resource: Resource, component: Component, cloud: Cloud) -> None:
     """State the version, tier, machine size and node count of an AKS cluster."""
     channel = resource.get("automatic_upgrade_channel", "automatic_channel_upgrade")
-    version, plan = resource.get("kubernetes_version"), resource.get("support_plan")
+    version = resource.get("kubernetes_version")
+    plan = resource.get("support_plan")
     may_auto_upgrade = channel.is_hidden or channel.text() in ("stable", "rapid")
     if version and not may_auto_upgrade and not plan.is_hidden and plan.text() != "AKSLongTermSupport":
         state_technology(component, "aks", version)
@@ -435,10 +437,12 @@ def _state_aks_cluster(resource: Resource, component: Component, cloud: Cloud) -
     bounds = []
     for pool in pools:
         count = None if pool.get("min_count", "max_count").is_hidden else pool.get("node_count").integer()
-        low, high = pool.get("min_count").integer(), pool.get("max_count").integer()
+        low = pool.get("min_count").integer()
+        high = pool.get("max_count").integer()
         bounds.append((low, high) if low is not None and high else (count, count))  # 0 of each: not scaled
     if all(low is not None and high is not None for low, high in bounds):
-        lows, highs = sum(low or 0 for low, _ in bounds), sum(high or 0 for _, high in bounds)
+        lows = sum(low or 0 for low, _ in bounds)
+        highs = sum(high or 0 for _, high in bounds)
         _state_node_count(component, lows, highs, pools[0].origin)
 
 

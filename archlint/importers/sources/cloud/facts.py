@@ -182,7 +182,8 @@ def state_managed_by(component: Component, service: str, origin: Origin) -> None
 
 def state_bounds(component: Component, least: Value, most: Value) -> None:
     """State the minimum and maximum of instances, or one number if they are equal."""
-    low, high = least.integer(), most.integer()
+    low = least.integer()
+    high = most.integer()
     if low is not None and low == high:
         component.state(INSTANCES, low, replace(least.origin, partner=most.origin))
         return

@@ -79,7 +79,8 @@ def prepare(cloud: Cloud) -> None:
 
 def _state_cloud_sql(resource: Resource, component: Component, cloud: Cloud) -> None:
     """State the engine, standby, edition, size, connection limit and backups of a Cloud SQL instance."""
-    version, settings = resource.get("database_version"), resource.at("settings")
+    version = resource.get("database_version")
+    settings = resource.at("settings")
     engine, _, number = (version.text() or "").partition("_")
     component.state("mode", _ENGINES.get(engine), version.origin)
     component.state("model", "relational", resource.origin)
@@ -195,7 +196,8 @@ def _state_memorystore(resource: Resource, component: Component, cloud: Cloud) -
     if number:
         component.state("technology", f"{number[1].lower()}@{number[2].replace('_', '.')}", version.origin)
     state_managed_by(component, "memorystore", resource.origin)
-    tier, replicas = resource.get("tier"), resource.get("replica_count")
+    tier = resource.get("tier")
+    replicas = resource.get("replica_count")
     if tier.text() == "BASIC":
         component.state(INSTANCES, 1, tier.origin)
     elif tier.text() == "STANDARD_HA":
@@ -206,7 +208,8 @@ def _state_memorystore(resource: Resource, component: Component, cloud: Cloud) -
         component.state(INSTANCES, nodes, (replicas or tier).origin)
         component.state("failover.automatic", True, tier.origin)
     state_size(component, "memory.size", resource.get("memory_size_gb"), GIB)
-    shards, shard_replicas = resource.get("shard_count"), resource.get("replica_count")
+    shards = resource.get("shard_count")
+    shard_replicas = resource.get("replica_count")
     if (shards.integer() or 0) > 0:
         if resource.get("mode").text() != "CLUSTER_DISABLED":
             component.state("shards", shards.integer(), shards.origin)
@@ -227,7 +230,8 @@ def _state_memorystore(resource: Resource, component: Component, cloud: Cloud) -
 
 def _state_memcached(resource: Resource, component: Component, cloud: Cloud) -> None:
     """State the nodes, total memory and zones of a Memorystore for Memcached."""
-    nodes, node_memory = resource.get("node_count"), resource.at("node_config").get("memory_size_mb")
+    nodes = resource.get("node_count")
+    node_memory = resource.at("node_config").get("memory_size_mb")
     state_count(component, INSTANCES, nodes, 1)
     if nodes.integer() and node_memory.integer():
         component.state(
@@ -356,7 +360,8 @@ def _state_cloud_run_service(resource: Resource, component: Component, cloud: Cl
     template = resource.at("template")
     spec = template.at("spec") if template.get("spec") else template
     state_tier(component, "services", resource.origin)
-    scaling, annotations = template.at("scaling"), template.at("metadata").at("annotations")
+    scaling = template.at("scaling")
+    annotations = template.at("metadata").at("annotations")
     least = scaling.get("min_instance_count") or annotations.get("autoscaling.knative.dev/minScale")
     most = scaling.get("max_instance_count") or annotations.get("autoscaling.knative.dev/maxScale")
     # What the service says counts over all of its revisions, and the bounds of a revision hold as well.
@@ -403,7 +408,8 @@ def _state_cloud_run_job(resource: Resource, component: Component, cloud: Cloud)
     """State the parallel tasks and the task timeout of a Cloud Run job."""
     state_tier(component, "jobs", resource.origin)
     execution = resource.at("template")
-    tasks, parallel = execution.get("task_count"), execution.get("parallelism")
+    tasks = execution.get("task_count")
+    parallel = execution.get("parallelism")
     if not parallel.is_hidden:
         state_count(component, INSTANCES, parallel if parallel.integer() else tasks, 1)
     timeout = execution.at("template").get("timeout")
@@ -431,7 +437,8 @@ def _state_memory_limit(component: Component, value: Value) -> None:
 def _state_function(resource: Resource, component: Component, cloud: Cloud) -> None:
     """State the instance bounds, concurrency, memory, timeout and runtime of a Cloud Function."""
     config = resource.at("service_config") if resource.get("service_config") else resource.body
-    least, most = config.get("min_instance_count", "min_instances"), config.get("max_instance_count", "max_instances")
+    least = config.get("min_instance_count", "min_instances")
+    most = config.get("max_instance_count", "max_instances")
     _state_scaling(component, [least], [most])
     state_count(component, "capacity.concurrency", config.get("max_instance_request_concurrency"), 2)
     state_size(component, "memory.limit", config.get("available_memory_mb"), MIB)
@@ -451,7 +458,8 @@ def _state_gke_cluster(resource: Resource, component: Component, cloud: Cloud) -
         state_tier(component, "autopilot", resource.get("enable_autopilot").origin)
     elif location.text():
         state_tier(component, "zonal" if _ZONE.fullmatch(location.text() or "") else "regional", location.origin)
-    zones, pools = zones_of(resource), pools_of(resource, cloud)
+    zones = zones_of(resource)
+    pools = pools_of(resource, cloud)
     attached = cloud.attached(resource, "google_container_node_pool")
     pool_zones = [set(pool.get("node_locations").texts()) or zones for pool in pools if pool is not resource.body] or [
         zones

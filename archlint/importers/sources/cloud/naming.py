@@ -54,7 +54,8 @@ def _candidate_names(resource: Resource, word: str, is_shared: bool, unique_modu
     `word` names its kind. `is_shared` means that its label is not unique. `unique_modules` are the enclosing modules
     that hold no other resource of the type, innermost first.
     """
-    label, scope = as_name(_label(resource)), as_name(resource.scope)
+    label = as_name(_label(resource))
+    scope = as_name(resource.scope)
     module = as_name(unique_modules[0]) if unique_modules else scope.rpartition(".")[2]
     is_generic = resource.label in _GENERIC_LABELS
     names = []

@@ -58,13 +58,15 @@ def programs_of(cloud: Cloud) -> Iterator[Program]:
             stated = function.at("environment").get("variables")
             variables = {name: _program_value(value) for name, value in stated.items()}
             environment = Environment(variables, "file" if stated.is_hidden else "nothing")
-            name, build = function.component.name, Build(folder, code.origin, "") if (folder := code.text()) else None
+            name = function.component.name
+            build = Build(folder, code.origin, "") if (folder := code.text()) else None
             yield Program(name, function.origin, command=(), environment=environment, build=build, is_function=True)
 
 
 def _ecs_program(name: str, service: Resource, container: values.Value, cloud: Cloud, *, is_fronted: bool) -> Program:
     """Return the program of an ECS container: its image, command, environment and defaults."""
-    stated, secrets = container.get("environment"), container.get("secrets")
+    stated = container.get("environment")
+    secrets = container.get("secrets")
     pairs = [*stated.blocks(), *secrets.blocks()]
     variables = {pair.get("name").text() or "": _program_value(pair.get("value"), pair) for pair in pairs}
     has_unknown_variables = stated.is_hidden or any(not pair.get("name").text() for pair in stated.blocks())
@@ -122,7 +124,8 @@ def _written_expression(image: values.Value) -> ImageExpression:
 
 def _ecs_deploy_defaults(service: Resource, container: values.Value) -> Iterator[tuple[str, Value]]:
     """Yield the fields `deploy.max_surge` and `deploy.drain` with the values that ECS uses for this container."""
-    origin, stop_timeout = service.origin.based_on("default of ECS"), container.get("stop_timeout", "stopTimeout")
+    origin = service.origin.based_on("default of ECS")
+    stop_timeout = container.get("stop_timeout", "stopTimeout")
     if not service.get("deployment_maximum_percent", "deployment_configuration", "scheduling_strategy"):
         yield "deploy.max_surge", Value("100%", origin)
     if not stop_timeout or stop_timeout.integer():

@@ -105,7 +105,8 @@ def _state_retries(call: Statement, task: Value, seconds: int) -> None:
         call.state("retries.attempts", fitting + 1, (max_attempts if max_attempts else retrier).origin.noted(note))
         if attempts == 0:
             continue
-        interval, rate = retrier.get("IntervalSeconds"), retrier.get("BackoffRate").number()
+        interval = retrier.get("IntervalSeconds")
+        rate = retrier.get("BackoffRate").number()
         call.state("retries.base", duration(interval.integer() or 1), (interval or retrier).origin)
         call.state("retries.backoff", "fixed" if rate == 1 else "exponential", retrier.origin)
         state_seconds(call, "retries.max", retrier.get("MaxDelaySeconds"))

@@ -99,7 +99,8 @@ def _resources_of_other_environments(template: Template, sources: Sources) -> li
     def member(name: str, path: str) -> Member:
         """Describe a resource for the choice of an environment: its name, type and tags."""
         type = resources[name]["Type"].text() or ""
-        words, runs = "-".join(words_of_name(name)), canonical(sam.TYPES.get(type, type)) in KINDS
+        words = "-".join(words_of_name(name))
+        runs = canonical(sam.TYPES.get(type, type)) in KINDS
         return Member(path, "CloudFormation resource", words, type, runs, lambda: tags(name))
 
     unconditional = ((template.file, name) for name, part in resources.items() if not part["Condition"])
@@ -175,7 +176,9 @@ def _add_resource(
     resource = Resource(
         template.id(name), canonical(sam.TYPES.get(type, type)), label, scope, body, part.origin, is_complete=True
     )
-    resource.ignored, resource.creates_first, resource.stack = (), True, template.part[STACK].text()
+    resource.ignored = ()
+    resource.creates_first = True
+    resource.stack = template.part[STACK].text()
     resource.calls = tuple(outer.part["Resources"][inner.nested_as].origin for outer, inner in pairwise(template.line))
     is_certain = not part["Condition"] or template.condition(part["Condition"].text() or "") is True
     resource.guess = None if is_certain else Guess.UNDECIDED

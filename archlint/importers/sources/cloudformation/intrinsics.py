@@ -119,7 +119,8 @@ def _evaluate_get_att(argument: Any, scope: Scope, depth: int) -> Any:
     if isinstance(argument, str):
         name, _, attribute = argument.partition(".")
     elif isinstance(argument, list) and len(argument) > 1 and isinstance(argument[0], str):
-        name, attribute = argument[0], ".".join(str(part) for part in argument[1:] if isinstance(part, str))
+        name = argument[0]
+        attribute = ".".join(str(part) for part in argument[1:] if isinstance(part, str))
     else:
         return UNKNOWN
     return scope.attribute(name, attribute)
@@ -179,7 +180,8 @@ def substituted(value: Any, variables: Mapping[str, Any]) -> Any:
         if isinstance(value, Fields):
             assert isinstance(changed, Fields)
             changed.update({key: substituted(inner, variables) for key, inner in value.items()})
-            changed.keys_at, changed.values_at = value.keys_at, value.values_at
+            changed.keys_at = value.keys_at
+            changed.values_at = value.values_at
         else:
             assert isinstance(changed, Items)
             changed.extend(substituted(inner, variables) for inner in value)
@@ -210,7 +212,8 @@ def _evaluate_join(argument: Any, scope: Scope, depth: int) -> Any:
 def _evaluate_select(argument: Any, scope: Scope, depth: int) -> Any:
     if not isinstance(argument, list) or len(argument) != 2:
         return UNKNOWN
-    index, choices = resolve(argument[0], scope, depth), resolve(argument[1], scope, depth)
+    index = resolve(argument[0], scope, depth)
+    choices = resolve(argument[1], scope, depth)
     try:
         number = int(index)
     except (TypeError, ValueError):

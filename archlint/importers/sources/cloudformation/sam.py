@@ -35,7 +35,9 @@ _CREATED = {"SQS": "sqs", "SNS": "sns"}
 
 def with_globals(resource: Part, template: Template) -> Part:
     """Return the properties of a resource, merged with the template's `Globals` for its type."""
-    type, properties, ignored = resource["Type"].text() or "", resource["Properties"], resource["IgnoreGlobals"]
+    type = resource["Type"].text() or ""
+    properties = resource["Properties"]
+    ignored = resource["IgnoreGlobals"]
     if not type.startswith("AWS::Serverless::") or ignored.text() == "*":
         return properties
     shared = template.part["Globals"][type.rpartition("::")[2]]
@@ -191,7 +193,8 @@ def _draft_event(event: _Event) -> None:
 
 def _draft_polled_event(event: _Event) -> None:
     """Draft that the function consumes a queue or stream, which Lambda polls for it."""
-    properties, is_stream = event.properties, event.type in ("Kinesis", "DynamoDB")
+    properties = event.properties
+    is_stream = event.type in ("Kinesis", "DynamoDB")
     polling = Resource(event.name, "aws_lambda_event_source_mapping", event.name, "", properties, event.origin, True)
     source = properties.get("Queue", "Stream", "Broker", "Cluster")
     aws_messaging.consume_by_mapping(event.component, source, polling, event.cloud, event.draft, is_stream=is_stream)
@@ -308,7 +311,8 @@ def _draft_implicit_destinations(resource: Resource, component: Component, cloud
 
 def _draft_connector(connector: _Connector, cloud: Cloud) -> None:
     """Draft the dependencies that a connector permits. They are reversed where the source triggers the destination."""
-    part, template = connector.part, connector.template
+    part = connector.part
+    template = connector.template
     source = connector.source if not part["Source"] else _resource_at_end(part["Source"], template, cloud)
     destinations = part["Destination"]
     destination_list = list(destinations.each()) if destinations.is_list else [destinations]

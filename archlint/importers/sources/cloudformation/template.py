@@ -32,13 +32,16 @@ class Template:
     """
 
     def __init__(self, part: Part, prefix: str, exports: Exports, chosen: Mapping[str, Part] | None = None) -> None:
-        self.part, self.prefix, self._exports = part, prefix, exports
+        self.part = part
+        self.prefix = prefix
+        self._exports = exports
         self._chosen = chosen
         self.given: dict[str, Any] = {}
         self.variable_inputs: Mapping[Origin, Sequence[Part]] = {}
         """As in `Deployed`."""
         self.parent: Template | None = None
-        self.nested_as, self.is_copy = "", False
+        self.nested_as = ""
+        self.is_copy = False
         self.children: dict[str, Template] = {}
         self._conditions: dict[str, bool | None] = {}
         self._outputs_in_progress: set[str] = set()
@@ -123,7 +126,8 @@ class Template:
         parameter = self.part["Parameters"][name]
         if name in self.given:
             return self.given[name]
-        default, type = self.chosen_or_default(name), parameter["Type"].text() or ""
+        default = self.chosen_or_default(name)
+        type = parameter["Type"].text() or ""
         if parameter["NoEcho"].flag():
             return UNKNOWN
         text = "" if default.value == "" and self._chosen is not None else default.text()

@@ -148,7 +148,8 @@ def _hosts(service: Service) -> Iterator[tuple[str, Origin]]:
 def _volumes(service: Service, project: Project) -> Iterator[tuple[str, dict[str, str], Origin]]:
     """Yield the mount path, description (Docker name or host folder) and origin of each volume of a service."""
     # A project without `name` gets the name of the folder in which it is run, which is unknown.
-    declared, prefix = project.section("volumes"), project.section("name").known() or UNKNOWN_TEXT
+    declared = project.section("volumes")
+    prefix = project.section("name").known() or UNKNOWN_TEXT
     for item in service.spec["volumes"].each():
         mount = volume_of(item, project.scope.known)
         volume = declared[mount.source]

@@ -71,7 +71,10 @@ class Drafting:
     def __init__(
         self, project: Project, sources: Sources, draft: Draft, taken: dict[str, None], *, alone: bool
     ) -> None:
-        self._project, self._draft, self._taken, self._alone = project, draft, taken, alone
+        self._project = project
+        self._draft = draft
+        self._taken = taken
+        self._alone = alone
         self._dependency_pairs: dict[tuple[str, str], None] = {}
         folder = posixpath.dirname(sources.path_of(project.files[0])) if project.files else ""
         self._scope = project.section("name").known() or folder
@@ -239,7 +242,8 @@ class Drafting:
 
     def _draft_component(self, key: str) -> Component:
         """Add and return the component of a service or cluster, with its technology, instances, host and settings."""
-        kind, nodes = self._kinds[key], self._data_nodes(key)
+        kind = self._kinds[key]
+        nodes = self._data_nodes(key)
         first_node = self._services[nodes[0]]
         is_already_drafted = self._draft.find(self._names[key]) is not None
         address = Address(COMPOSE, self._scope, "service", key)
@@ -268,7 +272,8 @@ class Drafting:
         if slug is not None:
             stated_keys: dict[str, None] = {}
             for member in nodes:
-                service, configs = self._services[member], self._project.section("configs")
+                service = self._services[member]
+                configs = self._project.section("configs")
                 mounted = (
                     settings_in_mounts(service, slug, configs)
                     if kind.section in HOLDS_DATA or slug == "pgbouncer"
@@ -366,7 +371,8 @@ class Drafting:
 
         An assumed call is only added to `connections.addresses`; the caller drafts it.
         """
-        origin, reaches = stated.origin, connections.addresses
+        origin = stated.origin
+        reaches = connections.addresses
         if name not in self._services:
             if stated["required"].flag() is not False:
                 message = undefined_dependency(component.name, name)
@@ -420,7 +426,8 @@ class Drafting:
 
     def _add_edge(self, component: Component, service: Service, key: str, reach: Reach) -> None:
         """Add the call or dependency for an address of the service `key`. Monitoring edges are not required."""
-        target, origin = self._names[key], reach.origin
+        target = self._names[key]
+        origin = reach.origin
         if target == component.name or self._kinds[key].section in ("jobs", "clients"):
             return
         other = self._services[key]

@@ -33,7 +33,8 @@ def variables_of(file: SourceFile, known: Mapping[str, str]) -> Iterator[tuple[s
     """
     values = dict(known)
     for match in _LINE.finditer(file.text):
-        key, raw = match[1], match[2]
+        key = match[1]
+        raw = match[2]
         origin = Origin(file, match.start(1), match.end(1))
         if raw is None:
             yield key, None, origin

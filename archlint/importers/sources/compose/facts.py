@@ -67,7 +67,8 @@ def state_facts(service: Service, component: Component) -> None:
 
 def _state_startup(service: Service, component: Component) -> None:
     """State what a service's command, variables and image say about its start, its shutdown and its version."""
-    spec, image = service.spec, service.spec["image"]
+    spec = service.spec
+    image = service.spec["image"]
     variables = {
         name: (known, variable.origin)
         for name, variable in service.environment.items()
@@ -183,7 +184,8 @@ def _state_health_check(check: Layers, statement: Statement) -> None:
     """State the interval, timeout, start period and retries of a health check, or `none` if it is disabled."""
     if not check:
         return
-    test, disabled = check["test"], check["disable"]
+    test = check["test"]
+    disabled = check["disable"]
     words = [item.text() for item in test.last.each()] if test.last is not None else []
     if disabled.flag() or test.known() == "NONE" or words[:1] == ["NONE"]:
         origin = (disabled if disabled.flag() else test).origin
@@ -228,7 +230,8 @@ def _state_deployment(spec: Layers, statement: Statement) -> None:
     """State the drain time, and the strategy and batch size of a rollout from `update_config`."""
     _state_duration(spec["stop_grace_period"], statement, "deploy.drain")
     update = spec.at("deploy", "update_config")
-    order, parallelism = update["order"], update["parallelism"]
+    order = update["order"]
+    parallelism = update["parallelism"]
     count = parallelism.integer()
     if not update or update.origin is None:
         return

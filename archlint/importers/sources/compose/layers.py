@@ -65,7 +65,9 @@ class Layers:
     __slots__ = ("name", "parts", "scope")
 
     def __init__(self, parts: Iterable[Part], scope: Scope, name: str = "") -> None:
-        self.parts, self.scope, self.name = tuple(_effective_layers(parts)), scope, name
+        self.parts = tuple(_effective_layers(parts))
+        self.scope = scope
+        self.name = name
 
     def __bool__(self) -> bool:
         """Return whether any layer has a value."""
@@ -114,7 +116,8 @@ class Layers:
 
     def known(self) -> str | None:
         """Return the text of a scalar, or None if a variable is missing or only the developers' `.env` gives it."""
-        text, last = self.text(), self.last
+        text = self.text()
+        last = self.last
         return None if text is None or last is None or _sole_variable(last) in self.scope.of_developers else text.known
 
     def integer(self) -> int | None:

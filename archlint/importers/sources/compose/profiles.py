@@ -34,7 +34,8 @@ def starting_services(
         first = [
             key for key, names in profiles.items() if any(_DISABLING_WORDS.isdisjoint(words_of(name)) for name in names)
         ]
-    waiting, starting = list(first), dict.fromkeys(first)
+    waiting = list(first)
+    starting = dict.fromkeys(first)
     while waiting:
         for name, stated in services[waiting.pop()].dependencies.items():
             if name in profiles and name not in starting and stated["required"].flag() is not False:

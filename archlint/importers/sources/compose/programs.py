@@ -63,7 +63,8 @@ def _program_text(text: Text | None) -> str:
 
 def _variable_value(variable: Variable, service: Service) -> Value:
     """Return the value of an environment variable for a program. A number from the developers' `.env` is unknown."""
-    text, origin = _program_text(variable.text), variable.origin
+    text = _program_text(variable.text)
+    origin = variable.origin
     line = origin.file.text[origin.start : origin.start + 300].partition("\n")[0]
     is_development_figure = text.isdecimal() and any(
         f"${name}" in line or f"${{{name}" in line for name in service.spec.scope.of_developers
@@ -111,7 +112,8 @@ def _mounts(service: Service, configs: Layers) -> Iterator[Mount]:
             yield Mount(volume.target, UNKNOWN_TEXT, item.origin)
     for item in service.spec["configs"].each():
         name = (item["source"] if item.is_mapping else item).text() or ""
-        target, file = item["target"].text() or f"/{name}", configs[name]["file"].last
+        target = item["target"].text() or f"/{name}"
+        file = configs[name]["file"].last
         if file is not None:
             yield Mount(target, scope.seen_from(file.file, text(file)), file.origin)
         elif (content := configs[name]["content"].last) is not None:

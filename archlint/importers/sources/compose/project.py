@@ -42,7 +42,9 @@ class Stack(ExpandedFile):
         in_swarm: bool = False,
     ) -> None:
         super().__init__(layers[0], ())
-        self.layers, self.variables, self.replaced = layers, variables, replaced
+        self.layers = layers
+        self.variables = variables
+        self.replaced = replaced
         self.in_swarm = in_swarm
         """Whether a script deploys it with `docker stack deploy`."""
 
@@ -70,7 +72,8 @@ class Project:
     """The merged content of the files of one project, before it is interpreted."""
 
     def __init__(self, sources: Sources, draft: Draft) -> None:
-        self._sources, self._draft = sources, draft
+        self._sources = sources
+        self._draft = draft
         self.scope = Scope()
         self.files: list[SourceFile] = []
         self._stated: dict[str, list[Part]] = {}
@@ -86,7 +89,8 @@ class Project:
 
     def add(self, stack: Stack) -> None:
         """Read the files of a stack, each over the ones before it. The first file's folder is the project's folder."""
-        first, self.in_swarm = stack.layers[0], stack.in_swarm
+        first = stack.layers[0]
+        self.in_swarm = stack.in_swarm
         folder = _folder(first)
         variables = (
             self._read_dotenv(first, folder) if stack.variables is None else self._read_env_files(stack.variables)
@@ -137,7 +141,8 @@ class Project:
             file_variables = {}
             for key, text, origin in variables_of(file, variables):
                 if text is not None and not text.missing:
-                    file_variables[key], self.scope.origins[key] = text.value, origin
+                    file_variables[key] = text.value
+                    self.scope.origins[key] = origin
             variables |= file_variables
             self.scope.of_developers.difference_update(file_variables)
             if os.path.basename(file.name) == ".env" and any(

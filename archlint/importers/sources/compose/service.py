@@ -38,8 +38,10 @@ class Service:
     """One service. `key` is its name in the Compose file, and `spec` is what the files state for it."""
 
     def __init__(self, key: str, spec: Layers, sources: Sources, draft: Draft) -> None:
-        self.key, self.spec = key, spec
-        self.sources, self._draft = sources, draft
+        self.key = key
+        self.spec = spec
+        self.sources = sources
+        self._draft = draft
         self.misses_env_file = False
         """Known once `environment` was asked for."""
 

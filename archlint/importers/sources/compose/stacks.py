@@ -52,7 +52,9 @@ class Projects:
     """Finds the Compose projects of a repository. `files` are all its Compose files, by path."""
 
     def __init__(self, repository: Repository, files: Mapping[str, SourceFile], draft: Draft) -> None:
-        self._repository, self._files, self._draft = repository, files, draft
+        self._repository = repository
+        self._files = files
+        self._draft = draft
         self._wanted = repository.wanted
         self._verdicts: dict[str, Entry] = {}
         """On files that are for developers, unless a project that is read uses them."""
@@ -215,7 +217,8 @@ class Projects:
         """Return the layers under a file: those that a command in the repository names, or else the base it needs."""
         if stated := self._base_layers_in_commands(path):
             return stated
-        undefined, folder = self._undefined_services([path]), posixpath.dirname(path)
+        undefined = self._undefined_services([path])
+        folder = posixpath.dirname(path)
         bases = [other for other in self._bases if other != path and _is_above(other, folder)]
         bases.sort(key=lambda other: (-other.count("/"), _BASE_WORDS.isdisjoint(distinctive_words(other))))
         for base in bases:
@@ -276,7 +279,8 @@ class Projects:
 
     def _env_files(self, layers: Sequence[str]) -> list[SourceFile]:
         """Return the env files of a project: `.env`, unless it is for another environment, then the wanted one's."""
-        first, last = posixpath.dirname(layers[0]), posixpath.dirname(layers[-1])
+        first = posixpath.dirname(layers[0])
+        last = posixpath.dirname(layers[-1])
         environment_file = self._env_file_in(last) or self._env_file_in(first)
         paths = [path for path in (first_existing(self._repository, first, (".env",)), environment_file) if path]
         paths = [path for path in paths if path == environment_file or not self._is_for_other_environment(path)]

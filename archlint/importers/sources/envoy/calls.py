@@ -51,7 +51,8 @@ def _state_timeout_and_retries(call: Statement, route: Part, virtual_host: Part 
         and total_seconds is not None
         and (total_seconds == 0 or per_try_seconds < total_seconds)
     ):
-        total_seconds, timeout_origin = per_try_seconds, per_try.origin
+        total_seconds = per_try_seconds
+        timeout_origin = per_try.origin
     if total_seconds is not None:
         call.state("timeout", duration(total_seconds) if total_seconds else "none", timeout_origin)
     if is_single:

@@ -65,7 +65,8 @@ def draft_cluster(cluster: Cluster, technology: tuple[Section, str] | None, prox
         targets = [component for component in existing.values() if component.name != proxy.name]
     else:
         target = draft.component(*_section_and_name(cluster, technology), origin)
-        targets, cluster.targets = [target], [target.name]
+        targets = [target]
+        cluster.targets = [target.name]
         if technology is not None:
             target.state("technology", technology[1], origin)
         _state_instances_and_zones(cluster, target)
@@ -95,7 +96,8 @@ def _state_instances_and_zones(cluster: Cluster, target: Component) -> None:
     regions = {locality["region"].text() for locality in localities}
     zones: dict[str, int] = {}
     for locality in localities:
-        zone, region = locality["zone"].text(), locality["region"].text()
+        zone = locality["zone"].text()
+        region = locality["region"].text()
         if not zone:
             return
         name = as_name(f"{region}-{zone}" if region and len(regions) > 1 else zone)

@@ -79,7 +79,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
 
 def _add_dependencies(part: Part, graph: Graph) -> None:
     for entry in _dependency_list(part).each():
-        parent, child = entry["parent"], entry["child"]
+        parent = entry["parent"]
+        child = entry["child"]
         source = graph.add(parent.text() or "", parent.origin)
         target = graph.add(child.text() or "", child.origin)
         if source and target:

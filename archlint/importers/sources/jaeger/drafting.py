@@ -24,7 +24,9 @@ class Tracing:
     """A reader that turns the spans of all files into components, calls and messages."""
 
     def __init__(self, spans: Sequence[Span], graph: Graph, draft: Draft) -> None:
-        self._traces, self._graph, self._draft = Traces(spans), graph, draft
+        self._traces = Traces(spans)
+        self._graph = graph
+        self._draft = draft
         self._covered_spans: set[int] = set()
         self._messages: list[tuple[Span, Message]] = []
         self._brokers: list[str] = []
@@ -68,7 +70,8 @@ class Tracing:
 
     def _add_calls_between_services(self) -> None:
         for parent, span in self._traces.crossings():
-            source, target = self._traces.name(parent), self._traces.name(span)
+            source = self._traces.name(parent)
+            target = self._traces.name(span)
             self._covered_spans.add(id(parent))
             is_message = span.kind == "consumer" or parent.kind == "producer"
             if is_message and self._is_via_broker(parent, span):
@@ -81,7 +84,8 @@ class Tracing:
 
     def _is_via_broker(self, producer: Span, consumer: Span) -> bool:
         """Return whether a broker lies between the two spans, and record a publish that the producer does not name."""
-        sent, received = message_of(producer), message_of(consumer)
+        sent = message_of(producer)
+        received = message_of(consumer)
         # A producer that names no topic sent to the topic that was consumed.
         if sent is None and received is not None and producer.kind == "producer":
             self._messages.append((producer, Message(received.broker, received.topic, True, None)))
@@ -138,7 +142,8 @@ class Tracing:
 
     def _add_latency_percentiles(self) -> None:
         for name, times in self._times.items():
-            component, traces = self._graph.components.get(name), len(self._trace_ids[name])
+            component = self._graph.components.get(name)
+            traces = len(self._trace_ids[name])
             if component is None or traces < MIN_TRACES:
                 continue
             times.sort()

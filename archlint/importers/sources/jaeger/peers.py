@@ -92,7 +92,8 @@ def peer_of(span: Span) -> Peer | None:
         return None
     if system or span.tag("sql.query"):
         return Peer("store", _technology_slug(system), _peer_service_name(span), host_of(span), database)
-    name, host = _peer_service_name(span), host_of(span)
+    name = _peer_service_name(span)
+    host = host_of(span)
     if span.kind in _MESSAGING:
         known_broker = of_slug(name or "")
         is_broker = known_broker is not None and known_broker.section == "brokers"

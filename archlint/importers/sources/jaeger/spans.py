@@ -156,7 +156,8 @@ def _read_zipkin_span(span: Part, service: str) -> Span:
     remote = span["remoteEndpoint"]["serviceName"].text()
     if remote:
         tags = {**tags, "peer.service": remote}
-    trace, parent = span["traceId"].text() or "", span["parentId"].text()
+    trace = span["traceId"].text() or ""
+    parent = span["parentId"].text()
     duration = span["duration"].number()
     return Span(
         key=(trace, span["id"].text() or ""),

@@ -89,7 +89,8 @@ def state_backend_timeout(service: Object, objects: Objects, call: Statement) ->
 def state_middlewares(item: Object, route: Part, objects: Objects, call: Statement) -> None:
     """State the retries of a call from the retry middleware of a Traefik route."""
     for reference in route["middlewares"].each():
-        namespace, name = reference["namespace"].text() or item.namespace, reference["name"].text() or ""
+        namespace = reference["namespace"].text() or item.namespace
+        name = reference["name"].text() or ""
         for middleware in filter(None, (objects.find(kind, namespace, name) for kind in MIDDLEWARES)):
             attempts = middleware.spec["retry"]["attempts"]
             if (attempts.integer() or 0) > 0 and call.stated("retries") is None:

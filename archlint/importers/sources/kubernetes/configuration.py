@@ -280,7 +280,8 @@ def environment(container: Part, namespace: str, objects: Objects) -> Iterator[t
             if (text := value.text()) is not None:
                 yield f"{prefix}{key}", text, value.origin
     for variable in container["env"].each():
-        name, value = variable["name"].text(), variable["value"]
+        name = variable["name"].text()
+        value = variable["value"]
         if name is None:
             continue
         if not value:
@@ -291,7 +292,8 @@ def environment(container: Part, namespace: str, objects: Objects) -> Iterator[t
 
 def config_map_value(reference: Part, namespace: str, objects: Objects) -> Part:
     """Return the value that a `configMapKeyRef` names; an absent value if the ConfigMap or key is not there."""
-    name, key = reference["name"].text(), reference["key"].text()
+    name = reference["name"].text()
+    key = reference["key"].text()
     config_map = objects.find("ConfigMap", namespace, name) if name else None
     if config_map is None or key is None:
         return reference["value"]

@@ -165,7 +165,9 @@ def register_services(
     directory: Directory, objects: Objects, pods: Labelled[Workload], taken_names: Set[str], draft: Draft
 ) -> list[Object]:
     """Register all Services in the directory. Return those that lead to no workload, operator or outside host."""
-    unselected, external_services, ambiguous = list[Object](), list[Outside](), list[Object]()
+    unselected = list[Object]()
+    external_services = list[Outside]()
+    ambiguous = list[Object]()
     names: dict[int, list[str]] = {}
     for service in objects.of("Service"):
         selector = selector_of_service(service.spec["selector"])
@@ -279,7 +281,8 @@ def _resolve_selector_typos(
 def _selects_a_role(service: Object, workload: Workload) -> bool:
     """Return whether a Service's selector fits a store or StatefulSet except for a missing role label."""
     # Members of a cluster such as Patroni label themselves with their role while they run.
-    selector, labels = texts_of(service.spec["selector"]), workload.labels
+    selector = texts_of(service.spec["selector"])
+    labels = workload.labels
     is_member = workload.kind == "StatefulSet" or workload.is_store
     return is_member and all(
         labels[key] == value if key in labels else "role" in key for key, value in selector.items()
@@ -289,7 +292,8 @@ def _selects_a_role(service: Object, workload: Workload) -> bool:
 def _intended_workload(service: Object, unserved: Sequence[Workload]) -> Workload | None:
     """Return the workload that a Service probably means, by its name or a typo in one label, or None."""
     # `shop-svc` means `shop-deployment`, whatever the labels say.
-    name, selector = _KIND_SUFFIX.sub("", service.name), texts_of(service.spec["selector"])
+    name = _KIND_SUFFIX.sub("", service.name)
+    selector = texts_of(service.spec["selector"])
     same_name = next((pod for pod in unserved if _KIND_SUFFIX.sub("", pod.item.name) == name), None)
     return same_name or next((pod for pod in unserved if _differ_by_a_typo(selector, pod.labels)), None)
 

@@ -92,7 +92,8 @@ def draft_objects(objects: Objects, draft: Draft, *, is_all_read: bool = True) -
     for first, *others in versions:
         first.component = draft.component(first.section, first.name, first.origin, first.address)
         for other in others:
-            other.name, other.component = first.name, first.component
+            other.name = first.name
+            other.component = first.component
     shows_all_pods = is_all_read and draft.is_whole and not any(map(may_start_pods, objects.kinds))
     strays = Strays(pods, objects, is_all_read=shows_all_pods)
     scaling = Scaling(objects, workloads, strays, draft)
@@ -211,7 +212,8 @@ def _ineffective_settings(
     workload: Workload, scaling: Scaling, strays: Strays[Workload], defaults: Defaults
 ) -> Iterator[NoEffect]:
     """Yield the autoscaling and placement settings of a workload that have no effect, where that matters."""
-    scaler, bounds = scaling.of(workload), scaling.bounds(workload)
+    scaler = scaling.of(workload)
+    bounds = scaling.bounds(workload)
     # `requests: none` already says that an autoscaler has no request to work with.
     if scaler is not None and scaler.least != scaler.most and workload.at.stated("scheduling.requests") != "none":
         yield from unrequested(
@@ -223,12 +225,14 @@ def _ineffective_settings(
 
 def _state_job(workload: Workload) -> None:
     """State the deadline and restarts of a Job or CronJob, and the schedule and overlap of a CronJob."""
-    spec, component = workload.item.spec, workload.at
+    spec = workload.item.spec
+    component = workload.at
     job = spec.at("jobTemplate", "spec") if workload.kind == "CronJob" else spec
     deadline = job["activeDeadlineSeconds"]
     if (seconds := deadline.integer()) is not None and seconds > 0:
         component.state("duration_max", duration(seconds), deadline.origin)
-    limit, restarts = job["backoffLimitPerIndex"] or job["backoffLimit"], job.at("template", "spec", "restartPolicy")
+    limit = job["backoffLimitPerIndex"] or job["backoffLimit"]
+    restarts = job.at("template", "spec", "restartPolicy")
     if (retries := limit.integer()) is not None:
         component.state("restart", "on-failure" if retries else "none", limit.origin)
     elif limit or not is_certain(limit):
@@ -237,7 +241,8 @@ def _state_job(workload: Workload) -> None:
         component.state("restart", "on-failure", restarts.origin)
     if workload.kind != "CronJob" or spec["suspend"].flag():
         return
-    schedule, policy = spec["schedule"], spec["concurrencyPolicy"]
+    schedule = spec["schedule"]
+    policy = spec["concurrencyPolicy"]
     text = schedule.text()
     component.state("every", interval(text) if text else None, schedule.origin)
     component.state("at", text, schedule.origin)
@@ -260,7 +265,8 @@ def _command_of(workload: Workload) -> str:
 
 def _state_deploy(workload: Workload) -> None:
     """State the rollout strategy of a workload, with `max_unavailable` and `max_surge`."""
-    component, spec = workload.at, workload.item.spec
+    component = workload.at
+    spec = workload.item.spec
     strategy = spec["strategy"] if spec["strategy"] else spec["updateStrategy"]
     if workload.kind == ROLLOUT:
         for key, word in (("canary", "canary"), ("blueGreen", "blue-green")):
@@ -322,7 +328,8 @@ def _state_lost_data(workload: Workload) -> None:
 
 def _unmounted_data_folder(workload: Workload) -> str | None:
     """Return the data folder of an official image if nothing can have moved it and all mounts are elsewhere."""
-    main, folder = workload.main, data_folder_of(workload.image)
+    main = workload.main
+    folder = data_folder_of(workload.image)
     names = [variable["name"].text() for variable in main["env"].each()]
     may_be_moved = any(main[key] for key in ("command", "args", "envFrom")) or "PGDATA" in names
     if not folder or may_be_moved or not is_certain(main):

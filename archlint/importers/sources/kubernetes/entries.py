@@ -337,7 +337,8 @@ def _entries_of_gateway_route(route: Object) -> Iterator[Entry]:
                 and reference["kind"].text() in (None, "Service")
                 and reference["weight"].integer() != 0
             ):
-                name, namespace = reference["name"], reference["namespace"].text() or route.namespace
+                name = reference["name"]
+                namespace = reference["namespace"].text() or route.namespace
                 gateway = next(
                     (parent["name"] for parent in parents if parent["kind"].text() in (None, "Gateway")), None
                 )
@@ -364,7 +365,8 @@ def _entries_of_backends(item: Object, backends: list[Part], route: Part | None 
 
 def _state_rule(call: Statement, rule: Part) -> None:
     """State the timeouts and retries of a Gateway API rule on the call."""
-    timeouts, retry = rule["timeouts"], rule["retry"]
+    timeouts = rule["timeouts"]
+    retry = rule["retry"]
     total, per_try = (seconds_of(timeouts[name].text() or "") for name in ("request", "backendRequest"))
     if total:
         call.state("timeout", duration(total), timeouts["request"].origin)

@@ -20,7 +20,8 @@ _ORDERING_ANNOTATION = re.compile(r"hook|wave|weight|depend|order|change-group")
 
 def state_lifecycle(workload: Workload) -> None:
     """State a workload's start-up, migrations, image problems, stop delay and default rollout."""
-    component, main = workload.at, workload.main
+    component = workload.at
+    main = workload.main
     variables = {
         name: (text, variable["value"].origin)
         for variable in main["env"].each()
@@ -106,7 +107,8 @@ def _state_proxy_stops_first(workload: Workload, container: Part, *, is_awaited:
     `is_awaited` means that the main container waits for requests to end, and they pass this one. nginx does not wait
     for them.
     """
-    hook, image = container.at("lifecycle", "preStop"), container["image"].text() or ""
+    hook = container.at("lifecycle", "preStop")
+    image = container["image"].text() or ""
     first = startup.commands_of(_arguments(hook.at("exec", "command")))[:1]
     quits = any(command.runs(("nginx", "-s", word)) for command in first for word in ("quit", "stop"))
     is_plain = is_proxy(image) and "nginx" in image.rpartition("/")[2] and not container["command"]
@@ -136,7 +138,8 @@ def state_no_stop_delay(workload: Workload) -> None:
 
 def _state_default_rollout(workload: Workload) -> None:
     """State the default surge and unavailable share of a rolling Deployment, but only where a check depends on them."""
-    component, strategy = workload.at, workload.item.spec["strategy"]
+    component = workload.at
+    strategy = workload.item.spec["strategy"]
     rolls = workload.kind == "Deployment" and is_certain(strategy) and strategy["type"].text() != "Recreate"
     if rolls and any(map(component.stated, _DECIDED_BY_ROLLOUT)):
         origin = workload.origin.based_on("default of Kubernetes")

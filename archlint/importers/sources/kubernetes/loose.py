@@ -15,7 +15,8 @@ def mark_possible_targets_unknown(documents: Iterable[Part], objects: Objects) -
     Its replicas become unknown for an autoscaler, and it may have a budget.
     """
     for document in filter(_is_uncertain_scaler_or_budget, documents):
-        target, selector = document["spec"]["scaleTargetRef"], document["spec"]["selector"]["matchLabels"]
+        target = document["spec"]["scaleTargetRef"]
+        selector = document["spec"]["selector"]["matchLabels"]
         for item in (item for item in objects if item.spec["template"].is_mapping):
             if _is_resolved_normally(document, item.part):
                 continue

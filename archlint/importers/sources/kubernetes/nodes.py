@@ -76,7 +76,8 @@ def _claim_name(claim: Object, objects: Objects) -> str:
 
 def _storage_of(claim: Object, objects: Objects) -> str:
     """Return words that show a claim's kind of storage: its class, the class's provisioner, and its volume's type."""
-    class_name, volume_name = claim.spec["storageClassName"].text(), claim.spec["volumeName"].text()
+    class_name = claim.spec["storageClassName"].text()
+    volume_name = claim.spec["volumeName"].text()
     words = [class_name]
     for item in objects.of("StorageClass"):
         is_default = item.annotation("storageclass.kubernetes.io/is-default-class").flag()
@@ -104,7 +105,8 @@ def _rule_for_one_node(pod: Part) -> Part | None:
 
 def state_spot(workload: Workload) -> None:
     """State whether a workload's node selector or affinity requires or prefers spot nodes."""
-    selector, affinity = workload.pod["nodeSelector"], workload.pod.at("affinity", "nodeAffinity")
+    selector = workload.pod["nodeSelector"]
+    affinity = workload.pod.at("affinity", "nodeAffinity")
     terms = list(affinity.at(_REQUIRED, "nodeSelectorTerms").each())
     preferences = sorted(affinity[_PREFERRED].each(), key=lambda preference: -(preference["weight"].integer() or 0))
     if selected := next((value for key, value in selector.items() if _is_spot(key, value)), None):

@@ -25,7 +25,8 @@ ZONE_KEYS = frozenset({"topology.kubernetes.io/zone", "failure-domain.beta.kuber
 
 def state_pod(workload: Workload, defaults: Defaults) -> None:
     """State the probes, placement, grace period, CPU, memory and priority of a workload's pods."""
-    component, pod = workload.at, workload.pod
+    component = workload.at
+    pod = workload.pod
     if not workload.containers:
         return
     if workload.section != "jobs":
@@ -89,7 +90,8 @@ def _state_probe(component: Component, kind: str, probe: Part) -> None:
 
 def _state_probe_target(probe: Statement, stated: Part, container: Part) -> None:
     """State how deep a liveness probe checks, and whether it uses the container's only port."""
-    http_get, ports = stated["httpGet"], list(container["ports"].each())
+    http_get = stated["httpGet"]
+    ports = list(container["ports"].each())
     command = stated.at("exec", "command").each() if is_certain(stated["timeoutSeconds"]) else ()
     startup.state_probe_depth(probe, [(word.text() or "", word.origin) for word in (http_get["path"], *command)])
     only_port = (ports[0]["name"].text(), ports[0]["containerPort"].text()) if len(ports) == 1 else ()
@@ -129,7 +131,8 @@ def _state_compute(component: Component, workload: Workload, defaults: Defaults)
     # Settings that size memory are those of the main container, whatever its sidecars have.
     if main_limit is not None and (is_summed or (len(workload.containers) > 1 and component.stated("settings"))):
         component.state("memory.limit", size(int(main_limit)), origin)
-    absence_origin, resources = workload.main.origin, workload.main["resources"]
+    absence_origin = workload.main.origin
+    resources = workload.main["resources"]
     if resources.is_mapping and resources.origin.file.name != absence_origin.file.name:  # values or a patch give them
         absence_origin = resources.origin
     if not is_stated["limits"]:
@@ -154,7 +157,8 @@ def _state_sums(component: Component, workload: Workload, section: str, defaults
         )
         if not known or len(known) < len(stated):
             continue
-        total, origin = sum((value for value, _ in known), Decimal(0)), known[0][1]
+        total = sum((value for value, _ in known), Decimal(0))
+        origin = known[0][1]
         if len(known) > 1:
             origin = origin.noted(f"total of {len(known)} containers")
         written: int | float | str = number(total) if resource == "cpu" else size(int(total))
@@ -181,7 +185,8 @@ def _container_resource(
 
 def _state_placement(component: Component, workload: Workload) -> None:
     """State the anti-affinity of a workload's pods, and whether they are spread over zones or hosts."""
-    anti_affinities, spread = list(kept_apart(workload)), list(_spread_constraints(workload))
+    anti_affinities = list(kept_apart(workload))
+    spread = list(_spread_constraints(workload))
     on_hosts = [(strength, origin) for strength, key, origin in anti_affinities if key in HOST_KEYS]
     over_zones = [origin for _, key, origin in anti_affinities if key in ZONE_KEYS]
     over_zones += [origin for key, origin in spread if key in ZONE_KEYS]
@@ -206,7 +211,8 @@ def _state_placement(component: Component, workload: Workload) -> None:
 def _spread_constraints(workload: Workload) -> Iterator[tuple[str, Origin]]:
     """Yield the topology key and origin of each spread constraint that selects the workload's own pods."""
     for constraint in workload.pod["topologySpreadConstraints"].each():
-        key, selector = constraint["topologyKey"].text(), selector_of(constraint["labelSelector"])
+        key = constraint["topologyKey"].text()
+        selector = selector_of(constraint["labelSelector"])
         if key is not None and selector is not None and selector.selects(workload.labels):
             yield key, constraint["topologyKey"].origin
 

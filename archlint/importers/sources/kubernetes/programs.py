@@ -135,7 +135,8 @@ def _is_probed_from_start(container: Part) -> bool:
 
 def _deploy_defaults(workload: Workload) -> Iterator[tuple[str, Value]]:
     """Yield the fields `deploy.max_surge` and `deploy.drain` with the defaults of Kubernetes, where they apply."""
-    origin, strategy = workload.origin.based_on("default of Kubernetes"), workload.item.spec["strategy"]
+    origin = workload.origin.based_on("default of Kubernetes")
+    strategy = workload.item.spec["strategy"]
     if workload.kind == "Deployment" and is_certain(strategy) and strategy["type"].text() != "Recreate":
         yield "deploy.max_surge", Value("25%", origin)
     if not workload.pod["terminationGracePeriodSeconds"]:
@@ -170,7 +171,8 @@ def environment_of(container: Part, namespace: str, objects: Objects) -> Environ
             variables[f"{source['prefix'].text() or ''}{key}"] = value
     texts = {name: value.text for name, value in variables.items()}
     for variable in container["env"].each():
-        name, source = variable["name"].text() or "", variable["valueFrom"]
+        name = variable["name"].text() or ""
+        source = variable["valueFrom"]
         part = config_map_value(source["configMapKeyRef"], namespace, objects) if source else variable["value"]
         texts[name] = UNKNOWN_TEXT if source and not part else expand_variables(Value.of(part).text, texts)
         variables[name] = Value(texts[name], part.origin if part else variable.origin)
@@ -184,7 +186,9 @@ def mounts_of(workload: Workload, objects: Objects) -> Iterator[Mount]:
     """
     volumes = {volume["name"].text(): volume for volume in workload.pod["volumes"].each()}
     for mount in workload.main["volumeMounts"].each():
-        volume, target, sub_path = volumes.get(mount["name"].text()), mount["mountPath"].text(), mount["subPath"].text()
+        volume = volumes.get(mount["name"].text())
+        target = mount["mountPath"].text()
+        sub_path = mount["subPath"].text()
         if volume is None or target is None or not (volume["configMap"] or volume["secret"]):
             continue
         config_map = objects.find("ConfigMap", workload.namespace, volume["configMap"]["name"].text() or "")

@@ -102,7 +102,8 @@ class Scaling:
         workload_keys = {(workload.namespace, workload.item.plain_kind, workload.item.name) for workload in workloads}
         for item, scaler in _scalers(objects):
             target = item.spec["scaleTargetRef"]
-            kind, name = target["kind"].text() or "Deployment", target["name"].text() or ""
+            kind = target["kind"].text() or "Deployment"
+            name = target["name"].text() or ""
             if target["name"].is_unknown or target["kind"].is_unknown:
                 self._uncertain_namespaces.add(item.namespace)
                 continue
@@ -232,12 +233,15 @@ def _scalers(objects: Objects) -> Iterator[tuple[Object, Scaler]]:
     """Yield each HorizontalPodAutoscaler and ScaledObject with its `Scaler`."""
     for item in objects.of("HorizontalPodAutoscaler"):
         spec = item.spec
-        least, most = spec["minReplicas"], spec["maxReplicas"]
-        bounds, metrics = (_count(least, 1), _count(most, None)), tuple(_metrics(spec))
+        least = spec["minReplicas"]
+        most = spec["maxReplicas"]
+        bounds = (_count(least, 1), _count(most, None))
+        metrics = tuple(_metrics(spec))
         yield item, Scaler(*bounds, item.origin, *_bound_origins(item, least, most), metrics, wakes=False)
     for item in objects.of(SCALED_OBJECT):
         spec = item.spec
-        least, most = spec["minReplicaCount"], spec["maxReplicaCount"]
+        least = spec["minReplicaCount"]
+        most = spec["maxReplicaCount"]
         bounds = _count(least, 0), _count(most, 100)
         yield item, Scaler(*bounds, item.origin, *_bound_origins(item, least, most), tuple(_triggers(spec)))
 
@@ -288,7 +292,8 @@ def _metrics(spec: Part) -> Iterator[Metric]:
         for kind in ("resource", "containerResource"):
             name = entry[kind]["name"]
             if name.text() in ("cpu", "memory"):
-                new, old = entry[kind]["target"]["averageUtilization"], entry[kind]["targetAverageUtilization"]
+                new = entry[kind]["target"]["averageUtilization"]
+                old = entry[kind]["targetAverageUtilization"]
                 percent = new.number() or old.number()
                 yield Metric(
                     name.text(),
@@ -305,7 +310,8 @@ def _metrics(spec: Part) -> Iterator[Metric]:
 def _triggers(spec: Part) -> Iterator[Metric]:
     """Yield a metric for each trigger of a KEDA ScaledObject."""
     for trigger in spec["triggers"].each():
-        kind, metadata = trigger["type"], trigger["metadata"]
+        kind = trigger["type"]
+        metadata = trigger["metadata"]
         metric = TRIGGERS.get(kind.text() or "")
         percent = metadata["value"].number() if metric in ("cpu", "memory") else None
         is_utilisation = (trigger["metricType"].text() or metadata["type"].text() or "Utilization") == "Utilization"
@@ -412,7 +418,8 @@ def _share_above_100(budget: Object) -> Part | None:
 def _budget_selector(budget: Object) -> Selector | None:
     """Return the selector of a budget, or None if it selects no pod of any file."""
     # An empty selector selects all pods since `policy/v1`.
-    selector, is_v1beta1 = selector_of(budget.spec["selector"]), budget.part["apiVersion"].text() == "policy/v1beta1"
+    selector = selector_of(budget.spec["selector"])
+    is_v1beta1 = budget.part["apiVersion"].text() == "policy/v1beta1"
     is_unknown = selector is not None and selector.is_empty and not is_certain(budget.spec["selector"])
     return None if selector is None or is_unknown or (selector.is_empty and is_v1beta1) else selector
 
@@ -427,7 +434,8 @@ def _workloads_of_budget(budget: Object, selector: Selector | None, pods: Labell
 
 def state_budget(component: Component, budget: Object) -> None:
     """State `min_available` or `max_unavailable` from a PodDisruptionBudget, unless the component has a budget."""
-    least, most = budget.spec["minAvailable"], budget.spec["maxUnavailable"]
+    least = budget.spec["minAvailable"]
+    most = budget.spec["maxUnavailable"]
     if component.stated("scheduling.disruption_budget") is not None:
         return
     min_available = count_or_share(least)

@@ -30,7 +30,8 @@ def state_settings(workload: Workload, objects: Objects) -> None:
     """State the settings of a store from its files, variables and arguments. Arguments win, then variables."""
     if workload.runs is None or not workload.is_store:
         return
-    slug, main = workload.runs.technology.slug, workload.main
+    slug = workload.runs.technology.slug
+    main = workload.main
     unseen = settings_of_unseen_file(slug) if _reads_an_unseen_file(workload, objects) else []
     settings = [*((*pair, main.origin) for pair in unseen), *_settings_from_files(slug, workload, objects)]
     variables = environment_of(main, workload.namespace, objects).variables
@@ -89,7 +90,8 @@ def _reads_an_unseen_file(workload: Workload, objects: Objects) -> bool:
 
 def _settings_from_files(slug: str, workload: Workload, objects: Objects) -> Iterator[Setting]:
     """Yield the settings of the files that the server loads: those in its command or `conf.d`, or else its only one."""
-    named_paths, mounts = _config_files_in_command(workload), mounts_of(workload, objects)
+    named_paths = _config_files_in_command(workload)
+    mounts = mounts_of(workload, objects)
     loaded = (
         mount
         for mount in mounts

@@ -20,7 +20,8 @@ def state_unselected(
     """Add a component without pods for each Service that selects none; only a note if its pods may be elsewhere."""
     if not services:
         return
-    workloads, unsure = workloads_of(objects), []
+    workloads = workloads_of(objects)
+    unsure = []
     operated = {item.namespace for item in objects.of(*filter(may_start_pods, objects.kinds))}
     is_all_read &= draft.is_whole and not objects.templates and not objects.twice
     for service in services:
@@ -48,7 +49,8 @@ def _folder(item: Object) -> str:
 def _may_match(service: Object, workload: Workload) -> bool:
     """Return whether a Service may select the workload's pods once they run."""
     # Pods get labels later: those of a job get its name, and members of a cluster their role.
-    selector, labels = texts_of(service.spec["selector"]), workload.labels
+    selector = texts_of(service.spec["selector"])
+    labels = workload.labels
     if any(labels.get(key, value) != value for key, value in selector.items()):
         return False
     if workload.section == "jobs" and workload.item.name in selector.values():

@@ -75,7 +75,8 @@ def workloads_of(objects: Objects) -> list[Workload]:
 
 def _classify_workload(workload: deployed.Workload) -> Workload:
     """Return the workload with its section (job, client, store or service) and its technology."""
-    kind, main = workload.kind, workload.main
+    kind = workload.kind
+    main = workload.main
     recognised: Runs | None = None
     section: Section = "services"
     if kind in deployed.WORKING or (kind == "Pod" and workload.pod["restartPolicy"].text() in ("Never", "OnFailure")):

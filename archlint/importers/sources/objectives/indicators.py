@@ -97,7 +97,8 @@ def classify_events(queries: str, name: str, description: str = "", *, counts_go
 
 def classify_threshold(query: str, limit: float) -> Indicator:
     """Classify an indicator whose query must stay below `limit`: as a latency, or as unclassified."""
-    indicator, quantile = _latency_limit(limit, query), _QUANTILE.search(query)
+    indicator = _latency_limit(limit, query)
+    quantile = _QUANTILE.search(query)
     if not isinstance(indicator, Latency):
         return indicator
     if re.search(r"[*/]|_sum\b|\bavg", re.sub(_STRING, "", query)):

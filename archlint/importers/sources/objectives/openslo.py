@@ -23,7 +23,8 @@ from archlint.importers.sources.objectives.indicators import (
 )
 from archlint.production.parts import Part, SourceFile
 
-_INLINE, _REFERENCES = ("indicator", "sli"), ("indicatorRef", "sliRef")
+_INLINE = ("indicator", "sli")
+_REFERENCES = ("indicatorRef", "sliRef")
 _UNITS = {"Second": "s", "Minute": "m", "Hour": "h", "Day": "d", "Week": "w", "Month": "M", "Quarter": "Q", "Year": "Y"}
 
 
@@ -52,7 +53,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
 
 
 def _draft_slo(part: Part, indicators: Mapping[str, Part], draft: Draft) -> None:
-    spec, name = part["spec"], part.at("metadata", "name")
+    spec = part["spec"]
+    name = part.at("metadata", "name")
     flow = flow_of(draft, spec.first("service", "serviceRef").text() or "", name.text() or "", name.origin)
     if flow is None:
         return
@@ -68,11 +70,13 @@ def _draft_slo(part: Part, indicators: Mapping[str, Part], draft: Draft) -> None
 
 def _classify_indicator(slo: Part, goal: Part, holder: Part, indicators: Mapping[str, Part]) -> Indicator:
     """Classify the indicator of a goal. `holder` is the part that has the indicator or refers to it."""
-    reference, inline = holder.first(*_REFERENCES).text(), holder.first(*_INLINE)
+    reference = holder.first(*_REFERENCES).text()
+    inline = holder.first(*_INLINE)
     indicator = indicators.get(reference or "") or inline["spec"] or inline
     names = (slo.at("metadata", "name").text(), reference, inline.at("metadata", "name").text())
     texts = (slo.at("spec", "description"), slo.at("metadata", "displayName"), goal["displayName"])
-    name, description = " ".join(filter(None, names)), " ".join(part.text() or "" for part in texts)
+    name = " ".join(filter(None, names))
+    description = " ".join(part.text() or "" for part in texts)
     if indicator["thresholdMetric"]:
         limit = goal["value"].number()
         if limit is None or (goal["op"].text() or "lte") not in ("lt", "lte"):
@@ -94,7 +98,8 @@ def _query_text(metric: Part) -> str:
 
 def _state_time_window(draft: Draft, flow: Statement, spec: Part) -> None:
     window = spec["timeWindow"][0] if spec["timeWindow"].is_list else spec["timeWindows"][0]
-    count, unit = window["count"], window["unit"].text() or ""
+    count = window["count"]
+    unit = window["unit"].text() or ""
     if count:
         state_window(draft, flow, f"{count.text()}{_UNITS.get(unit, f' {unit}')}", count.origin)
     else:

@@ -31,7 +31,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
 
 
 def _draft_objective(part: Part, draft: Draft) -> None:
-    spec, name = part["spec"], part.at("metadata", "name")
+    spec = part["spec"]
+    name = part.at("metadata", "name")
     kind = next(spec["indicator"].values(), spec["indicator"])
     total = kind.at("total", "metric").text() or kind["metric"].text() or ""
     labelled = part.at("metadata", "labels", "pyrra.dev/service").text()

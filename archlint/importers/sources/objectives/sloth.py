@@ -37,7 +37,8 @@ def _draft_objectives(part: Part, draft: Draft) -> None:
 
 
 def _classify_indicator(goal: Part) -> Indicator:
-    sli, name = goal["sli"], goal["name"].text() or ""
+    sli = goal["sli"]
+    name = goal["name"].text() or ""
     if not sli:
         return indicator_from_name(name)
     if plugin := sli["plugin"]:  # its queries are code: only its name and those of its options say what it counts

@@ -115,7 +115,8 @@ def _variables_for(repository: Repository, path: str, manifest: Part) -> dict[st
     Values from `--var-file` win.
     """
     used = set(_VARIABLE.findall(manifest.file.text))
-    folder, by_file = posixpath.dirname(path), {}
+    folder = posixpath.dirname(path)
+    by_file = {}
     for vars_path in repository.named("*.yml", "*.yaml") if used else ():
         words = {word for segment in vars_path.split("/") for word in words_of(segment)}
         if (words & {"vars", "variables"} or any(map(kind_of, words))) and not repository.purpose_of(vars_path):
@@ -187,7 +188,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             if process["instances"].integer() != 0:
                 component = _draft_process(name, type, process, application, draft)
                 running.append((component, application))
-                image, variables = application.at("docker", "image"), dict(application["env"].items())
+                image = application.at("docker", "image")
+                variables = dict(application["env"].items())
                 build = None if image else Build(application["path"].text() or "", application.origin, "")
                 draft.production.programs.append(
                     program_of(component, build, image, process["command"], variables, hosts)

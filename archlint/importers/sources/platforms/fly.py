@@ -75,7 +75,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             _state_machines(component, config, group)
             state_command(component, config["processes"][group], dict(config["env"].items()))
             running.append((component, config))
-            image, command = config.at("build", "image"), config.at("processes", group)
+            image = config.at("build", "image")
+            command = config.at("processes", group)
             build = None if image else Build(".", config.origin, config.at("build", "dockerfile").text())
             program = program_of(component, build, image, command, dict(config["env"].items()), hosts)
             draft.production.programs.append(replace(program, ports=_ports(services), volumes=_folders(config, group)))
@@ -155,7 +156,8 @@ def _state_machines(component: Component, config: Part, group: str) -> None:
     state_duration(component, "deploy.drain", config["kill_timeout"])
     if config["kill_timeout"]:
         _state_platform_if_capped(component, config["kill_timeout"])
-    strategy, unavailable = config.at("deploy", "strategy"), config.at("deploy", "max_unavailable")
+    strategy = config.at("deploy", "strategy")
+    unavailable = config.at("deploy", "max_unavailable")
     component.state("deploy.strategy", _STRATEGIES.get(strategy.text() or ""), strategy.origin)
     if strategy.text() in (None, "rolling") and (max_unavailable := unavailable.number() or 0) > 0:
         component.state(

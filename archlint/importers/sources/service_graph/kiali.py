@@ -40,7 +40,9 @@ def read_kiali(part: Part, graph: Graph, draft: Draft) -> None:
 
 class _Kiali:
     def __init__(self, part: Part, graph: Graph, draft: Draft) -> None:
-        self._part, self._graph, self._draft = part, graph, draft
+        self._part = part
+        self._graph = graph
+        self._draft = draft
         self._waypoints: dict[str, None] = {}
         self._nodes = dict(self._known_nodes())
         self._ambiguous_names = self._names_in_several_namespaces()
@@ -79,7 +81,8 @@ class _Kiali:
         """Yield the id and node of each live workload or service, and record the waypoints."""
         for entry in self._part["elements"]["nodes"].each():
             attributes = entry["data"]
-            id, kind = attributes["id"].text() or "", attributes["nodeType"].text()
+            id = attributes["id"].text() or ""
+            kind = attributes["nodeType"].text()
             if attributes["isWaypoint"].flag():
                 self._waypoints[id] = None
             elif kind in ("box", "unknown") or attributes["isEgressCluster"] or attributes["isDead"].flag():
@@ -101,7 +104,8 @@ class _Kiali:
         """Return the ids of the workloads behind each service node. Such service nodes are not components."""
         backends: dict[str, list[str]] = {}
         for edge in self._edges:
-            source, target = edge["source"].text() or "", edge["target"].text() or ""
+            source = edge["source"].text() or ""
+            target = edge["target"].text() or ""
             ends = self._nodes.get(source), self._nodes.get(target)
             if ends[0] is not None and ends[1] is not None and ends[0].is_service and not ends[1].is_service:
                 backends.setdefault(source, []).append(target)

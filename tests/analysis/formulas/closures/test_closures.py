@@ -31,7 +31,9 @@ def widest(edges, starts):
 @pytest.mark.parametrize("seed", SEEDS)
 def test_each_node_has_the_value_of_its_widest_path(seed):
     """Two nodes have other edges for each start."""
-    random, nodes, bits = Random(seed), range(12), Bits()
+    random = Random(seed)
+    nodes = range(12)
+    bits = Bits()
 
     def drawn():
         return [(random.choice((1.0, 1.0, 0.5, 0.25)), random.choice(nodes)) for _ in range(random.randrange(4))]
@@ -39,7 +41,8 @@ def test_each_node_has_the_value_of_its_widest_path(seed):
     shared = {node: drawn() for node in nodes[2:]}
     closures = Closures(shared.get, bits.of)
     for _ in range(5):
-        starts, own = random.sample(nodes, random.randint(1, 2)), {0: drawn(), 1: drawn()}
+        starts = random.sample(nodes, random.randint(1, 2))
+        own = {0: drawn(), 1: drawn()}
         found = [(node, value) for value, marks in closures.levels(starts, own.get) for node in bits.named(marks)]
         assert sorted(found) == sorted(widest(shared | own, starts).items())
         assert [value for _, value in found] == sorted((value for _, value in found), reverse=True)
@@ -47,7 +50,8 @@ def test_each_node_has_the_value_of_its_widest_path(seed):
 
 @pytest.mark.parametrize("seed", SEEDS)
 def test_the_losses_that_stop_a_node_are_those_after_which_it_fails(seed):
-    random, nodes = Random(seed), range(10)
+    random = Random(seed)
+    nodes = range(10)
 
     def drawn():
         alternatives = random.sample(nodes, random.choice((1, 2, 2, 3)))

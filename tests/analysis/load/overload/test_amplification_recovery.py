@@ -37,7 +37,10 @@ class Simulation:
     def __init__(self, load: float, attempts: int, places: float, budget: float, seed: int, slower: float) -> None:
         self.slower = slower
         self.random = random.Random(seed)
-        self.load, self.attempts, self.places, self.budget = load, attempts, places, budget
+        self.load = load
+        self.attempts = attempts
+        self.places = places
+        self.budget = budget
         self.events: list[tuple[float, int, str, int]] = []
         self.count = itertools.count()
         self.queue: deque[int] = deque()

@@ -134,7 +134,8 @@ def replicas_of(imported):
 @pytest.mark.parametrize("version", ["", "_v1"])
 def test_resources_of_the_provider_are_objects(searched, version):
     imported = searched({"main.tf": WEB % (version, POD % "", "") + AROUND})
-    data, web = imported.finished.data, web_of(imported)
+    data = imported.finished.data
+    web = web_of(imported)
     assert replicas_of(imported) == (3, "main.tf:4")
     assert (web["memory"], web["health_check"]) == ({"limit": "1GiB"}, "none")
     assert [call["to"] for call in web["calls"]] == ["cache"]

@@ -113,7 +113,8 @@ def test_modules_are_linked_by_their_outputs_and_findings_stand_at_the_call(sear
         + call("mailer", AWS % "lambda", "event_source_mapping = { a = { event_source_arn = module.mails.queue_arn } }")
     )
     imported = searched({"main.tf": text})
-    data, origins = imported.finished.data, imported.finished.origins
+    data = imported.finished.data
+    origins = imported.finished.origins
     assert data["clients"]["outside"]["calls"] == [{"to": "shop", "through": ["edge"]}]
     assert data["services"]["shop"]["calls"] == [{"to": "orders"}]
     (consumed,) = data["services"]["mailer"]["consumes"]

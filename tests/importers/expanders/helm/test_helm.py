@@ -41,7 +41,8 @@ def test_objects_equal_those_of_helm(environment):
 
 def test_a_value_stands_at_the_key_that_decided_it():
     shop = Rendered(CHARTS / "shop")
-    web, feed = shop["Deployment", "shop-web"], shop["Deployment", "feed"]
+    web = shop["Deployment", "shop-web"]
+    feed = shop["Deployment", "feed"]
     container = container_of(web)
     assert place(web["spec"]["replicas"]) == "values-production.yaml:1"
     assert place(container.at("resources", "limits", "memory")) == "values-production.yaml:6"

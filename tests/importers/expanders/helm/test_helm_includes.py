@@ -50,14 +50,16 @@ def test_a_template_that_changes_its_context_runs_each_time(tmp_path, name, expe
     "name", [".Template.Name", '(index .Template "Name")', '(dig "Template" "Name" "" .)', "(tpl .Values.name .)"]
 )
 def test_each_file_sees_its_own_name(tmp_path, name):
-    text, helper = config_map('{{ include "file" . }}'), f'{{{{- define "file" }}}}{{{{ base {name} }}}}{{{{ end }}}}'
+    text = config_map('{{ include "file" . }}')
+    helper = f'{{{{- define "file" }}}}{{{{ base {name} }}}}{{{{ end }}}}'
     files = {"templates/a.yaml": text, "templates/b.yaml": text.replace("settings", "b"), "templates/_a.tpl": helper}
     rendered = Rendered(tmp_path, {**FILES, **files, "values.yaml": 'name: "{{ .Template.Name }}"\n'})
     assert [rendered["ConfigMap", name]["data"]["result"].value for name in ("settings", "b")] == ["a.yaml", "b.yaml"]
 
 
 def test_the_same_context_runs_a_template_once(tmp_path, monkeypatch):
-    names, run = [], Interpreter._included
+    names = []
+    run = Interpreter._included
     monkeypatch.setattr(Interpreter, "_included", lambda self, name, dot: names.append(name) or run(self, name, dot))
     assert printed(tmp_path, SHOW, SHOW, SHOW) == "_1_1_1"
     assert names == ["show"]

@@ -30,7 +30,8 @@ def packed(files, links=()):
             archive.addfile(member, io.BytesIO(text.encode()))
         for name, target in links:
             member = tarfile.TarInfo(name)
-            member.type, member.linkname = tarfile.SYMTYPE, target
+            member.type = tarfile.SYMTYPE
+            member.linkname = target
             archive.addfile(member)
     return stream.getvalue()
 

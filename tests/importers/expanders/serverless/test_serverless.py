@@ -64,7 +64,8 @@ def album(searched, timeout="20", **choice):
 def test_a_service_is_drafted_as_the_template_that_it_deploys(searched):
     imported = album(searched)
     data = imported.finished.data
-    resize, show = data["services"]["resize"], data["services"]["show"]
+    resize = data["services"]["resize"]
+    show = data["services"]["show"]
     assert [(item["from"], item["batch"], item["lease"]) for item in resize["consumes"]] == [
         ("Pictures/Pictures", 5, "30s")
     ]

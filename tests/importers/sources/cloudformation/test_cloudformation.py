@@ -230,7 +230,9 @@ def test_templates_grow_no_faster_than_what_they_hold(tmp_path: Path) -> None:
         return counted.calls
 
     work(1)  # imports, and reads knowledge
-    small, medium, large = work(15), work(30), work(45)
+    small = work(15)
+    medium = work(30)
+    large = work(45)
     assert large - medium <= 1.01 * (medium - small)
 
 

@@ -201,7 +201,9 @@ def _zipmap(keys: Value, values: Value) -> Value:
 
 def _slice(source: Value, start: Value, end: Value) -> Value:
     """Return the items from `start` up to `end`. Raises EvaluationError if these are out of range."""
-    items, first, last = as_list(source), int(as_number(start)), int(as_number(end))
+    items = as_list(source)
+    first = int(as_number(start))
+    last = int(as_number(end))
     if not 0 <= first <= last <= len(items):
         raise EvaluationError
     return Value(items[first:last])

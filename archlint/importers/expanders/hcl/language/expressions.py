@@ -91,7 +91,8 @@ class Evaluator(ABC):
         """Return the value of an expression that is not a literal, without checking the depth."""
         match expression:
             case syntax.Index(source=source, key=key):
-                container, key_value = self.evaluate(source, names), self.evaluate(key, names)
+                container = self.evaluate(source, names)
+                key_value = self.evaluate(key, names)
                 self.budget.spend(container.size >> 3 if key_value.is_unknown else 0)
                 return index(container, key_value)
             case syntax.Name(name=name):

@@ -117,7 +117,8 @@ class _Reader:
     """Converts the nodes of tree-sitter to the syntax tree."""
 
     def __init__(self, text: str, file: SourceFile | None) -> None:
-        self._text, self._file = text, file
+        self._text = text
+        self._file = file
 
     def block(self, node: Node, depth: int) -> Block:
         """Return the Block of a block node or of a whole file. It is open if a part of it cannot be parsed."""
@@ -244,7 +245,8 @@ class _Reader:
         condition = next(
             (self._child_expressions(child, depth)[0] for child in _children_of_type(node, "for_cond")), None
         )
-        source, groups = self._child_expressions(intro, depth)[0], bool(_children_of_type(node, "ellipsis"))
+        source = self._child_expressions(intro, depth)[0]
+        groups = bool(_children_of_type(node, "ellipsis"))
         return For(self._loop_names(intro), source, value, key[0] if key else None, condition, groups)
 
     def _loop_names(self, node: Node) -> tuple[str, str]:
@@ -254,7 +256,8 @@ class _Reader:
 
     def _template(self, node: Node, depth: int) -> Expression:
         """Return the expression of a quoted string or a heredoc."""
-        start, end = node.start_byte + 1, node.end_byte - 1
+        start = node.start_byte + 1
+        end = node.end_byte - 1
         is_heredoc = node.type == "heredoc_template"
         if is_heredoc:
             start, end = self._text.find("\n", start) + 1, self._text.rfind("\n", start, end) + 1

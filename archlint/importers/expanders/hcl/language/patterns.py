@@ -69,7 +69,8 @@ def _max_paths(parsed: Any, length: int) -> int:
         kind = str(operation)
         if kind.endswith("_REPEAT"):
             least, most, repeated = argument
-            inner_paths, most = _max_paths(repeated, length), min(most, max(length, least))
+            inner_paths = _max_paths(repeated, length)
+            most = min(most, max(length, least))
             paths *= (
                 (most + 1) * inner_paths ** min(most, 64)
                 if least != most or most > length

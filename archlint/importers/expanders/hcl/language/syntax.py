@@ -113,7 +113,8 @@ class Attribute:
     """An attribute of a block. Its expression is built on first use, because most attributes are never needed."""
 
     def __init__(self, origin: Origin | None, build: Callable[[], Expression]) -> None:
-        self.origin, self._build = origin, build
+        self.origin = origin
+        self._build = build
 
     @cached_property
     def expression(self) -> Expression:

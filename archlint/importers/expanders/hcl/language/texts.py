@@ -67,9 +67,11 @@ def decode(text: Value) -> Value:
     if text.is_unknown:
         return Value(Unknown(), None, text.links)
     if text.origin is not None and text.origin.file.text == source:
-        file, has_places = text.origin.file, True
+        file = text.origin.file
+        has_places = True
     else:
-        file, has_places = ParsedFile("", source), False
+        file = ParsedFile("", source)
+        has_places = False
     try:
         documents = file.documents
     except SourceError as error:

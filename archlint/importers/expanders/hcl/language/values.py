@@ -97,7 +97,10 @@ class Value:
     def __init__(
         self, data: Data, origin: Origin | None = None, links: tuple[str, ...] = (), encodes: Value | None = None
     ) -> None:
-        self.data, self.origin, self.links, self.encodes = data, origin, links, encodes
+        self.data = data
+        self.origin = origin
+        self.links = links
+        self.encodes = encodes
         self.size: int = 1 + len(links) + _size(data) + (encodes.size if encodes else 0)
         check_size(self.size)
 
@@ -155,7 +158,10 @@ def _size(data: Data) -> int:
     return 0
 
 
-NULL, TRUE, FALSE, NOT_KNOWN = Value(None), Value(True), Value(False), Value(Unknown())
+NULL = Value(None)
+TRUE = Value(True)
+FALSE = Value(False)
+NOT_KNOWN = Value(Unknown())
 
 
 def walk_values(values: Iterable[Value]) -> Iterator[Value]:

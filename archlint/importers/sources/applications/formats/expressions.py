@@ -141,7 +141,8 @@ class Evaluator:
     """
 
     def __init__(self, environment: Environment, at: Origin | None) -> None:
-        self.environment, self.at = environment, at
+        self.environment = environment
+        self.at = at
         self.names: dict[str, Evaluated] = {}
 
     def of_other(self, text: str) -> Evaluated:
@@ -234,7 +235,8 @@ class Evaluator:
 
     def _subscript(self, node: ast.Subscript) -> Evaluated:
         """Evaluate `a[key]` for a known dict or `os.environ`."""
-        owner, key = self.of(node.value).value, self.of(node.slice).text
+        owner = self.of(node.value).value
+        key = self.of(node.slice).text
         if owner == Name("os.environ"):
             return self._variable(key, Evaluated(UNKNOWN_TEXT), node)
         return owner.get(key, Evaluated()) if isinstance(owner, dict) else Evaluated()
@@ -253,7 +255,8 @@ class Evaluator:
         """Evaluate `and` or `or`, with short-circuiting."""
         operand = Evaluated()
         for part in node.values:
-            previous, operand = operand, self.of(part)
+            previous = operand
+            operand = self.of(part)
             if operand.truth is None:
                 return Evaluated()
             if operand.truth == isinstance(node.op, ast.Or):
@@ -269,7 +272,9 @@ class Evaluator:
 
     def _compare(self, node: ast.Compare) -> Evaluated:
         """Evaluate a single comparison or `in` test."""
-        left, right, sign = self.of(node.left), self.of(node.comparators[0]), node.ops[0]
+        left = self.of(node.left)
+        right = self.of(node.comparators[0])
+        sign = node.ops[0]
         if isinstance(sign, ast.In | ast.NotIn) and right.value == Name("os.environ"):
             variable = self._variable(left.text, Evaluated(None), node)
             return Evaluated((variable.value is not None) == isinstance(sign, ast.In))
@@ -285,7 +290,9 @@ class Evaluator:
     def _binop(self, node: ast.BinOp) -> Evaluated:
         """Evaluate arithmetic on numbers, cores and durations, and `+` on texts and lists."""
         sides = [self.of(node.left), self.of(node.right)]
-        values, origin, sign = [side.value for side in sides], _first_origin(sides), type(node.op)
+        values = [side.value for side in sides]
+        origin = _first_origin(sides)
+        sign = type(node.op)
         if any(isinstance(value, str) for value in values):
             return Evaluated((sides[0].text + sides[1].text)[:_MAX_LENGTH], origin) if sign is ast.Add else Evaluated()
         if sign is ast.Add and isinstance(values[1], list):  # a list of the library, and more
@@ -302,7 +309,8 @@ class Evaluator:
 
     def _call(self, node: ast.Call) -> Evaluated:
         """Evaluate a call of a known function, such as a getter of variables or a conversion. Others are unknown."""
-        dotted, arguments = self.called(node), self.arguments(node)
+        dotted = self.called(node)
+        arguments = self.arguments(node)
         name = dotted.rpartition(".")[2]
         if arguments is None:
             return Evaluated()

@@ -52,7 +52,8 @@ def configuration_file(use: Use) -> Text | None:
 
     Return an unknown text if the file may exist but is not found, and None if there is none.
     """
-    application, library = use.application, use.library
+    application = use.application
+    library = use.library
     unknown = Text("", UNKNOWN_TEXT, use.origin)
     words = application.words
     if library.flags_variable and (extra_flags := application.environment.variables.get(library.flags_variable)):

@@ -97,7 +97,8 @@ class Properties:
 
     def _has_unread_sources(self, *, is_mounted: bool) -> bool:
         """Return whether properties may also come from a config server or from a file that was not read."""
-        code, imports = self._application.code, " ".join(self.texts("spring.config.import"))
+        code = self._application.code
+        imports = " ".join(self.texts("spring.config.import"))
         is_off = (enabled := self.get("spring.cloud.config.enabled")) is not None and enabled.text == "false"
         has_server = "configserver" in imports or (
             code is not None and code.package(_CONFIGURATION_SERVERS) is not None
@@ -158,14 +159,16 @@ def properties(use: Use) -> Lookup:
 @lru_cache(maxsize=1)
 def appsettings_of(application: Application) -> dict[str, Value]:
     """Return the values of .NET's `appsettings` files that no variable overrides, by variable name (`A__B`)."""
-    code, environment = application.code, application.environment
+    code = application.code
+    environment = application.environment
     if code is None or code.language != "dotnet" or environment.hidden != "nothing":
         return {}
     stated = environment.variables.get("ASPNETCORE_ENVIRONMENT")
     names = ("appsettings.json", f"appsettings.{stated.text if stated else 'Production'}.json")
     texts = (text for name in names if (text := code.files.at(code.folder, name)))
     layers = (layer for text in texts for _, layer in _layers_in_file(text.name, text) if layer)
-    replaced, pairs = _to_layer(environment.variables), {key: pair for layer in layers for key, pair in layer.items()}
+    replaced = _to_layer(environment.variables)
+    pairs = {key: pair for layer in layers for key, pair in layer.items()}
     return {
         key.replace(".", "__"): value
         for spelling, (key, value) in pairs.items()

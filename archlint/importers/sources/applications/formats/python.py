@@ -118,7 +118,8 @@ class Module(Evaluator):
 
     def __init__(self, text: Text, modules: Modules) -> None:
         super().__init__(modules.application.environment, None)
-        self.text, self._modules = text, modules
+        self.text = text
+        self._modules = modules
         self.tree: ast.Module | None = _parse_module(text)
         self.is_open = self.tree is None
         self.attributes: dict[str, Evaluated] = {}
@@ -155,7 +156,8 @@ class Module(Evaluator):
     @cached_property
     def _instance_attributes(self) -> dict[str, ast.expr | None]:
         """Return the expression assigned to each `self.x`: None if it is set twice or depends on a parameter."""
-        nodes, expressions = list(ast.walk(self.tree or ast.Pass())), dict[str, ast.expr | None]()
+        nodes = list(ast.walk(self.tree or ast.Pass()))
+        expressions = dict[str, ast.expr | None]()
         arguments = {node.arg for node in nodes if isinstance(node, ast.arg)}
         for node in (node for node in nodes if isinstance(node, ast.Assign)):
             owner, _, name = ast.unparse(node.targets[0]).partition(".")
@@ -188,7 +190,8 @@ class Module(Evaluator):
     def _evaluate_settings_class(self, node: ast.ClassDef) -> Evaluated:
         """Evaluate the fields of a settings class. Variables override the defaults of pydantic's `BaseSettings`."""
         bases = [self._as_settings(base) for base in node.bases]
-        outer, self.names = self.names, dict(self.names)
+        outer = self.names
+        self.names = dict(self.names)
         self.run(node.body, is_certain=True)
         own_fields = {name: evaluated for name, evaluated in self.names.items() if evaluated is not outer.get(name)}
         self.names = outer
@@ -284,14 +287,16 @@ class Module(Evaluator):
         elif isinstance(target, ast.Attribute):
             self.attributes[target.attr] = evaluated
         elif isinstance(target, ast.Subscript):
-            owner, key = self.of(target.value).value, self.of(target.slice).text
+            owner = self.of(target.value).value
+            key = self.of(target.slice).text
             (owner if isinstance(owner, dict) else self.attributes)[key] = evaluated
 
     def _run_dict_update(self, call: ast.Call, *, is_certain: bool) -> None:
         """Apply a call of `update` or `setdefault`. An update with something unknown makes the whole target unknown."""
         if not isinstance(call.func, ast.Attribute) or call.func.attr not in ("update", "setdefault"):
             return
-        owner, arguments = self.of(call.func.value).value, self.arguments(call)
+        owner = self.of(call.func.value).value
+        arguments = self.arguments(call)
         if call.func.attr == "setdefault":
             if isinstance(owner, dict) and arguments and arguments.keys() == {"0", "1"}:
                 owner.setdefault(arguments["0"].text, arguments["1"] if is_certain else Evaluated())

@@ -53,7 +53,8 @@ def file(use: Use) -> Lookup:
 
 def constructor_sites(use: Use) -> Iterator[tuple[Module, Use, Mapping[str, Evaluated] | None]]:
     """Yield the module, the use at that place, and the arguments of each call of the library's constructors."""
-    code, constructors = use.application.code, use.library.constructors
+    code = use.application.code
+    constructors = use.library.constructors
     words = dict.fromkeys(
         name.rpartition(".")[2] + "(" * (name[-1] != "=" and not name.isupper()) for name in constructors
     )
@@ -101,7 +102,8 @@ def django(use: Use) -> Lookup:
 
 def celery(use: Use) -> Lookup:
     """Return a lookup of Celery's settings: from `config_from_object`, then what the source sets on the app."""
-    code, modules = use.application.code, modules_of(use.application)
+    code = use.application.code
+    modules = modules_of(use.application)
     texts = code.having(("Celery(",)) if code else []
     if len(texts) != 1:
         return unknown_lookup(use)
@@ -140,7 +142,8 @@ def _settings_of_longest_task(use: Use, names: Mapping[str, Evaluated]) -> dict[
 
     Return nothing if that limit is below the application's default.
     """
-    application, default_limit = use.application, names.get("task_time_limit", Evaluated(0))
+    application = use.application
+    default_limit = names.get("task_time_limit", Evaluated(0))
     # A worker of only some queues may never get that task.
     takes_all_queues = flag_value(application.words, ("-Q", "--queues")) is None and isinstance(
         default_limit.value, int

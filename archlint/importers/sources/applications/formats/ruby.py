@@ -97,7 +97,9 @@ def rails_yaml(use: Use) -> Lookup:
         documents = ()
     if not documents:
         return unknown_lookup(use)
-    top, evaluator, name = documents[0], _evaluator(use), rails_environment(use)
+    top = documents[0]
+    evaluator = _evaluator(use)
+    name = rails_environment(use)
     for tag in _TAG.finditer(text.text):
         if not tag[1] and (assigned := _STATEMENT.fullmatch(tag[2].strip())) and assigned[2]:
             evaluator.names[assigned[1]] = (

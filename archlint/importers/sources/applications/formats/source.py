@@ -41,7 +41,8 @@ class _Constants(Evaluator):
 
     def __init__(self, use: Use, text: Text) -> None:
         super().__init__(use.application.environment, use.origin)
-        self._use, self._text = use, text
+        self._use = use
+        self._text = text
 
     def named(self, name: str) -> Evaluated:
         """Return the value of a name that is assigned once or is read from `process.env`, or else a `Name`."""
@@ -161,7 +162,8 @@ def _constructor_argument_spans(use: Use, texts: list[Text]) -> Iterator[tuple[T
 
 def source(use: Use) -> Lookup:
     """Return a lookup of settings in source code: in later assignments, or in the constructors' arguments."""
-    code, constructors = use.application.code, use.library.constructors
+    code = use.application.code
+    constructors = use.library.constructors
 
     def sources_with(words: tuple[str, ...]) -> list[Text]:
         return [text for text in (code.having(words) if code else []) if use.sources is None or text in use.sources]

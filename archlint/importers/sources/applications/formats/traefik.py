@@ -34,7 +34,8 @@ def routes(use: Use) -> Iterator[Route]:
 
 def _read_configuration(use: Use) -> tuple[dict[str, Value], bool]:
     """Return the keys that Traefik's variables, flags and files set, and whether all files could be read."""
-    application, is_all_read = use.application, True
+    application = use.application
+    is_all_read = True
     variables = application.environment.variables
     pairs = {name.removeprefix("TRAEFIK_").replace("_", "."): value for name, value in variables.items()}
     for word in application.program.command or ():

@@ -42,7 +42,8 @@ def _volume_items(volume: Value, size: float | None = None) -> Iterator[Item]:
     """Yield the billed items of an EBS volume: its size in GB (`size` by default), extra IOPS and throughput."""
     kind = text(volume.get("volume_type", "type"), "gp2")
     yield "magnetic" if kind == "standard" else kind, number(volume.get("volume_size", "size"), size)
-    iops, throughput = number(volume.get("iops")), number(volume.get("throughput"))
+    iops = number(volume.get("iops"))
+    throughput = number(volume.get("throughput"))
     if kind in ("io1", "io2"):
         yield "io2 IOPS", iops
     elif kind == "gp3":
@@ -113,7 +114,8 @@ def _bill_autoscaling_group(resource: Resource, bill: Bill) -> None:
 
 def _pool_of_node_group(group: Resource, cloud: Cloud) -> Pool:
     """Return the machine type, sizes and disks of an EKS node group."""
-    launched, scaling = _launch_template_bodies(group.get("launch_template"), cloud), group.at("scaling_config")
+    launched = _launch_template_bodies(group.get("launch_template"), cloud)
+    scaling = group.at("scaling_config")
     instance_types = [group.get("instance_types").block(), *(template.get("instance_type") for template in launched)]
     is_type_unknown = group.get("instance_types").is_hidden or (group.get("launch_template") and not launched)
     machine = next(
@@ -176,7 +178,8 @@ def _bill_lambda_function(resource: Resource, bill: Bill) -> None:
 
 
 def _bill_extended_support(resource: Resource, bill: Bill) -> None:
-    engine, version = (resource.get("engine").text() or "").lower(), resource.get("engine_version")
+    engine = (resource.get("engine").text() or "").lower()
+    version = resource.get("engine_version")
     if needs_extended_support(engine, version) and not text(resource.get("engine_lifecycle_support"), "").endswith(
         "disabled"
     ):
@@ -190,7 +193,8 @@ def _bill_rds_instance(resource: Resource, bill: Bill) -> None:
         number(body.get("performance_insights_retention_period")) or 0 for body in (resource.body, *resource.others)
     )
     bill.add("Performance Insights beyond 7 days", int(max(retention_days) > 7))
-    engine, iops = resource.get("engine").text() or "", resource.get("iops")
+    engine = resource.get("engine").text() or ""
+    iops = resource.get("iops")
     if engine.startswith(("sqlserver", "oracle")):
         bill.set("edition", engine.removesuffix("-cdb"))
         bill.setting("license_model", resource.get("license_model"), "license-included")

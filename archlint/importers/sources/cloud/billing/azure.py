@@ -133,7 +133,8 @@ def _bill_cosmos_account(resource: Resource, bill: Bill) -> None:
     regions = max(1, len(list(resource.get("geo_location").blocks())))
     for part in bill.cloud:
         if part.type.startswith("azurerm_cosmosdb_") and bill.cloud.single(part.get("account_name")) is resource:
-            fixed, most = number(part.get("throughput")), number(part.at("autoscale_settings").get("max_throughput"))
+            fixed = number(part.get("throughput"))
+            most = number(part.at("autoscale_settings").get("max_throughput"))
             # Autoscale costs 1.5 times as much, and bills at least a tenth of its maximum.
             least = None if fixed is None or most is None else (0.15 * most or fixed) * regions
             bill.add(_REQUEST_UNITS, least, 1.5 * (most or 0) * regions)
@@ -145,7 +146,8 @@ def _bill_event_hubs(resource: Resource, bill: Bill) -> None:
 
 
 def _bill_application_gateway(resource: Resource, bill: Bill) -> None:
-    sku, scaling = resource.at("sku"), resource.at("autoscale_configuration")
+    sku = resource.at("sku")
+    scaling = resource.at("autoscale_configuration")
     bill.state("billing.product", "application-gateway")
     bill.setting("sku", sku.get("name"))
     if not (sku.get("name").text() or "").endswith("_v2"):

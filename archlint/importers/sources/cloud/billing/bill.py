@@ -39,7 +39,10 @@ class Bill:
     """A writer of billing fields: to a component, or, with the system's `prefix`, to the top of the draft."""
 
     def __init__(self, resource: Resource, cloud: Cloud, statement: Statement, prefix: str = "") -> None:
-        self.cloud, self._origin, self._statement, self._prefix = cloud, resource.origin, statement, prefix
+        self.cloud = cloud
+        self._origin = resource.origin
+        self._statement = statement
+        self._prefix = prefix
 
     def stated(self, field: str) -> object:
         """Return the value that the component already has for a field. Return None on the system's bill."""
@@ -53,8 +56,11 @@ class Bill:
     def add(self, item: str, count: float | None, most: float | None = None) -> None:
         """Add `count` of an item to the total, and `most` to its upper bound. A count of None means unknown."""
         if count is None:
-            item, count, most = f"unknown amount of {item}", 1, None
-        total, up_to = f"{self._prefix}billing.total", f"{self._prefix}billing.up_to"
+            item = f"unknown amount of {item}"
+            count = 1
+            most = None
+        total = f"{self._prefix}billing.total"
+        up_to = f"{self._prefix}billing.up_to"
         if not count and not most:
             return
         before = self._statement.add(total, item, count, self._origin) - count
@@ -107,7 +113,8 @@ class Bill:
         for pool in pools:
             self.add(pool.machine, pool.least, pool.most)
             for item, size in pool.disks if pool.least is not None else ():
-                least, most = pool.least or 0, pool.most or 0
+                least = pool.least or 0
+                most = pool.most or 0
                 self.add(item, None if size is None else size * least, (size or 0) * most)
 
     def _matches_stated_instances(self, key: str, pools: Sequence[Pool]) -> bool:

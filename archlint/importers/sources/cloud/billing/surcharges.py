@@ -36,7 +36,8 @@ def needs_extended_support(product: str, version: Value) -> bool:
 
 def is_in_third_year(product: str, version: Value) -> bool:
     """Return whether the version has reached the higher fee of the third year of extended support."""
-    release, newest = _version_numbers(version), _THIRD_YEAR.get(product)
+    release = _version_numbers(version)
+    newest = _THIRD_YEAR.get(product)
     return bool(newest and release and release[: len(newest)] <= newest)
 
 

@@ -229,7 +229,8 @@ def resources_of(objects: Objects) -> Iterator[Resource]:
 
 def _state_store(resource: Resource, component: Component, around: DraftContext) -> None:
     """State the technology, nodes, disk, failover, settings, backup and voters of a resource, by its `Shape`."""
-    shape, spec = SHAPES[resource.item.kind], resource.spec
+    shape = SHAPES[resource.item.kind]
+    spec = resource.spec
     version = _first_value_at(spec, shape.version)
     text = (version.text() or "").rpartition(":")[2]
     component.state("technology", technology(shape.slug, text), version.origin if version else resource.origin)

@@ -83,7 +83,8 @@ def _state_zalando(resource: Resource, component: Component, around: DraftContex
 
 def _state_zalando_pooler(resource: Resource, component: Component, around: DraftContext) -> None:
     """State the PgBouncer of a Zalando cluster, with its instances and its dependency on the database."""
-    pooler, switch = resource.spec["connectionPooler"], resource.spec["enableConnectionPooler"]
+    pooler = resource.spec["connectionPooler"]
+    switch = resource.spec["enableConnectionPooler"]
     switch = switch if switch else pooler
     component.state("kind", "pooler", switch.origin)
     component.state("technology", "pgbouncer", switch.origin)
@@ -128,7 +129,8 @@ def _state_nodes(component: Component, instances: Part, operator: str) -> None:
 
 def _state_synchronous(component: Component, spec: Part) -> None:
     """State the replication mode of a CloudNativePG cluster if it has synchronous replicas."""
-    synchronous, least = spec["postgresql"]["synchronous"], spec["minSyncReplicas"]
+    synchronous = spec["postgresql"]["synchronous"]
+    least = spec["minSyncReplicas"]
     method = synchronous["method"].text()
     durability = synchronous["dataDurability"]
     if durability.text() == "preferred":  # the operator stops waiting for lost standbys
@@ -163,8 +165,10 @@ def _state_placement(resource: Resource, component: Component) -> None:
 
     If anything about scheduling is stated, also state the operator's default anti-affinity, budget and probes.
     """
-    affinity, budget = resource.spec["affinity"], resource.spec["enablePDB"]
-    key, kind = affinity["topologyKey"], affinity["podAntiAffinityType"]
+    affinity = resource.spec["affinity"]
+    budget = resource.spec["enablePDB"]
+    key = affinity["topologyKey"]
+    kind = affinity["podAntiAffinityType"]
     if "zone" in (key.text() or "") and affinity["enablePodAntiAffinity"].flag() is not False:
         component.state("scheduling.spread", "zone", key.origin)
     elif kind.text() in ("required", "preferred") and affinity["enablePodAntiAffinity"].flag() is not False:

@@ -25,8 +25,12 @@ from archlint.production.objects import Object, Objects
 from archlint.production.parts import Origin, Part
 
 GROUP = "kafka.strimzi.io"
-KAFKA, POOL, TOPIC = f"Kafka.{GROUP}", f"KafkaNodePool.{GROUP}", f"KafkaTopic.{GROUP}"
-CONNECT, MIRROR, BRIDGE = f"KafkaConnect.{GROUP}", f"KafkaMirrorMaker2.{GROUP}", f"KafkaBridge.{GROUP}"
+KAFKA = f"Kafka.{GROUP}"
+POOL = f"KafkaNodePool.{GROUP}"
+TOPIC = f"KafkaTopic.{GROUP}"
+CONNECT = f"KafkaConnect.{GROUP}"
+MIRROR = f"KafkaMirrorMaker2.{GROUP}"
+BRIDGE = f"KafkaBridge.{GROUP}"
 KNOWN = frozenset({POOL, TOPIC, f"KafkaUser.{GROUP}", f"KafkaConnector.{GROUP}", f"KafkaRebalance.{GROUP}"})
 
 _CLUSTER = "strimzi.io/cluster"
@@ -81,7 +85,8 @@ def _state_kafka(resource: Resource, component: Component, around: DraftContext)
 
 def _state_mode(resource: Resource, component: Component, around: DraftContext) -> None:
     """State whether a Kafka cluster uses KRaft or ZooKeeper, and add its dependency on ZooKeeper."""
-    zookeeper, kraft = resource.spec["zookeeper"], resource.item.annotation("strimzi.io/kraft")
+    zookeeper = resource.spec["zookeeper"]
+    kraft = resource.item.annotation("strimzi.io/kraft")
     if zookeeper.is_unknown:
         return
     if zookeeper:
@@ -194,7 +199,8 @@ def state_topics(objects: Objects, names: dict[tuple[str, str], str], around: Dr
 
 def _state_topic(broker: Component, name: str, item: Object) -> None:
     """Add a topic to the broker, with its partitions, replicas, retention, cleanup and other settings."""
-    topic, config = broker.topic(name, item.origin), item.spec["config"]
+    topic = broker.topic(name, item.origin)
+    config = item.spec["config"]
     for field, key in (("partitions", "partitions"), ("replication_factor", "replicas")):
         if stated_count := count(item.spec[key]):
             topic.state(field, stated_count, item.spec[key].origin)

@@ -25,7 +25,8 @@ def priced(tmp_path: Path, archlint):
         manifest = folder / name
         manifest.write_text(text, encoding="utf-8")
         if source is not None:
-            given, manifest = folder if name.endswith(".tf") else manifest, folder / "draft.archlint.yaml"
+            given = folder if name.endswith(".tf") else manifest
+            manifest = folder / "draft.archlint.yaml"
             archlint("import", source, given, "-o", manifest)
         found: dict[str, Any] = json.loads(archlint("cost", manifest, "--format", "json").out)["systems"][0]
         return found
@@ -238,7 +239,8 @@ def test_whatever_bears_on_a_price_changes_the_sum_or_is_named(section: str, pri
     components = {"plain": plain} | {f"c{at}": plain | change for at, change in enumerate(changes)}
     text = yaml.safe_dump(json.loads(json.dumps({"archlint": 1, "system": {"name": "a"}, section: components})))
     found = priced(None, "a.archlint.yaml", text)
-    usd, named = {one["component"]: one["least"] for one in found["components"]}, gaps(found)
+    usd = {one["component"]: one["least"] for one in found["components"]}
+    named = gaps(found)
     assert "plain" not in named
     assert [one for at, one in enumerate(changes) if f"c{at}" not in named and usd[f"c{at}"] == usd["plain"]] == []
 
@@ -267,7 +269,8 @@ BILLS = yaml.safe_load(Path(__file__).with_name("bills.yaml").read_text("utf-8")
 def test_an_ordinary_stack_meets_its_bill_or_names_what_is_missing(name: str, priced) -> None:
     stack = BILLS[name]
     source, file = ("terraform", "main.tf") if "main.tf" in stack else ("cloudformation", "stack.yaml")
-    found, bill = priced(source, file, stack[file]), sum(stack["bill"].values())
+    found = priced(source, file, stack[file])
+    bill = sum(stack["bill"].values())
     assert [one["why"] for one in found["unpriced"]] == stack.get("named", [])
     assert found["least"] < bill if "named" in stack else found["least"] == pytest.approx(bill, rel=0.03)
 
@@ -287,8 +290,10 @@ data "aws_ami" "b" { name_regex = "^RHEL-9" }
 data "aws_ssm_parameter" "c" { name = "/aws/service/ami-windows-latest/Windows_Server-2025-English-Core-Base" }
 data "aws_ssm_parameter" "d" { name = "/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64" }
 """
-LINUX, SMALL = H * 0.096 + 0.8, H * 0.0416 + 0.8
-WINDOWS, DATABASE = LINUX + 2 * H * 0.046, 2 * (H * 0.171 + 23)
+LINUX = H * 0.096 + 0.8
+SMALL = H * 0.0416 + 0.8
+WINDOWS = LINUX + 2 * H * 0.046
+DATABASE = 2 * (H * 0.171 + 23)
 BOOT = {"boot_disk": {"initialize_params": {"image": "windows-cloud/windows-2022"}}}
 SURCHARGES = {
     "an image that is looked up": (machine(ami="@data.aws_ami.a.id"), WINDOWS, set()),
