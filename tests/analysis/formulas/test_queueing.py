@@ -74,10 +74,10 @@ def response_tail(servers: int, load: float, time: float) -> float:
         leave = servers / (servers + 1)
         stay = 1 / (servers + 1)
         served = served * leave + waiting[1] * leave
-        waiting = ([
-                0.0,
-                *(w * stay + after * leave for w, after in zip(waiting[1:], [*waiting[2:], 0.0], strict=True)),
-            ])
+        waiting = [
+            0.0,
+            *(w * stay + after * leave for w, after in zip(waiting[1:], [*waiting[2:], 0.0], strict=True)),
+        ]
     return tail
 
 
