@@ -71,6 +71,11 @@ def with_full_stop(text: str) -> str:
     return text if text.endswith((".", "?", "!")) else f"{text}."
 
 
+def first_sentence(text: str) -> str:
+    start, separator, _ = text.partition(". ")
+    return f"{start}." if separator else text
+
+
 def upper_first(text: str) -> str:
     return text[:1].upper() + text[1:]
 

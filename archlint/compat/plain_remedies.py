@@ -49,9 +49,15 @@ def with_named_edits(fix: Fix) -> Fix:
     return Fix(tuple(alternatives))
 
 
-def quotes_field(remedy: str, key: str) -> bool:
-    """Return whether the remedy shows a value for a field of this name, in backticks."""
-    return re.search(rf"[`{{ .]{re.escape(key)}: ", " ".join(re.findall("`[^`]*`", remedy))) is not None
+def fields_with_values(text: str) -> tuple[str, ...]:
+    """Return the fields that the text shows a value for, in backticks: `size` for `pool.size: 5`."""
+    code = " ".join(re.findall("`[^`]*`", text))
+    return tuple(re.findall(r"[`{ .]([\w-]+)(?=: )", code))
+
+
+def is_fragment(alternative: Alternative, fix: Fix) -> bool:
+    """Return whether the alternative's sentence continues in the next one."""
+    return alternative is not fix.alternatives[-1] and not alternative.text.endswith(".")
 
 
 def quoted_keys(remedy: str) -> list[str]:

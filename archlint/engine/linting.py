@@ -15,7 +15,7 @@ from archlint.engine.questions.ranking import Questions
 from archlint.engine.registry.registry import Registry
 from archlint.engine.reporting.building import build_report
 from archlint.engine.reporting.possible_fixes import with_possible_fixes
-from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, without_limits
+from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, unknown_limits
 from archlint.engine.reporting.unused_components import with_offers_as_info
 from archlint.engine.request import Request
 from archlint.engine.running.outcomes import Outcomes
@@ -109,8 +109,8 @@ def check_linked(
             report = report.with_notes(_notes_on_swallowed_answers(linked))
             own = [system for system in systems if not system.is_other]
             ceilings = [ceiling for system in own for ceiling in uncompared_ceilings(system, analyses)]
-            unknown = [name for system in own for name in without_limits(system, analyses)]
-            report = replace(report, uncompared_ceilings=tuple(ceilings), without_limits=tuple(unknown))
+            unknown = [entry for system in own for entry in unknown_limits(system, analyses)]
+            report = replace(report, uncompared_ceilings=tuple(ceilings), unknown_limits=tuple(unknown))
             report = replace(report, dated_facts=linked.dated_facts(own, settings_of))
         file_outcomes = {system: Outcomes() if trial else system.check_files() for system in live_systems}
     with stage("identify"):  # before they move: twins are numbered in the order of the draft

@@ -10,7 +10,7 @@ from __future__ import annotations
 import json
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from functools import lru_cache
 from typing import Any
 
@@ -27,6 +27,8 @@ _QUOTED = re.compile(r'"(?:[^"\\]|\\.)*"', re.DOTALL)
 _TWIN = re.compile(r"#([1-9][0-9]*)")
 _TOKEN = rf"\[(?:{_QUOTED.pattern})?[^\]]*\]?|\.?[^.\[]+"
 """A key with its leading dot, or anything in brackets."""
+_ITEM = r'\b(\w++)\["?([^]["#]++)"?([^][]*+)\]'
+"""A list's key, an item's name without quotes, and any `#2` after it."""
 
 TOP_LEVEL = "the top level"
 
@@ -68,6 +70,20 @@ class FieldPathStep:
             return "[*]"
         twin = f"#{self.twin}" if self.twin > 1 else ""
         return f"[{_quote(self.name) if self.quoted else _bracket_name(self.name)}{twin}]"
+
+
+@dataclass(frozen=True, slots=True)
+class RouteItem:
+    """A list item in a route. For `services.web.calls[db#2].timeout`, `step` is `calls[db#2]` and `name` is `db`."""
+
+    list_key: str
+    name: str
+    twin: str
+    """`#2` for the second item of that name, and "" for the first."""
+    name_offset: int
+    step: str
+    below: str
+    """The rest of the route, or "" if it ends at the item."""
 
 
 Ordinals = dict[int, list[int]]
@@ -134,6 +150,36 @@ def route_below(route: str, depth: int) -> str:
     return "".join(_steps_as_written(route)[depth:]).removeprefix(".")
 
 
+def component_of(route: str) -> tuple[str, ...]:
+    """Return the section and name that a route starts with, such as `("services", "web")`."""
+    return tuple(split_route(route)[:2])
+
+
+def item_of(route: str, list_keys: Container[str]) -> RouteItem | None:
+    """Return the first item of one of these lists that a route leads through, or None."""
+    for match in re.finditer(_ITEM, route):
+        if match[1] in list_keys:
+            below = route[match.end() :].removeprefix(".")
+            return RouteItem(match[1], match[2], twin=match[3], name_offset=match.start(2), step=match[0], below=below)
+    return None
+
+
+def field_of(route: str) -> str:
+    """Return the last step of `split_route`."""
+    # Only a step in brackets can contain a dot.
+    return split_route(route)[-1] if route.endswith("]") else route.rpartition(".")[2]
+
+
+def parent_of(route: str) -> str:
+    """Return a route without the last step of `split_route`."""
+    return "".join(_steps_as_written(route)[:-1]) if route.endswith("]") else route.rpartition(".")[0]
+
+
+def first_key(route: str) -> str:
+    """Return the key that a route starts with: `calls` for `calls[db].timeout`."""
+    return route.partition(".")[0].partition("[")[0]
+
+
 def item_route(route: str) -> str:
     """Return a route up to its last list item, or "" if it leads through no list."""
     steps = _steps_as_written(route)
@@ -165,7 +211,7 @@ def _unquoted(step: str) -> str:
 def resolve(parts: Sequence[FieldPathStep], data: Any, *, absent: bool = False, top: str = TOP_LEVEL) -> Path:
     """Return the one path that the parts of a route lead to.
 
-    With `absent`, the keys after the last stated part may be missing. Raises FieldPathError if a part does not exist or
+    With `absent`, the keys after the last existing part may be missing. Raises FieldPathError if a part does not exist or
     is `*`. `top` is what its message calls `data`.
     """
     path: Path = ()
@@ -199,7 +245,7 @@ def resolve_all(parts: Sequence[FieldPathStep], data: Any, *, top: str = TOP_LEV
 
 
 def item_name(item: Any) -> str | None:
-    """Return the name of a list item, from the first naming field that it states; None if it has none."""
+    """Return the name of a list item, from the first naming field that it sets; None if it has none."""
     if isinstance(item, dict):
         for field in NAMING:
             if isinstance(name := item.get(field), str):

@@ -70,6 +70,13 @@ class Address:
         return f"{self.type.partition('.')[0]} {self.name}" if self.format in (KUBERNETES, COMPOSE) else self.name
 
 
+def kind_and_name(address: Address) -> tuple[str, str]:
+    """Return `("Deployment", "web")`. The kind is "" for a cloud resource, which goes by its whole address."""
+    if address.format in (KUBERNETES, COMPOSE):
+        return address.type.partition(".")[0], address.name
+    return "", str(address)
+
+
 NOWHERE = Address("", "")
 """The address of something that no file deploys, such as a queue that is only named."""
 

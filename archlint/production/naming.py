@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.phrases import listed
-from archlint.production.identity import COMPOSE, KUBERNETES, Address
+from archlint.production.identity import Address, kind_and_name
 
 if TYPE_CHECKING:
     from archlint.production.objects import Object
@@ -16,9 +16,8 @@ MAX_NAMED = 4
 
 def name_address(address: Address) -> str:
     """Return `Deployment 'web'` or `'aws_sqs_queue.orders'`."""
-    if address.format in (KUBERNETES, COMPOSE):
-        return f"{address.type.partition('.')[0]} '{address.name}'"
-    return f"'{str(address) or address.scope}'"
+    kind, name = kind_and_name(address)
+    return f"{kind} '{name}'" if kind else f"'{name or address.scope}'"
 
 
 def name_object(item: Object) -> str:

@@ -9,8 +9,14 @@ from hypothesis import strategies as st
 from archlint.manifest.field_paths import (
     FieldPathError,
     FieldPathStep,
+    RouteItem,
+    component_of,
+    field_of,
+    first_key,
     format_route,
+    item_of,
     item_route,
+    parent_of,
     parse_route,
     resolve,
     resolve_all,
@@ -188,6 +194,35 @@ def test_a_route_is_never_split_inside_a_name(route, keys, below, item):
     assert split_route(route) == keys
     assert route_below(route, 2) == below
     assert item_route(route) == item
+
+
+@pytest.mark.parametrize(
+    ("route", "parent", "field"),
+    [
+        ('jobs["a.b"]', "jobs", "a.b"),
+        ('jobs["a.b"].every', 'jobs["a.b"]', "every"),
+        ('jobs["a.b"].calls[c.d]', 'jobs["a.b"]', "calls[c.d]"),
+        ('jobs["a.b"].settings["x.y"]', 'jobs["a.b"].settings', "x.y"),
+    ],
+)
+def test_both_ends_of_a_route_with_dotted_names(route, parent, field):
+    assert first_key(route) == "jobs"
+    assert component_of(route) == ("jobs", "a.b")
+    assert parent_of(route) == parent
+    assert field_of(route) == field
+
+
+@pytest.mark.parametrize(
+    ("route", "item"),
+    [
+        ("jobs.a.calls[c.d#2].pool.size", RouteItem("calls", "c.d", "#2", 13, "calls[c.d#2]", "pool.size")),
+        ('jobs["a.b"].calls["7"]', RouteItem("calls", "7", "", 19, 'calls["7"]', "")),
+        ("jobs.a.recalls[c]", None),
+        ("jobs.calls.zones[0]", None),
+    ],
+)
+def test_the_item_of_a_route(route, item):
+    assert item_of(route, ("calls",)) == item
 
 
 def test_an_unquoted_name_with_a_dot_gets_a_hint():

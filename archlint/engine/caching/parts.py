@@ -7,14 +7,22 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING
 
-from archlint.engine.findings.results import Fault, MissingFields, NotEvaluated, Report, ReportedFinding, Summary
+from archlint.engine.findings.results import (
+    Fault,
+    MissingFields,
+    NotEvaluated,
+    Report,
+    ReportedFinding,
+    Summary,
+    UnknownLimits,
+)
 from archlint.engine.findings.scope import Scope, group_by_system, subject_route
 from archlint.engine.findings.sites import Site
 from archlint.engine.questions.gaps import Gaps
 from archlint.engine.questions.ranking import Questions
 from archlint.engine.reporting.building import quotable_text, system_name_in
 from archlint.engine.reporting.causes import recount_findings
-from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, without_limits
+from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, unknown_limits
 from archlint.engine.running.missing_fields import missing_fields
 from archlint.engine.system_checks import all_checks
 from archlint.manifest.text.decoding import decode
@@ -53,7 +61,7 @@ class SystemResult:
     gaps: Gaps
     admitted: Admitted
     uncompared_ceilings: tuple[str, ...]
-    without_limits: tuple[str, ...]
+    unknown_limits: tuple[UnknownLimits, ...]
     missing_fields: tuple[MissingFields, ...]
     has_workload: bool
     dated_facts: tuple[str, ...]
@@ -103,7 +111,7 @@ def parts_of(
                 gaps=questions.gaps_of(system.name) if is_own else _NO_GAPS,
                 admitted=tuple(pair for pair in admitted if pair[0][1] == system.name),
                 uncompared_ceilings=tuple(uncompared_ceilings(system, linked.analyses)) if is_own else (),
-                without_limits=tuple(without_limits(system, linked.analyses)) if is_own else (),
+                unknown_limits=tuple(unknown_limits(system, linked.analyses)) if is_own else (),
                 missing_fields=tuple(missing_fields(unevaluated.get(system, {}))),
                 has_workload=is_own and system.has_workload,
                 dated_facts=linked.dated_facts([system], settings_of) if is_own else (),
@@ -159,7 +167,7 @@ def join_parts(
         note_records=tuple(note for part in parts for note in part.notes),
         subsumed=tuple(finding for part in parts for finding in part.subsumed),
         uncompared_ceilings=tuple(ceiling for verdict in verdicts for ceiling in verdict.uncompared_ceilings),
-        without_limits=tuple(name for verdict in verdicts for name in verdict.without_limits),
+        unknown_limits=tuple(entry for verdict in verdicts for entry in verdict.unknown_limits),
         missing_fields=tuple(missing for verdict in verdicts for missing in verdict.missing_fields),
         dated_facts=tuple(sorted({fact for verdict in verdicts for fact in verdict.dated_facts})),
     )

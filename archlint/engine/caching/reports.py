@@ -16,6 +16,7 @@ from archlint.engine.findings.results import (
     ReportedFinding,
     Summary,
     TriedFix,
+    UnknownLimits,
 )
 from archlint.engine.findings.scope import Scope
 from archlint.engine.findings.sites import Site
@@ -68,7 +69,7 @@ class _CachedReport:
     inventory: Contents | None
     source_errors: tuple[Note, ...]
     uncompared_ceilings: tuple[str, ...]
-    without_limits: tuple[str, ...]
+    unknown_limits: tuple[UnknownLimits, ...]
     missing_fields: tuple[MissingFields, ...]
     systems: tuple[str, ...]
     named: tuple[str, ...] | None
@@ -233,7 +234,7 @@ class ReportCache:
         return _CachedReport(
             report.findings, report.subsumed, report.not_evaluated, report.summary, sources,
             questions, report.note_records, report.drafted, report.inventory, report.source_error_records,
-            report.uncompared_ceilings, report.without_limits, tuple(report.missing_fields),
+            report.uncompared_ceilings, report.unknown_limits, tuple(report.missing_fields),
             tuple(scope.systems), None if scope.named is None else tuple(scope.named),
             tuple((system, tuple(codes)) for system, codes in scope.codes_of.items()),
             tuple(scope.undecided(scope.codes)), tuple(scope.sites.items()),
@@ -315,7 +316,7 @@ class ReportCache:
             cached.findings, cached.not_evaluated, cached.summary, self._request.today, sources=quoted,
             rules=self._registry.rules(checks), scope=scope, questions=cached.questions or (),
             drafted=cached.drafted, inventory=cached.inventory, subsumed=cached.subsumed,
-            note_records=cached.notes, source_error_records=cached.source_errors, without_limits=cached.without_limits,
+            note_records=cached.notes, source_error_records=cached.source_errors, unknown_limits=cached.unknown_limits,
             uncompared_ceilings=cached.uncompared_ceilings, missing_fields=cached.missing_fields,
             dated_facts=cached.dated_facts,
         )  # fmt: skip

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Sequence
 
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding, with_sentence
+from archlint.manifest.field_paths import item_of, parent_of
 from archlint.records import replace
 
 MAX_NAMED_CHANGES = 3
 """The most changes that the added sentences name."""
-_INSTANCE_COUNT = re.compile(r"\.(?:consumes\[.*\]\.instances|replicas\.(?:min|max))$")
 
 
 TryValues = Callable[[Sequence[AdvisedValue]], list[ReportedFinding] | None]
@@ -58,7 +57,10 @@ def _as_sentences(alternatives: Sequence[ReportedAlternative]) -> tuple[Reported
     """Return the alternatives, each with a period, and the first with a capital letter."""
     texts = [f"{alternative.text.removesuffix('.')}." for alternative in alternatives]
     texts[:1] = [text[:1].upper() + text[1:] for text in texts[:1]]
-    return tuple(replace(alternative, text=text) for alternative, text in zip(alternatives, texts, strict=True))
+    return tuple(
+        replace(alternative, text=text, is_fragment=False)
+        for alternative, text in zip(alternatives, texts, strict=True)
+    )
 
 
 def _no_value_fits(limit: ReportedFinding) -> str:
@@ -79,7 +81,7 @@ def _second_change(
     ways = [(risk, way) for risk in added if (way := _way_out(risk, applied))][:MAX_NAMED_CHANGES]
     changes: dict[str, list[str]] = {}
     for risk, way in ways:
-        changes.setdefault(_purpose(risk), []).append(f"{_first_clause(way)} ({_reference(risk)})")
+        changes.setdefault(_purpose(risk), []).append(f"{way.first_clause} ({_reference(risk)})")
     sentences = (f"{purpose}, also {' and '.join(clauses)}." for purpose, clauses in changes.items())
     return " ".join(sentences), [way for _, way in ways]
 
@@ -109,13 +111,13 @@ def _reverts(value: AdvisedValue, earlier: AdvisedValue) -> bool:
 
 def _what_it_sets(value: AdvisedValue) -> str:
     """Return the value's path. Fewer consumers undo more replicas, so a service's counts have the same one."""
-    return _INSTANCE_COUNT.sub(".replicas", value.path)
-
-
-def _first_clause(alternative: ReportedAlternative) -> str:
-    """Return the start of an alternative up to its first period or semicolon, to quote it in another sentence."""
-    clause = f"{alternative.text} ".partition(". ")[0].partition("; ")[0].rstrip()
-    return clause[:1].lower() + clause[1:]
+    if value.path.endswith((".replicas.min", ".replicas.max")):
+        return parent_of(value.path)
+    consumer = item_of(value.path, ("consumes",))
+    if consumer is not None and consumer.below == "instances":
+        service = parent_of(parent_of(value.path))
+        return f"{service}.replicas"
+    return value.path
 
 
 def _reference(risk: ReportedFinding) -> str:

@@ -8,12 +8,13 @@ from functools import lru_cache
 from archlint.engine.findings.places import concrete_path
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative
 from archlint.engine.reporting.precautions import precautions_of
-from archlint.fix import FieldEdit, as_fix
+from archlint.fix import Alternative, FieldEdit, as_fix
 from archlint.manifest.defaults import supplied_by
 from archlint.manifest.field_paths import format_route, parse_route, resolve
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, leaves, value_at
 from archlint.plugin import NONE, Check, Element, Finding
+from archlint.records import replace
 from archlint.system.elements import Outside
 
 _BUILT_IN_CHECKS = "archlint.checks."
@@ -24,28 +25,54 @@ def has_built_in_fixes(check: Check) -> bool:
     return check.module.startswith(_BUILT_IN_CHECKS)
 
 
-def alternatives_of(finding: Finding, check: Check) -> Iterator[ReportedAlternative]:
-    """Yield the alternatives of a finding's remedy."""
+def alternatives_of(finding: Finding, check: Check) -> list[ReportedAlternative]:
+    """Return the alternatives of a finding's remedy."""
     if not finding.remedy:
-        return
-    # The plain text of a built-in check says that there are no edits. That of a plug-in or a rule may name values.
-    is_guessed = isinstance(finding.remedy, str) and not has_built_in_fixes(check)
-    fix = as_fix(finding.remedy)
-    if not has_built_in_fixes(check):
-        from archlint.compat.plain_remedies import read_fix, with_named_edits
+        return []
+    if has_built_in_fixes(check):
+        return [_reported(alternative, finding.at) for alternative in as_fix(finding.remedy).alternatives]
+    return list(_foreign_alternatives(finding))
 
-        fix = with_named_edits(read_fix(finding) if is_guessed else fix)
+
+def _foreign_alternatives(finding: Finding) -> Iterator[ReportedAlternative]:
+    """Yield the alternatives of a plugin or rule, with the facts that only their text gives."""
+    from archlint.compat.plain_remedies import fields_with_values, is_fragment, read_fix, with_named_edits
+
+    is_guessed = isinstance(finding.remedy, str)
+    fix = with_named_edits(read_fix(finding) if is_guessed else as_fix(finding.remedy))
     for alternative in fix.alternatives:
-        values = (value for edit in alternative.edits for value in _values_of(edit, edit.at or finding.at))
-        # Of two values for one field, the later counts.
-        by_field = {(value.file, value.path): value for value in values}
-        yield ReportedAlternative(
-            alternative.text,
-            _without_overridden_removals(list(by_field.values())),
-            is_guessed,
-            alternative.is_manual,
-            precautions=precautions_of(alternative, finding.at),
+        yield replace(
+            _reported(alternative, finding.at),
+            is_guessed=is_guessed,
+            is_fragment=is_fragment(alternative, fix),
+            quoted_fields=fields_with_values(alternative.text) if is_guessed else (),
         )
+
+
+def _reported(alternative: Alternative, element: Element) -> ReportedAlternative:
+    """Return the alternative of a finding at `element`, with its precautions and the route of each value."""
+    values = [value for edit in alternative.edits for value in _values_of(edit, edit.at or element)]
+    # If two values set the same field, the later one wins.
+    by_field = {(value.file, value.path): value for value in values}
+    return ReportedAlternative(
+        alternative.text,
+        _without_overridden_removals(list(by_field.values())),
+        is_manual=alternative.is_manual,
+        precautions=precautions_of(alternative, element),
+    )
+
+
+def file_alternatives_of(finding: Finding, check: Check) -> tuple[ReportedAlternative, ...]:
+    """Return the alternatives of a file check's finding. They have no values, because they edit no manifest."""
+    fix = as_fix(finding.remedy)
+    with_text = [alternative for alternative in fix.alternatives if alternative.text]
+    if has_built_in_fixes(check):
+        return tuple(ReportedAlternative(alternative.text) for alternative in with_text)
+    from archlint.compat.plain_remedies import is_fragment
+
+    return tuple(
+        ReportedAlternative(alternative.text, is_fragment=is_fragment(alternative, fix)) for alternative in with_text
+    )
 
 
 def _without_overridden_removals(values: list[AdvisedValue]) -> tuple[AdvisedValue, ...]:

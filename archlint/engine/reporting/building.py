@@ -27,7 +27,7 @@ from archlint.engine.findings.results import (
 from archlint.engine.findings.scope import Scope, Unevaluated
 from archlint.engine.findings.sites import Site
 from archlint.engine.registry.registry import MANIFEST_ERRORS, ManifestError
-from archlint.engine.reporting.alternatives import alternatives_of, has_built_in_fixes
+from archlint.engine.reporting.alternatives import alternatives_of, file_alternatives_of, has_built_in_fixes
 from archlint.engine.reporting.causes import causes_of, recount_findings, source_line_cause
 from archlint.engine.reporting.redaction import (
     Redact,
@@ -38,7 +38,6 @@ from archlint.engine.reporting.redaction import (
 )
 from archlint.engine.running.missing_fields import missing_fields, missing_fields_of
 from archlint.engine.running.outcomes import Outcomes, Raised
-from archlint.fix import as_fix
 from archlint.manifest.field_paths import Ordinals, format_route
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.problems import Place, Problem
@@ -199,7 +198,7 @@ def _problem_as_finding(
         name=definition.name,
         severity=definition.severity,
         message=problem.message[:1].upper() + problem.message[1:],
-        summary=problem.message.partition("; ")[0],
+        summary=problem.summary,
         file=document.name,
         place=place,
         path=path,
@@ -342,7 +341,7 @@ def report_file_finding(raised: Raised, known_names: Iterable[str]) -> ReportedF
         unproven=bool(raised.unproven),
         needs=raised.unproven,
         missing_fields=missing_fields_of(raised.subject, raised.unproven) if raised.unproven else (),
-        alternatives=tuple(ReportedAlternative(way.text) for way in as_fix(finding.remedy).alternatives if way.text),
+        alternatives=file_alternatives_of(finding, check),
         key=finding.key,
         rule=finding.rule,
         hidden_by=tuple(map(code_system_and_route, raised.hidden_by)),
@@ -427,7 +426,7 @@ def add_outcomes(report: Report, outcomes: Outcomes, checks: Iterable[Check]) ->
     )
 
 
-def _alternatives(raised: Raised) -> Iterator[ReportedAlternative]:
+def _alternatives(raised: Raised) -> Iterable[ReportedAlternative]:
     """Return the alternatives of a finding. Those of a plugin get the short queue names that built-in ones have."""
     alternatives = alternatives_of(raised.finding, raised.check)
     if has_built_in_fixes(raised.check):

@@ -15,7 +15,7 @@ from archlint.engine.findings.places import Located, concrete_path, route_of
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding, Summary
 from archlint.engine.running.visiting import is_built_in
-from archlint.manifest.field_paths import item_route, route_below
+from archlint.manifest.field_paths import field_of, item_of, item_route, route_below
 from archlint.phrases import abridged
 from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Severity, Topic
 from archlint.production.identity import KUBERNETES
@@ -66,7 +66,7 @@ def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
     # The checks of plug-ins and rule files share only the causes that they declare.
     if not is_built_in(check):
         return (*causes, *_declared_causes(raised))
-    field = located.path.rpartition(".")[2]
+    field = field_of(located.path)
     is_own_field = field not in _FALLBACK_FIELDS and not finding.stands_in
     if is_own_field and (finding.field or len(finding.at.path) > 2):
         causes.append((system, located.path))
@@ -92,7 +92,7 @@ def causes_with_source_line(finding: ReportedFinding, file: str, place: Place) -
     causes = [*finding.causes, source_line_cause(finding.code, finding.key, file, place)]
     # A key may name the component or its zone, and then differs for each use of a module or template.
     if finding.key and (finding.system, finding.path) in finding.causes:
-        causes.append(source_line_cause(finding.selector, finding.path.rpartition(".")[2], file, place))
+        causes.append(source_line_cause(finding.selector, field_of(finding.path), file, place))
     return tuple(causes)
 
 
@@ -268,8 +268,9 @@ def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> 
     if finding.path.startswith(item):
         return ""
     route = route_below(item, 2)
-    field, _, name = route.removesuffix("]").partition("[")
-    if field not in _ITEM_LABELS or "[" in name:
+    link = item_of(route, _ITEM_LABELS)
+    if link is None or link.step != route:
         return route
-    target = "/".join(dict.fromkeys(name.strip('"').split("/")))
-    return f"its {_ITEM_LABELS[field]} '{target}'"
+    # An imported queue is a broker with one topic of the same name.
+    target = "/".join(dict.fromkeys(f"{link.name}{link.twin}".split("/")))
+    return f"its {_ITEM_LABELS[link.list_key]} '{target}'"

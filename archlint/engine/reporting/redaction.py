@@ -108,7 +108,7 @@ def _redact_finding(finding: ReportedFinding, without: Hide, hide_in_fix: Hide, 
         assumes=without(finding.assumes),
         also_assumes=tuple(map(without, finding.also_assumes)),
         missing_fields=tuple(
-            replace(missing, owner=without(missing.owner), fields=tuple(map(without, missing.fields)))
+            replace(missing, name=without(missing.name), fields=tuple(map(without, missing.fields)))
             for missing in finding.missing_fields
         ),
         remarks=tuple(map(without, finding.remarks)),
@@ -134,7 +134,9 @@ def _redact_alternative(alternative: ReportedAlternative, hide: Hide, without: H
     is_public = all(without(text) == text for text in texts)
     values = alternative.values if is_public else ()
     precautions = [replace(item, path=without(item.path), text=hide(item.text)) for item in alternative.precautions]
-    return replace(alternative, text=hide(alternative.text), values=values, precautions=tuple(precautions))
+    text = hide(alternative.text)
+    quoted_fields = tuple(map(hide, alternative.quoted_fields))
+    return replace(alternative, text=text, values=values, precautions=tuple(precautions), quoted_fields=quoted_fields)
 
 
 def redact_assumptions(texts: Iterable[str], systems: Iterable[System]) -> tuple[str, ...]:

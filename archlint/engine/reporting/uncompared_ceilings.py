@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import platforms_of, running, technology_of, tier_of
+from archlint.engine.findings.results import UnknownLimits
 from archlint.plugin import show
 from archlint.system.elements import Component, Datastore, External, System, stated
 
@@ -35,8 +36,8 @@ def uncompared_ceilings(system: System, analyses: Analyses, multiple: float = 1.
             yield f"`{key}` on '{component.label}'"
 
 
-def without_limits(system: System, analyses: Analyses) -> list[str]:
-    """Return each component for whose technology or plan the catalogue has no limits, such as `search (Solr)`.
+def unknown_limits(system: System, analyses: Analyses) -> list[UnknownLimits]:
+    """Return each component for whose technology or plan the catalogue has no limits.
 
     Stores and providers come before services. A check reports a name that the catalogue does not have.
     """
@@ -47,11 +48,13 @@ def without_limits(system: System, analyses: Analyses) -> list[str]:
     ]
     named.sort(key=lambda component: component.path[0] in ("services", "jobs"))
     return [
-        f"{component.label} ({unknown})" for component in named if (unknown := _unknown_limits(component, analyses))
+        UnknownLimits(component.label, unknown)
+        for component in named
+        if (unknown := _technology_without_limits(component, analyses))
     ]
 
 
-def _unknown_limits(component: Component, analyses: Analyses) -> str:
+def _technology_without_limits(component: Component, analyses: Analyses) -> str:
     """Return the technology, or its plan, whose limits are not known; else ""."""
     software = running(component)
     technology = None if software is None else analyses.knowledge.technology(software.slug)

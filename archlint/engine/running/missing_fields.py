@@ -68,8 +68,8 @@ def has_field(element: Element, field: str) -> bool:
     return element.spec is not None and hasattr(element.spec, ATTRIBUTES.get(key, key))
 
 
-def missing_fields(unevaluated: Unevaluated) -> Iterator[MissingFields]:
-    """Yield one entry for each component, flow or system that does not state a needed field."""
+def missing_fields(unevaluated: Unevaluated) -> list[MissingFields]:
+    """Return one entry for each component, flow or system that does not state a needed field."""
     subjects: defaultdict[str, dict[Element, None]] = defaultdict(dict)
     for (_, needs), elements in unevaluated.items():
         for need in needs:
@@ -165,21 +165,24 @@ def _dependency_targets(component: Component) -> Iterator[Component]:
     return (target for edge in component.outgoing for target in edge.targets)
 
 
-def _group_by_owner(fields: Iterable[Field]) -> Iterator[MissingFields]:
-    """Yield the missing fields grouped by their component, flow or system, sorted."""
+def _group_by_owner(fields: Iterable[Field]) -> list[MissingFields]:
+    """Return the missing fields grouped by their component, flow or system, sorted."""
     by_element: defaultdict[Element, set[str]] = defaultdict(set)
     for element, field in fields:
         by_element[element].add(field)
-    by_owner: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
+    by_owner: defaultdict[tuple[str, str, str], set[str]] = defaultdict(set)
     managed = set()
     for element, names in by_element.items():
         owner = element.owner if isinstance(element, Item) else element
-        key = owner.system.name, _owner_label(owner)
+        key = owner.system.name, *_kind_and_name(owner)
         by_owner[key].update(_routes_from_owner(owner, element, names))
         if isinstance(owner, Component) and not has_nodes(owner):
             managed.add(key)
-    for key, routes in sorted(by_owner.items()):
-        yield MissingFields(*key, tuple(sorted(routes)), is_managed=key in managed)
+    entries = [
+        MissingFields(system, name, tuple(sorted(routes)), is_managed=(system, kind, name) in managed, kind=kind)
+        for (system, kind, name), routes in by_owner.items()
+    ]
+    return sorted(entries, key=lambda entry: (entry.system, entry.owner))
 
 
 def _routes_from_owner(owner: Element, element: Element, fields: Iterable[str]) -> Iterable[str]:
@@ -192,8 +195,12 @@ def _routes_from_owner(owner: Element, element: Element, fields: Iterable[str]) 
     return (f"{item}.{field}" for field in fields)
 
 
-def _owner_label(owner: Element) -> str:
-    """Return the name of a component, or kind and name of another owner, such as `flow buy`."""
-    if isinstance(owner, Component) or owner.kind == IN_FILES:
-        return owner.name
-    return f"{owner.kind} {owner.name}"
+def _kind_and_name(owner: Element) -> tuple[str, str]:
+    """Return the `kind` and `name` for the owner's `MissingFields`."""
+    if owner.kind != IN_FILES:
+        return ("" if isinstance(owner, Component) else owner.kind), owner.name
+    from archlint.production.identity import kind_and_name
+
+    address = getattr(owner, "address", None)
+    # An object that deploys a component goes by that component's name.
+    return kind_and_name(address) if address and owner.path[:1] == ("files",) else ("", owner.name)

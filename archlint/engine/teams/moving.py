@@ -127,7 +127,7 @@ def _alternatives(
     for alternative in finding.alternatives:
         is_own_edit = all(value.file in own_files for value in alternative.values)
         if is_own_edit and (is_own or alternative.values):
-            own.append(replace(alternative, text=as_sentence(alternative.text)))
+            own.append(replace(alternative, text=as_sentence(alternative.text), is_fragment=False))
         else:
             theirs.append(alternative)
     if theirs or not finding.alternatives:

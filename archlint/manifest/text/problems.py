@@ -76,3 +76,8 @@ class Problem:
     lacks_mapping: bool = False
     unit_advice: UnitAdvice | None = None
     advises_removal: bool = False
+
+    @property
+    def summary(self) -> str:
+        """Return the message without its advice, which always follows a semicolon."""
+        return self.message.partition("; ")[0]

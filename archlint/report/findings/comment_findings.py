@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.grouping import kind_of_fix
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
+from archlint.manifest.field_paths import split_route
 from archlint.phrases import counted, listed, with_full_stop
 from archlint.report.findings.comment_text import Writer, bullets, code_of, cut, first_that_fit, size_of
 from archlint.report.findings.edits import name_of, sentence_of
 from archlint.report.findings.fix_choices import CHOOSE_ONE, choices_of, shared_advice
-from archlint.report.findings.folding import kind_of_fix, separate_repeats, subject_of
+from archlint.report.findings.folding import separate_repeats, subject_of
 from archlint.report.findings.notes import figures
 
 if TYPE_CHECKING:
@@ -159,11 +161,11 @@ class Findings:
     def _listed(self, edit: Edit, finding: ReportedFinding) -> ListedEdit | None:
         """Return the edit of the system that a finding's edit means, or None if that is not certain."""
         candidates = self._edits_by_line.get((edit.file, edit.line), [])
-        names = set(edit.name.split("."))
+        names = set(split_route(edit.name))
         tests: tuple[Callable[[ListedEdit], bool], ...] = (
-            lambda other: names.issuperset(other.field.split(".")) if other.field else other.owner == edit.name,
+            lambda other: names.issuperset(split_route(other.field)) if other.field else other.owner == edit.name,
             lambda other: other.before == edit.before,
-            lambda other: finding.component in other.owner.split(),
+            lambda other: finding.component in (other.owner, *other.owner_names),
             lambda other: other.path == finding.path,
             lambda other: other.kind != "replaced",  # the result of a merge is also listed as added
         )

@@ -112,7 +112,7 @@ def sentence_of(edit: ListedEdit) -> str:
 
 def name_of(whole: ListedEdit) -> str:
     """Return the thing that comes or goes, such as "service 'fraud'"."""
-    return whole.owners if whole.owner.startswith(f"{whole.noun} ") else f"{_noun(whole)} {whole.owners}"
+    return whole.owners if whole.owner_has_noun else f"{_noun(whole)} {whole.owners}"
 
 
 def named_edit_lines(report: Report, since: Since) -> Iterator[str]:

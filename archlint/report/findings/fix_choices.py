@@ -28,15 +28,17 @@ class Choice:
 def choices_of(finding: ReportedFinding) -> list[Choice]:
     """Return each way to fix the finding. Reverting the change comes last."""
     choices: list[Choice] = []
+    continues_previous = False
     for alternative in finding.alternatives:
         text = alternative.text
         precautions = alternative.precautions
         # A plugin's "Set a, b, or c" arrives in parts that can't be read alone.
-        if choices and not choices[-1].text.endswith("."):
+        if continues_previous:
             start = choices.pop()
             text = join_alternatives((start.text, text))
             precautions = distinct_precautions((*start.precautions, *precautions))
         choices.append(Choice(upper_first(text) if choices else text, precautions))
+        continues_previous = alternative.is_fragment
     if finding.hint and not choices:
         choices.append(Choice(finding.hint))
     if finding.rollback:

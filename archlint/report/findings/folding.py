@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.grouping import cause_key, kind_of_fix, similarity_key
 from archlint.engine.reporting.causes import distinct_findings, is_source_line_cause, shared_value_cause
+from archlint.manifest.field_paths import item_of
+from archlint.manifest.models import EDGE_KEYS
 from archlint.records import dataclass
 from archlint.report.findings.ranking import rank_findings, split_manifest_errors
 from archlint.report.style import visible
@@ -17,11 +19,6 @@ if TYPE_CHECKING:
 
 LARGEST_UNFOLDED = 10
 PLACES_SHOWN = 5
-
-Cause = tuple[str, str, int, str]
-_ITEM = re.compile(r'\.(?:calls|consumes|publishes|depends_on)\["?([^]"#]+)')
-_WORD = re.compile(r"\b\w+")
-_MASKED_NAME = re.compile(r"\*(?:[-/.](?:\*|\d+))+")
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,40 +46,18 @@ def place_of(finding: ReportedFinding | RelatedPlace) -> str:
 
 def subject_of(finding: ReportedFinding) -> str:
     """Return the component or object of a finding, or a call such as `api -> stripe`."""
-    names = [finding.component or str(finding.address or ""), *_ITEM.findall(finding.path)[:1]]
-    arrow = " <- " if ".consumes[" in finding.path else " -> "
-    return visible(arrow.join(filter(None, names)))
+    owner = finding.component or str(finding.address or "")
+    link = item_of(finding.path, EDGE_KEYS)
+    if link is None:
+        return visible(owner)
+    arrow = "<-" if link.list_key == "consumes" else "->"
+    return visible(f"{owner} {arrow} {link.name}" if owner else link.name)
 
 
 def named_place(finding: ReportedFinding) -> str:
     """Return the place of a finding with its subject, such as `shop.yaml:3:5 (api)`."""
     subject = subject_of(finding)
     return f"{place_of(finding)} ({subject})" if subject else place_of(finding)
-
-
-def general_fix(finding: ReportedFinding) -> str:
-    """Return the Fix without the finding's names and line, so that findings with the same Fix compare equal."""
-    return _without_names(finding.remedy.replace(f"{finding.file}:{finding.place.line}", ""), finding)
-
-
-def _without_names(text: str, finding: ReportedFinding) -> str:
-    """Return the text with `*` for each name of the finding's subject, also inside a name such as `use-web`."""
-    names = [finding.component, str(finding.address or ""), *_ITEM.findall(finding.path)]
-    words = {word for name in names for word in _WORD.findall(name) if not word.isdigit()}
-    for word in words:
-        text = _without_word(text, word)
-    return _MASKED_NAME.sub("*", text)
-
-
-def _without_word(text: str, word: str) -> str:
-    """Return the text with `*` for the word, except where it is only a part of a longer word."""
-    start = text.find(word)
-    while start >= 0:
-        match = _WORD.match(text, start)
-        if match is not None and match[0] == word:
-            text = f"{text[:start]}*{text[match.end() :]}"
-        start = text.find(word, start + 1)
-    return text
 
 
 def fold_findings(findings: Iterable[ReportedFinding]) -> tuple[Fold, ...]:
@@ -96,24 +71,27 @@ def fold_worst_first(findings: Iterable[ReportedFinding]) -> tuple[Fold, ...]:
     return _folds([*errors, *rank_findings(others)])
 
 
-def _folds(shown: Sequence[ReportedFinding]) -> tuple[Fold, ...]:
-    keys = [_fold_key(finding) for finding in shown]
-    groups: defaultdict[Cause, list[ReportedFinding]] = defaultdict(list)
-    for finding, key in zip(shown, keys, strict=True):
+def _folds(findings: Sequence[ReportedFinding]) -> tuple[Fold, ...]:
+    """Return a fold for each finding, except that the first finding of a large group stands for the others."""
+    keys = [cause_key(finding) for finding in findings]
+    groups: defaultdict[Hashable, list[ReportedFinding]] = defaultdict(list)
+    for finding, key in zip(findings, keys, strict=True):
         groups[key].append(finding)
-    return tuple(
-        Fold(finding, tuple(group[1:]) if _should_fold(group) else ())
-        for finding, key in zip(shown, keys, strict=True)
-        for group in (groups[key],)
-        if finding is group[0] or not _should_fold(group)
-    )
+    folds = []
+    for finding, key in zip(findings, keys, strict=True):
+        group = groups[key]
+        if not _should_fold(group):
+            folds.append(Fold(finding))
+        elif finding is group[0]:
+            folds.append(Fold(finding, tuple(group[1:])))
+    return tuple(folds)
 
 
 def fold_similar(findings: Iterable[ReportedFinding]) -> list[Fold]:
     """Return the unsuppressed findings, the worst first. Those of one rule that differ only in names are one fold."""
-    groups: defaultdict[tuple[object, ...], list[ReportedFinding]] = defaultdict(list)
+    groups: defaultdict[Hashable, list[ReportedFinding]] = defaultdict(list)
     for finding in rank_findings(distinct_findings(findings, one_fix_resolves)):
-        groups[finding.selector, _without_names(finding.full_message, finding), _fold_key(finding)].append(finding)
+        groups[similarity_key(finding)].append(finding)
     return [Fold(first, tuple(others)) for first, *others in groups.values()]
 
 
@@ -124,12 +102,6 @@ def one_fix_resolves(finding: ReportedFinding, repeat: ReportedFinding) -> bool:
     is_same_place = (repeat.file, repeat.place) == (finding.file, finding.place)
     shares_line = any(is_source_line_cause(cause) and cause in finding.causes for cause in repeat.causes)
     return (is_same_place or shares_line) and kind_of_fix(repeat) == kind_of_fix(finding)
-
-
-def kind_of_fix(finding: ReportedFinding) -> tuple[str, str]:
-    """Return the rule and its first advice without names. Unlike `general_fix`, it omits what the gate adds."""
-    advice = finding.alternatives[0].full_text if finding.alternatives else finding.hint
-    return finding.selector, _without_names(advice, finding)
 
 
 def separate_repeats(findings: Sequence[ReportedFinding]) -> list[ReportedFinding]:
@@ -162,12 +134,6 @@ def _once_per_shared_line(repeats: Iterable[ReportedFinding]) -> Iterable[Report
 def _should_fold(group: list[ReportedFinding]) -> bool:
     """Return whether the group has a cause and more than `LARGEST_UNFOLDED` findings."""
     return bool(group[0].cause) and len(group) > LARGEST_UNFOLDED
-
-
-def _fold_key(finding: ReportedFinding) -> Cause:
-    """Return the key that groups findings: code, cause, severity and Fix."""
-    # Severities stay apart, so that a fold never hides an error behind a warning.
-    return (finding.code, finding.cause, finding.severity, general_fix(finding))
 
 
 def changed_values(finding: ReportedFinding) -> str:

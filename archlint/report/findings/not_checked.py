@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import route_steps
-from archlint.engine.findings.results import name_owner
+from archlint.engine.findings.results import MissingFields
 from archlint.knowledge.subjects import subjects_by_field
+from archlint.manifest.field_paths import item_of
 from archlint.manifest.text.credentials import without_credentials
 from archlint.phrases import listed, listed_names
 from archlint.records import replace
@@ -18,15 +18,14 @@ from archlint.report.style import wrapped
 
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import ListedEdit
-    from archlint.engine.findings.results import MissingFields, Report
+    from archlint.engine.findings.results import Report
 
 HEADING = "Not checked, because these fields are missing"
 _SUBJECTS_NAMED = 3
 _NAMES_OF_LIMITS = 2
 _OF_PROVIDERS = ("capacity", "nodes", "replicas", "zones", "failover", "memory", "disk")
 _NAMES_OF_A_SUBJECT = 3
-_LINK = re.compile(r"(?:calls|publishes|consumes)\[[^]]*+\]")
-_ITEM = re.compile(r'(calls|publishes|consumes)\["?([^]"#]++)[^]]*+\]\.(.+)')
+_LINKS = ("calls", "publishes", "consumes")
 
 
 def not_checked_line(report: Report) -> str:
@@ -74,8 +73,8 @@ def _touched_part(edit: ListedEdit) -> tuple[str, str, str]:
 
 def _link_in(route: str) -> str:
     """Return the link that a route leads through, such as `calls[db]`, or ""."""
-    match = _LINK.search(route)
-    return match[0] if match else ""
+    link = item_of(route, _LINKS)
+    return link.step if link else ""
 
 
 def _sentence(parts: Sequence[str]) -> str:
@@ -103,8 +102,8 @@ def _open_limits(report: Report) -> Iterator[str]:
         return
     if report.uncompared_ceilings:
         yield listed(report.uncompared_ceilings, most=_NAMES_OF_LIMITS)
-    if report.without_limits:
-        names = (entry.partition(" ")[0] for entry in report.without_limits)  # as in JSON: `search (Solr)`
+    if report.unknown_limits:
+        names = [entry.component for entry in report.unknown_limits]
         yield f"technology limits ({listed_names(names, most=_NAMES_OF_LIMITS)})"
 
 
@@ -115,7 +114,7 @@ def _without_managed_sizes(entry: MissingFields) -> MissingFields:
     return replace(entry, fields=tuple(field for field in entry.fields if not field.startswith(_OF_PROVIDERS)))
 
 
-def _subject_phrases(entries: Iterable[tuple[str, tuple[str, ...]]]) -> Iterator[str]:
+def _subject_phrases(entries: Iterable[MissingFields]) -> Iterator[str]:
     """Yield a phrase such as `capacity ('web', 'api')` for each subject, the most important first."""
     named: set[str] = set()
     for subject, names in _group_by_subject(entries):
@@ -129,23 +128,27 @@ def _subject_phrases(entries: Iterable[tuple[str, tuple[str, ...]]]) -> Iterator
 def missing_field_lines(report: Report) -> list[str]:
     """Return a line for each component, with its missing fields."""
     lines = []
-    for name, fields in _fields_by_owner(report.missing_fields):
-        quoted = ", ".join(f"`{field}`" for field in fields)
-        lines.append(f"{name}: {quoted}")
+    for entry in _fields_by_owner(report.missing_fields):
+        quoted = ", ".join(f"`{field}`" for field in entry.fields)
+        lines.append(f"{entry.owner}: {quoted}")
     return lines
 
 
-def _fields_by_owner(missing: Sequence[MissingFields]) -> Iterator[tuple[str, tuple[str, ...]]]:
-    """Yield the name and the missing fields of each owner: components first, then flows and systems."""
-    # A report from the cache has an entry for each system whose checks wait for the owner.
-    fields: defaultdict[tuple[str, str], list[str]] = defaultdict(list)
+def _fields_by_owner(missing: Sequence[MissingFields]) -> Iterator[MissingFields]:
+    """Yield one entry to print for each owner: components first, then flows and systems."""
+    # A cached report repeats an owner for each system whose checks need its fields.
+    fields_by_owner: defaultdict[tuple[str, str, str], list[str]] = defaultdict(list)
     for entry in missing:
-        fields[entry.system, entry.owner] += entry.fields
-    has_several_systems = len({system for system, _ in fields}) > 1
-    for system, owner in sorted(fields, key=lambda key: (key[0], " " in key[1], key[1])):
-        name = f"{system}/{owner}" if has_several_systems and owner != f"system {system}" else owner
+        fields_by_owner[entry.system, entry.kind, entry.name] += entry.fields
+    has_several_systems = len({entry.system for entry in missing}) > 1
+    for (system, kind, name), fields in sorted(fields_by_owner.items()):
+        # The system goes in front of the whole label: `shop/web`, or `shop/flow buy`.
+        if has_several_systems and not kind:
+            name = f"{system}/{name}"
+        elif has_several_systems and kind != "system":
+            kind = f"{system}/{kind}"
         # Each text is searched alone: in a sentence, a component named `auth` would hide the words after it.
-        yield without_credentials(name), outermost(map(without_credentials, fields[system, owner]))
+        yield MissingFields(system, without_credentials(name), outermost(map(without_credentials, fields)), kind=kind)
 
 
 def outermost(fields: Iterable[str]) -> tuple[str, ...]:
@@ -157,24 +160,26 @@ def outermost(fields: Iterable[str]) -> tuple[str, ...]:
     return tuple(outer)
 
 
-def _group_by_subject(entries: Iterable[tuple[str, tuple[str, ...]]]) -> list[tuple[str, list[str]]]:
+def _group_by_subject(entries: Iterable[MissingFields]) -> list[tuple[str, list[str]]]:
     """Return each subject, such as capacity, with a component or call for each of its missing fields.
 
     The most important subject comes first.
     """
     subjects = subjects_by_field()
     names: dict[str, list[str]] = {subject: [] for subject in subjects.values()}
-    for owner, fields in entries:
-        for route in fields:
-            name, field = _holder_and_field(owner, route)
+    for entry in entries:
+        for route in entry.fields:
+            name, field = _holder_and_field(entry, route)
             if field in subjects:
                 names[subjects[field]].append(name)
     return [(subject, holders) for subject, holders in names.items() if holders]
 
 
-def _holder_and_field(owner: str, route: str) -> tuple[str, str]:
+def _holder_and_field(entry: MissingFields, route: str) -> tuple[str, str]:
     """Return the component or call that has a field, such as `api -> db`, and the name of the field."""
-    match = _ITEM.fullmatch(route)
-    if match is None:
-        return name_owner(owner), route
-    return name_owner(owner) if match[1] == "consumes" else f"{owner} -> {match[2]}", match[3]
+    link = item_of(route, _LINKS)
+    if link is None or not route.startswith(link.step):
+        return entry.quoted_owner, route
+    if link.list_key == "consumes":
+        return entry.quoted_owner, link.below
+    return f"{entry.owner} -> {link.name}", link.below

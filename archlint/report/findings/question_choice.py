@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.questions.ranking import rounds_of
 from archlint.knowledge.questions import shared_questions
-from archlint.manifest.field_paths import split_route
+from archlint.manifest.field_paths import component_of, field_of, parent_of
 from archlint.plugin import WARNING
 from archlint.records import dataclass
 
@@ -113,7 +113,7 @@ def _without_overlaps(questions: Sequence[Question]) -> Iterator[Question]:
     """Yield the questions whose field isn't part of another's: `backup.location` conflicts with `backup: none`."""
     fields = {(question.system, question.path) for question in questions}
     for question in questions:
-        if (question.system, question.path.rpartition(".")[0]) not in fields:
+        if (question.system, parent_of(question.path)) not in fields:
             yield question
 
 
@@ -125,14 +125,8 @@ def _is_answered_by(finding: ReportedFinding, question: Question) -> bool:
     """Return whether the finding is a warning or error on the same component, whose Fix gives the field a value."""
     if finding.suppressed or finding.severity < WARNING:
         return False
-    if finding.system != question.system or _component_of(finding.path) != _component_of(question.path):
+    if finding.system != question.system or component_of(finding.path) != component_of(question.path):
         return False
     if any(alternative.is_guessed for alternative in finding.alternatives):
-        from archlint.compat.plain_remedies import quotes_field
-
-        return quotes_field(finding.remedy, question.path.rpartition(".")[2])
+        return any(field_of(question.path) in alternative.quoted_fields for alternative in finding.alternatives)
     return any(f"{value.path}.".startswith(f"{question.path}.") for value in finding.advised)
-
-
-def _component_of(route: str) -> tuple[str, ...]:
-    return tuple(split_route(route)[:2])

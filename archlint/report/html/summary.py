@@ -23,7 +23,7 @@ from archlint.report.findings.text_header_footer import verdict_line
 from archlint.report.html.findings import anchor, title_of
 from archlint.report.html.markup import Html, tag
 from archlint.report.html.objectives import objectives_sentence, objectives_table
-from archlint.report.html.words import first_sentence, sentence, with_code
+from archlint.report.html.words import sentence, with_code
 
 FIRST = 3
 SYSTEMS = 3
@@ -155,13 +155,5 @@ def _fix_item(review: Review, finding: ReportedFinding, *, is_of_loss: bool) -> 
     """Return the list item of a finding: its title as a link, its team, and the start of its Fix."""
     title = tag("a", with_code(sentence(title_of(finding), review.names)), href=f"#{anchor(finding)}")
     purpose = tag("b", "For the worst failure: ") if is_of_loss else ""
-    fix = tag("p", purpose, with_code(_start_of_fix(finding)))
+    fix = tag("p", purpose, with_code(finding.first_step))
     return tag("li", title, tag("span", review.team_of(finding)), fix)
-
-
-def _start_of_fix(finding: ReportedFinding) -> str:
-    """Return the first sentence of a fix. An alternative with precautions is shown whole, because they refer to it."""
-    if any(alternative.precautions for alternative in finding.alternatives):
-        first = finding.alternatives[0]
-        return first.sentence if first.precautions else first_sentence(first.sentence)
-    return first_sentence(finding.remedy)

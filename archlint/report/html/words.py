@@ -25,11 +25,6 @@ def sentence(text: str, names: Container[str]) -> str:
     return text if first in names or not text else text[0].upper() + text[1:]
 
 
-def first_sentence(text: str) -> str:
-    head, stop, _ = text.partition(". ")
-    return head + "." if stop else text
-
-
 def breakable(text: str) -> Html:
     """Return the text as HTML in which long names may break after `_`, `.` or `/`."""
     if not _LONG_NAME.search(text):

@@ -4,10 +4,11 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from archlint.engine.findings.grouping import general_fix
 from archlint.engine.findings.results import ReportedFinding, Suppressed
 from archlint.plugin import Severity
 from archlint.report import RenderOptions, render
-from archlint.report.findings.folding import fold_findings, general_fix, named_place
+from archlint.report.findings.folding import fold_findings, named_place
 from archlint.report.findings.ranking import rank_findings
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ import pytest
 from archlint.cli.main import main
 from archlint.cli.overwrite_guard.old_reports import is_report
 from archlint.engine.findings.answer_line import AnswerLine
-from archlint.engine.findings.results import Fault, Question, Since
+from archlint.engine.findings.results import Fault, Question, Since, UnknownLimits
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.session import Request, run
 from archlint.plugin import ERROR, INFO, WARNING
@@ -208,7 +208,7 @@ def test_the_last_lines_say_whether_the_run_passed(make_finding, make_report, se
     [
         ({"assumptions": ("services.web.replicas = 2",)}, "services.web.replicas = 2"),
         ({"uncompared_ceilings": ("`iops` on 'db'", "`iops` on 'logs'", "`iops` on 'carts'")}, "`iops` on 'db'"),
-        ({"without_limits": ("search (Solr)",)}, "technology limits ('search')"),
+        ({"unknown_limits": (UnknownLimits("search", "Solr"),)}, "technology limits ('search')"),
     ],
 )
 def test_a_screen_without_findings_names_what_it_rests_on_and_is_known_as_a_report(make_report, given, shown):

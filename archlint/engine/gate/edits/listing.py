@@ -12,7 +12,7 @@ from archlint.engine.findings.listed_edits import EditKind, ListedEdit
 from archlint.engine.gate.edits.effects import effect_of, safeguards_in
 from archlint.engine.gate.edits.fields import LINKING_KEYS, SETTINGS, ChangedField, line_of_deletion
 from archlint.engine.gate.edits.lines import ChangedFile, safe_to_show
-from archlint.engine.gate.edits.owners import Owner, ends_of, label_of, owner_of
+from archlint.engine.gate.edits.owners import Owner, ends_of, label_of, names_of, owner_of
 from archlint.engine.gate.edits.stated_edits import JudgedEdit, StatedEdits
 from archlint.engine.gate.loading.rewriting import Spot
 from archlint.engine.gate.loading.values import Field, as_text, field_at
@@ -109,6 +109,8 @@ class EditList:
             is_stated=edit.is_stated,
             former_owner=edit.former_owner,
             quoted_owners=(label_of(owner, version, is_quoted=True),),
+            owner_names=names_of(owner, version),
+            owner_has_noun=owner.is_labelled_with_noun,
         )
 
     def line_of(self, change: ChangedField) -> tuple[str, int]:

@@ -43,6 +43,11 @@ class Owner(NamedTuple):
     def noun(self) -> str:
         return _NOUNS.get(self.kind, self.kind.removesuffix("s"))
 
+    @property
+    def is_labelled_with_noun(self) -> bool:
+        """Return whether `label_of` starts with the noun. Components, topics, links and sections go by name alone."""
+        return len(self.path) > 1 and self.kind not in (*COMPONENT_SECTIONS, TOPICS, *EDGE_KEYS)
+
 
 def owner_of(path: Path) -> Owner:
     end = 2 if path[0] in NAMED_SECTIONS else 1
@@ -59,6 +64,14 @@ def ends_of(link: Owner, version: Version) -> list[tuple[str, str]]:
     holder = str(link.path[1])
     ends = [(holder, target) for target in targets_of_link(value_at(version.merged, link.path))]
     return [(target, source) for source, target in ends] if link.kind == "consumes" else ends
+
+
+def names_of(owner: Owner, version: Version) -> tuple[str, ...]:
+    """Return the names in an owner's label, such as both ends of a link, or an operation and its service."""
+    if owner.is_link:
+        return tuple([name for ends in ends_of(owner, version) for name in ends])
+    names = tuple(map(str, owner.path[1::2]))  # a path alternates between sections and names
+    return ("/".join(names),) if owner.kind == TOPICS else names
 
 
 def label_of(owner: Owner, version: Version, *, is_quoted: bool = False) -> str:
