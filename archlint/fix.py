@@ -39,7 +39,7 @@ class Precaution:
 class FieldEdit:
     """A new value for a field of `at`, or of the finding's element where `at` is None.
 
-    `value` is YAML on one line, and "" removes the field. A mapping is merged into the stated one, unless it
+    `value` is YAML on one line, and "" removes the field. A mapping is merged into the existing one, unless it
     `replaces` that, or `appends` one more item. With `from_top`, `field` starts at the top of the manifest.
     `is_named` means that the edit has written the name of its field into the sentence, and not only the value.
     """
@@ -153,7 +153,7 @@ def implied_edit(field: str, value: str, at: Element | None = None, *, from_top:
 
 
 def manual_step(text: str, *, changes: str = "", at: Element | None = None) -> Fix:
-    """Return a part of a sentence whose figure or `field: value` no edit can state.
+    """Return a part of a sentence whose number or `field: value` no edit can express.
 
     That is a goal for several fields together, an example, or a step that needs a name or a date from the team.
     `changes` selects the step's precaution: `nodes`, `nodes: 3`, `nodes: higher` or `nodes: lower`.

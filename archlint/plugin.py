@@ -205,7 +205,9 @@ def show(value: float, unit: str = "") -> str:
     if dimension is not None:
         return format_quantity(value, dimension)
     number = f"{value:,.0f}" if value == int(value) or abs(value) >= 1000 else f"{value:,.3g}"
-    return f"{number} {_singular(unit) if number == '1' else unit}" if unit else number
+    if not unit:
+        return number
+    return f"{number} {_singular(unit) if number == '1' else unit}"
 
 
 def _singular(noun: str) -> str:
@@ -579,7 +581,7 @@ def check(
         raise ValueError(
             f"{code}: a cause must be KIND.NAME, where KIND is component, call, target, publisher, broker or system"
         )
-    _refuse_unknown_traits(code, traits, limit_kind, asks)
+    _reject_unknown_traits(code, traits, limit_kind, asks)
     if malformed := [text for text in (name, *(rules or ())) if not _NAME.match(text)]:
         raise ValueError(f"invalid check name {malformed[0]!r}; expected lower-case words joined by hyphens")
 
@@ -630,7 +632,7 @@ def _as_tuple(fields: Iterable[str] | None) -> tuple[str, ...]:
     return (fields,) if isinstance(fields, str) else tuple(fields)
 
 
-def _refuse_unknown_traits(code: str, traits: object, limit_kind: object, asks: object) -> None:
+def _reject_unknown_traits(code: str, traits: object, limit_kind: object, asks: object) -> None:
     if not _are_traits(traits):
         raise ValueError(f"{code}: `traits` must be a tuple of `Trait` members")
     if limit_kind is not None and limit_kind not in get_args(LimitKind):

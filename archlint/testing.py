@@ -154,7 +154,7 @@ def _read_expectation(file: Path) -> dict[str, Any]:
         content = (yaml.load(file.read_text(encoding="utf-8"), LOADER) if file.exists() else None) or {}
     except yaml.YAMLError as error:
         raise Mismatch(f"{file}: invalid YAML; paths with brackets must be quoted. {error}") from None
-    # Refuse unknown fields: a misspelt one would be a figure that nobody compares.
+    # Reject unknown fields, because a misspelt one would never be compared.
     if not isinstance(content, dict) or not content.keys() <= {"today", "profile", "select", "findings"}:
         raise Mismatch(f"{file}: expected a mapping with only `today`, `profile`, `select` and `findings`")
     for number, finding in enumerate(content.get("findings") or (), start=1):
@@ -297,7 +297,7 @@ def _require_valid_manifest(code: str, report: Report) -> None:
 
 
 def _not_evaluated_note(code: str, report: Report) -> str:
-    """Return a note on the fields that the check needed and did not find, or "" if it could judge everything."""
+    """Return a note on the fields that the check needed and did not find, or "" if none was missing."""
     missing = [group.needs for group in report.not_evaluated if group.code == code]
     return f"not evaluated: {missing} are not set; " if missing else ""
 
@@ -328,7 +328,7 @@ def verify(case: Case) -> None:
 
 
 def _verify_safe_or_unknown(case: Case, report: Report) -> None:
-    """Raise Mismatch unless the manifest is valid, and the check judged it (`safe*`) or could not (`unknown*`)."""
+    """Raise Mismatch unless the manifest is valid, and the check ran on it (`safe*`) or could not (`unknown*`)."""
     errors = [f"{finding.code} {finding.message}" for finding in report.findings if finding.code in MANIFEST_ERRORS]
     if errors:
         raise Mismatch(f"{case}: the safe manifest has errors: {errors}")
@@ -336,7 +336,7 @@ def _verify_safe_or_unknown(case: Case, report: Report) -> None:
     if case.manifest.name.startswith("unknown"):
         if not unknown:
             raise Mismatch(f"{case}: the check passed, but was expected to raise Unknown")
-    # A check that could not judge the manifest has not passed it.
+    # A check that could not evaluate the manifest has not passed it.
     elif unknown:
         raise Mismatch(f"{case}: not evaluated, because it needs {unknown}")
 

@@ -9,7 +9,7 @@ LimitKind = Literal["hard", "quota", "connections", "recommended", "near", "futu
 """The first four are kinds of limits that are exceeded. `near` is almost reached, and growth will reach `future`."""
 
 OpenField = Literal["access", "consumes", "every", "slo.completion"]
-"""The fields whose absence no check notices, although a stated load can then be read in two ways."""
+"""The fields whose absence no check notices, although a declared load can then be read in two ways."""
 
 
 class Trait(StrEnum):

@@ -19,7 +19,7 @@ _FLOAT = re.compile(r"[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?"
 _INFINITY = re.compile(r"([-+]?)\.(?:inf|Inf|INF)")
 _NOT_A_NUMBER = frozenset((".nan", ".NaN", ".NAN"))
 _BEGINS_A_NUMBER = frozenset("0123456789+-.")
-_LONGEST_NUMBER = 4000  # int() refuses more than 4300 digits
+_LONGEST_NUMBER = 4000  # int() rejects more than 4300 digits
 
 CORE = "tag:yaml.org,2002:"
 

@@ -82,7 +82,9 @@ def main() -> None:
     cold = next(iter(least.values()))
     print("| run | seconds | ratio | aim |\n|---|--:|--:|---|")
     for (title, aim), seconds in least.items():
-        verdict = "" if aim is None else f"{aim}x, {'met' if seconds / cold <= aim else '**missed**'}"
+        verdict = ""
+        if aim is not None:
+            verdict = f"{aim}x, {'met' if seconds / cold <= aim else '**missed**'}"
         print(f"| {title} | {seconds:.1f} | {seconds / cold:.2f}x | {verdict} |")
 
 

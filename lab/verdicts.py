@@ -38,7 +38,9 @@ def of_share(predicted: Range, measured: float) -> Verdict:
     if predicted.low >= WELL > measured:
         return Verdict.FALSE_ALL_CLEAR
     off = max(abs(end - measured) for end in predicted)
-    return Verdict.RIGHT if off <= RIGHT_SHARE else Verdict.NEAR if off <= NEAR_SHARE else Verdict.WRONG
+    if off <= RIGHT_SHARE:
+        return Verdict.RIGHT
+    return Verdict.NEAR if off <= NEAR_SHARE else Verdict.WRONG
 
 
 def of_figure(predicted: float | None, measured: float, *, more_is_worse: bool) -> Verdict:

@@ -27,6 +27,7 @@ import archlint
 from archlint.engine.running.time_limit import TimedOut
 from archlint.speedups.process import without_garbage_collection
 from tests.support.time_limits import run_with_time_limit
+from tests.support.trees import children
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -80,7 +81,7 @@ def patterns_of(schema: Any) -> Iterator[str]:
         yield from schema.get("patternProperties", ())
         if isinstance(schema.get("pattern"), str):
             yield schema["pattern"]
-    for inner in schema.values() if isinstance(schema, dict) else schema if isinstance(schema, list) else ():
+    for _, inner in children(schema):
         yield from patterns_of(inner)
 
 
@@ -119,8 +120,10 @@ def repetitions(nodes: Nodes, before: Nodes) -> Iterator[tuple[Nodes, Nodes]]:
     """What may be repeated for ever, with what leads up to it."""
     for at, (op, value) in enumerate(nodes):
         prefix = [*before, *nodes[:at]]
-        inner = [value[2]] if op in REPEATS else [value[3]] if op == ops.SUBPATTERN else []
-        inner += value[1] if op == ops.BRANCH else [value] if op == ops.ATOMIC_GROUP else []
+        inner = [value[2]] if op in REPEATS else []
+        inner += [value[3]] if op == ops.SUBPATTERN else []
+        inner += value[1] if op == ops.BRANCH else []
+        inner += [value] if op == ops.ATOMIC_GROUP else []
         inner += [value[1]] if op in (ops.ASSERT, ops.ASSERT_NOT) else []
         if op in REPEATS and value[1] == ops.MAXREPEAT:
             yield prefix, list(value[2])

@@ -119,7 +119,8 @@ def main(sources: list[Path]) -> None:
     types = [type for row in rows_of("stores.tsv") for type in row[0].split()]
     rows = {row[0]: row for row in rows_of(TABLE.name)}
     for source in sources:
-        read = of_program if source.is_file() else of_cloudformation if source.name == "cfnlint" else of_provider
+        read_folder = of_cloudformation if source.name == "cfnlint" else of_provider
+        read = of_program if source.is_file() else read_folder
         for type, attributes, origin in read(source, types):
             groups = (
                 sorted(name for name in attributes if attributes[name] == how) for how in ("exact", "stated", "loose")

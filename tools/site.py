@@ -120,13 +120,11 @@ def _linked(text: str, checks: set[str], folder: str) -> str:
     def link(found: re.Match[str]) -> str:
         return f"[{found[0]}]({folder}{found[0]}.md)" if found[0] in checks else found[0]
 
-    lines = (
-        part
-        if place % 2
-        else "\n".join(line if line.startswith("#") else _CHECK.sub(link, line) for line in part.split("\n"))
-        for place, part in enumerate(_CODE.split(text))
-    )
-    return "".join(lines)
+    def link_prose(prose: str) -> str:
+        return "\n".join(line if line.startswith("#") else _CHECK.sub(link, line) for line in prose.split("\n"))
+
+    # Every second part is code.
+    return "".join(part if index % 2 else link_prose(part) for index, part in enumerate(_CODE.split(text)))
 
 
 def _page(folder: Path, name: str, registry: Registry, checks: set[str]) -> tuple[str, str, str]:
@@ -192,8 +190,10 @@ def _symptom(error: str, limits: Iterable[str], catalogue: Catalogue, registry: 
 
 
 def _file_of(topic: str) -> str:
-    """Of a check, a problem or a technology."""
-    return f"{'checks' if _CHECK.fullmatch(topic) else 'problems' if problem(topic) else 'technologies'}/{topic}.md"
+    """Return the path of the page about a check, a problem or a technology."""
+    if _CHECK.fullmatch(topic):
+        return f"checks/{topic}.md"
+    return f"problems/{topic}.md" if problem(topic) else f"technologies/{topic}.md"
 
 
 def _settings(pages: Path) -> dict[str, Any]:

@@ -297,7 +297,7 @@ def command(
         quiet=quiet,
         fail_on=settings.fail_on,
         fixable_errors=0 if fix or quiet or formats.isdisjoint(TEXT_FORMATS) else _fixable_errors(request, report),
-        figures=None if new_since is None else lambda: _changed_figures(request, report),
+        value_changes=None if new_since is None else lambda: _changed_figures(request, report),
     )
     _write_reports(report, settings.format, outputs, options, color)
     if source is None:

@@ -17,7 +17,7 @@ class Repetition(NamedTuple):
 
 
 def repetition(call: Call) -> Repetition | None:
-    """Return how the call is repeated, None if that is not stated. Raises NotApplicable if it never is, or safely."""
+    """Return how the call is repeated, or None if that is unknown. Raises NotApplicable if it never is, or safely."""
     match resend_of(call):
         case Hedge():
             return Repetition(hedged=True)
@@ -31,5 +31,5 @@ def repetition(call: Call) -> Repetition | None:
 
 
 def delivered_again(topic: Topic | None) -> str:
-    """Return the technology by whose default the topic delivers again; a stated `delivery` is believed."""
+    """Return the technology by whose default the topic delivers again; a declared `delivery` wins."""
     return redelivering_technology(topic, None if topic is None else topic.spec.delivery)

@@ -27,7 +27,7 @@ def ages_before(self: Losses, component: Component | None) -> Sequence[float]:
 def carries(self: SingleFailures, component: Component) -> bool:
     """Return whether a flow with an objective uses a component. A system without one counts from its entries.
 
-    Unlike this, `is_used` also counts components that are judged on their own, such as a store that no call reaches.
+    Unlike this, `is_used` also counts components that are checked separately, such as a store that no call reaches.
     """
     flows = self.promises.flows
     entries: list[tuple[Component, Flow | None]] = [(flow.entry, flow) for flow in flows if flow.entry is not None]

@@ -1,4 +1,4 @@
-"""The M/M/c/K queue: c servers and room for K requests in all; one more is refused.
+"""The M/M/c/K queue: c servers and room for K requests in all; one more is rejected.
 
 Source: D. Gross and C. M. Harris, "Fundamentals of Queueing Theory", chapter 2 (truncated queues). Rates are per second
 and times in seconds. Raises ValueError for arguments that are negative, NaN or infinite, and for K below c.
@@ -35,31 +35,31 @@ class MMcK:
 
     @property
     def utilisation(self) -> float:
-        """Return the offered load per server. It may be 1 or more: the excess is refused."""
+        """Return the offered load per server. It may be 1 or more: the excess is rejected."""
         return self.arrival_rate * self.service_time / self.servers
 
     @property
-    def refused(self) -> float:
+    def rejected(self) -> float:
         """Return P(K), the share of arrivals that find no place. Poisson arrivals see time averages."""
-        return self._refused_and_queue_length[0]
+        return self._rejected_and_queue_length[0]
 
     @property
     def mean_queue(self) -> float:
         """Return Lq, the mean number of waiting requests."""
-        return self._refused_and_queue_length[1]
+        return self._rejected_and_queue_length[1]
 
     @property
     def throughput(self) -> float:
         """Return the requests per second that are served."""
-        return self.arrival_rate * (1 - self.refused)
+        return self.arrival_rate * (1 - self.rejected)
 
     @property
     def mean_wait(self) -> float:
-        """Return Wq, the mean wait in seconds of the requests that are not refused (Little's law)."""
+        """Return Wq, the mean wait in seconds of the requests that are not rejected (Little's law)."""
         return self.mean_queue / self.throughput if self.throughput else 0.0
 
     @cached_property
-    def _refused_and_queue_length(self) -> tuple[float, float]:
+    def _rejected_and_queue_length(self) -> tuple[float, float]:
         """Return P(K) and Lq.
 
         The state with j waiting has the weight rho^j, and all others together 1/B, where B is Erlang B. The sum starts

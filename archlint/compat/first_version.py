@@ -55,7 +55,7 @@ class End(CounterRange):
 
 
 def says(figure: Figure) -> str:
-    """Return the sentence of a figure, with `{}` in place of its value."""
+    """Return the sentence of a `Figure`, with `{}` in place of its value."""
     return sentence(figure, "{}") if figure.means in SENTENCES else figure.means
 
 
@@ -76,7 +76,7 @@ class _AnyFigure(type):
 
 
 class Measured(Figure, metaclass=_AnyFigure):
-    """A figure with the plug-in's own sentence. For `isinstance`, every figure is one."""
+    """A `Figure` with a plugin's own sentence. `isinstance` accepts any `Figure`."""
 
     def __new__(
         cls,

@@ -26,17 +26,17 @@ def mg1_mean_wait(arrival_rate: float, service_time: float, squared_variation: f
 
 
 def servers_for_blocking(offered_load: float, blocking: float) -> int:
-    """Return the fewest servers that refuse at most the share `blocking` (above 0), without a queue."""
+    """Return the fewest servers that reject at most the share `blocking` (above 0), without a queue."""
     _checked_quantity("offered_load", offered_load)
     _check_share("blocking", blocking, zero=False)
     return _smallest_sufficient_count(lambda servers: erlang_b(servers, offered_load) <= blocking, least=0)
 
 
 def offered_load_for_blocking(servers: int, blocking: float) -> float:
-    """Return the highest offered load, in erlangs, of which at most the share `blocking` (below 1) is refused."""
+    """Return the highest offered load, in erlangs, of which at most the share `blocking` (below 1) is rejected."""
     _check_count("servers", servers)
     _check_share("blocking", blocking, one=False)
-    # Any load is refused now and then.
+    # Any load is rejected now and then.
     if blocking == 0:
         return 0.0
     high = 1.0
@@ -71,7 +71,7 @@ def arrival_rate_for_wait(servers: int, service_time: float, wait: float, q: flo
 
 
 def littles_rate(concurrency: float, time: float) -> float:
-    """Return λ = L/W: the highest rate that `concurrency` slots allow if each is held for `time` seconds."""
+    """Return λ = L/W: the highest rate that `concurrency` workers allow if each is busy for `time` seconds."""
     return _divide(_checked_quantity("concurrency", concurrency), _checked_quantity("time", time))
 
 

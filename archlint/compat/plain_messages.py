@@ -1,4 +1,4 @@
-"""Guesses what a finding of a plug-in or a rule quotes from deployment files, where it states no `quoted`."""
+"""Guesses what a finding of a plug-in or a rule quotes from deployment files, if it doesn't set `quoted`."""
 
 from __future__ import annotations
 

@@ -6,7 +6,7 @@ A remedy is a list of alternatives, joined by "or". A value counts in four forms
                                  and "`lease` (the visibility timeout) to 30m"
     Wait 6s (`jitter`)           a value and its field
     Run 6 replicas               a count of instances
-    Keep keys for 14d            any figure that is also among the finding's `clears`
+    Keep keys for 14d            any number that is also among the finding's `clears`
 """
 
 from __future__ import annotations
@@ -18,15 +18,15 @@ from archlint.fix import Alternative, FieldEdit, Fix
 from archlint.plugin import Caller, Clear, Consume, Element, Finding, Service, quantity, stated
 from archlint.records import replace
 
-_FIGURE = r"\d+(?:,\d{3})*(?:\.\d+)?[A-Za-z%]*(?:/s)?"
+_NUMBER = r"\d+(?:,\d{3})*(?:\.\d+)?[A-Za-z%]*(?:/s)?"
 _ALTERNATIVE = re.compile(r"(?<=\.) Or |(?<!\.), or ")
 _SETTING = re.compile(
-    rf"`([\w.-]+)(?:`(?: \([a-z ]+\))?(?: of (\S+))? to (?:about )?|: )({_FIGURE}|true|false)(?![\w/])"
+    rf"`([\w.-]+)(?:`(?: \([a-z ]+\))?(?: of (\S+))? to (?:about )?|: )({_NUMBER}|true|false)(?![\w/])"
 )
-_FIELD_IN_BRACKETS = re.compile(rf" ({_FIGURE})[ ,][a-z ]*\(`([\w.]+)`\)")
-_VALUE_OF_CALL = re.compile(rf"(?:`([\w.]+)`)? of (\S+) -> (\S+) to ({_FIGURE})")
+_FIELD_IN_BRACKETS = re.compile(rf" ({_NUMBER})[ ,][a-z ]*\(`([\w.]+)`\)")
+_VALUE_OF_CALL = re.compile(rf"(?:`([\w.]+)`)? of (\S+) -> (\S+) to ({_NUMBER})")
 _COUNT = re.compile(r"\b[Rr]un (?:at most )?([\d,]+) (?:or more |voting )?(replica|node|instance|consumer|member)")
-_ANY_FIGURE = re.compile(rf"(?<![\w./-]){_FIGURE}(?![\w/-])")
+_ANY_NUMBER = re.compile(rf"(?<![\w./-]){_NUMBER}(?![\w/-])")
 _COUNT_FIELD = re.compile(r"(?:replicas|nodes|instances)(?:\.min|\.max)?")
 
 
@@ -108,7 +108,7 @@ def _edit_of_setting(finding: Finding, owner: Element, name: str, value: str) ->
     is_field = hasattr(owner.spec, name.partition(".")[0])
     if is_field and owner is not finding.at:
         return _edit(owner, name, value)
-    matching = [clear for clear in finding.clears if _has_figure(clear, value)]
+    matching = [clear for clear in finding.clears if _has_number(clear, value)]
     for clear in matching:
         if _field_ends_with(clear.field, name):
             return _edit(clear.at or finding.at, clear.field, value)
@@ -141,10 +141,10 @@ def _field_of_probe(finding: Finding, name: str) -> str:
 
 
 def _edits_matching_clears(finding: Finding, text: str) -> Iterator[FieldEdit]:
-    """Yield an edit for each of the finding's `clears` whose figure appears in the text."""
+    """Yield an edit for each of the finding's `clears` whose number appears in the text."""
     unused = list(finding.clears)
-    for figure in _ANY_FIGURE.findall(text):
-        clear = next((clear for clear in unused if _has_figure(clear, figure)), None)
+    for number in _ANY_NUMBER.findall(text):
+        clear = next((clear for clear in unused if _has_number(clear, number)), None)
         if clear is not None:
             unused.remove(clear)
             yield _edit_of_clear(finding, clear)
@@ -159,13 +159,13 @@ def _field_ends_with(field: str, name: str) -> bool:
     return f".{field}".endswith((f".{name}", f'["{name}"]'))
 
 
-def _has_figure(clear: Clear, figure: str) -> bool:
-    """Return whether the value of `clear` equals the figure, as `2k/s` equals `2000/s`."""
-    figure = figure.replace(",", "")
+def _has_number(clear: Clear, number: str) -> bool:
+    """Return whether the value of `clear` equals the number, as `2k/s` equals `2000/s`."""
+    number = number.replace(",", "")
     # A count never equals a quantity with a unit.
-    if figure.isdecimal() or clear.text.isdecimal():
-        return figure == clear.text
+    if number.isdecimal() or clear.text.isdecimal():
+        return number == clear.text
     try:
-        return quantity(figure) == quantity(clear.text)
+        return quantity(number) == quantity(clear.text)
     except ValueError:
-        return figure == clear.text
+        return number == clear.text

@@ -65,5 +65,5 @@ def stopped_with(components: Iterable[Component]) -> set[Component]:
 
 
 def rejects_excess(store: Component) -> bool:
-    """Return whether a store refuses requests beyond its capacity."""
+    """Return whether a datastore rejects requests beyond its capacity."""
     return refuses_excess(store)

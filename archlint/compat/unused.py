@@ -151,7 +151,7 @@ def host_of(component: Component) -> Component:
 
 
 def pool_leaves_slots(call: Call, rate: float, slots: float) -> Derived[bool]:
-    """Return whether slots stay free, because few requests get a connection and the rest soon stop waiting.
+    """Return whether workers stay free, because few requests get a connection and the rest soon stop waiting.
 
     `rate` and `slots` are those of one instance.
     """
@@ -176,7 +176,7 @@ def hottest_of(spec: object) -> float | None:
 
 
 def is_split(spec: object) -> bool:
-    """Return whether a pattern says that hot keys are spread, but no figure says over how many partitions."""
+    """Return whether a pattern says that hot keys are spread, but no value says over how many partitions."""
     return not SPLIT.isdisjoint(getattr(spec, "patterns", None) or ()) and stated(spec, "partition_key.split") is None
 
 

@@ -37,7 +37,7 @@ class RenderOptions:
     """Options for the output of a report.
 
     `ascii`: print ASCII only. `columns`: where lines wrap. `fail_on`: the severity that fails the run.
-    `figures`: returns what changed for each flow and system since an older revision, for the formats that show it.
+    `value_changes` returns what changed for each flow and system since the base commit, for the formats that show it.
     `quiet`: text formats print only findings and faults. `statistics`: text formats count the findings of each check
     and do not list them. `fixable_errors`: how many errors `--fix` would correct. `objective`: that of `--objective`.
     `fix_arguments`: what `archlint check --fix` needs to find the same manifests.
@@ -51,7 +51,7 @@ class RenderOptions:
     statistics: bool = False
     quiet: bool = False
     fixable_errors: int = 0
-    figures: Callable[[], ChangedFigures] | None = None
+    value_changes: Callable[[], ChangedFigures] | None = None
     objective: str | None = None
     fix_arguments: tuple[str, ...] = ()
 

@@ -26,7 +26,7 @@ def register_as_text(report: Report, columns: int) -> str:
         lines.append(visible(heading))
         for risk in risks:
             lines += wrapped(f"{risk.check} {risk.risk}", columns, "  ", "    ")
-            sentences = (f"{risk.text.removesuffix('.')}.", *_state(risk, report))
+            sentences = (f"{risk.text.removesuffix('.')}.", *_changes_since_acceptance(risk, report))
             lines += wrapped(" ".join(sentences), columns, "    ", "    ")
         lines.append("")
     lines += map(visible, unread_system_lines(report))
@@ -50,7 +50,7 @@ def _heading(risk: AcceptedRisk) -> str:
     return f"Risks in {risk.system} (owner: {risk.team or 'unknown'}):"
 
 
-def _state(risk: AcceptedRisk, report: Report) -> Iterator[str]:
+def _changes_since_acceptance(risk: AcceptedRisk, report: Report) -> Iterator[str]:
     """Yield a sentence on each thing that has changed since the risk was accepted."""
     if risk.until and risk.until < report.today.isoformat():
         yield "This has expired."

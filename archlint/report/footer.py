@@ -1,4 +1,4 @@
-"""How reports end: assumptions, faults, counts, what could not be judged, and whether the run has passed."""
+"""How reports end: assumptions, faults, counts, what was not checked, and whether the run has passed."""
 
 from __future__ import annotations
 
@@ -86,15 +86,16 @@ def inventory_lines(report: Report) -> list[str]:
 
 
 def other_system_lines(report: Report) -> Iterator[str]:
-    """Yield one line for the other systems that were read, one for each that was not, and one on what they accept."""
-    noted = [f"'{system.name}' ({system.note})" for system in report.other_systems if system.note]
+    """Yield the lines on other teams' systems: those read, those not read, and the risks that they accept."""
+    with_notes = [f"'{system.name}' ({system.note})" for system in report.other_systems if system.note]
     plain = [f"'{system.name}'" for system in report.other_systems if not system.note]
-    if noted or plain:
-        yield f"Other systems read: {listed([*noted, *plain], most=len(noted) + _SYSTEMS_NAMED)}."
+    if report.other_systems:
+        yield f"Other systems read: {listed([*with_notes, *plain], most=len(with_notes) + _SYSTEMS_NAMED)}."
     yield from unread_system_lines(report)
-    own = report.scope.own_sites
-    by_others = (risk for risk in report.accepted if risk.system != risk.accepted_in)
-    if risks := [risk for risk in by_others if risk.is_found and risk.system in own]:
+    own_systems = report.scope.own_sites
+    accepted_by_others = [risk for risk in report.accepted if risk.system != risk.accepted_in]
+    risks = [risk for risk in accepted_by_others if risk.is_found and risk.system in own_systems]
+    if risks:
         teams = listed_names(sorted({risk.owner or risk.accepted_in for risk in risks}), most=4)
         systems = listed_names(sorted({risk.system for risk in risks}), most=4)
         yield f"{teams} accepted {counted(len(risks), 'risk')} in {systems} (see `archlint check --show-accepted`)."
@@ -160,7 +161,7 @@ def scope_line(report: Report) -> str:
 
 
 def not_checked_lines(report: Report, options: RenderOptions) -> list[str]:
-    """Return what could not be judged: in short, or with `show_unknown` the missing fields of each component."""
+    """Return a summary of what was not checked, or with `show_unknown` the missing fields of each component."""
     entries = missing_field_lines(report) if options.show_unknown else []
     if entries:
         return [f"{HEADING}:", *(line for entry in entries for line in wrapped(entry, options.columns, "  ", "    "))]

@@ -143,6 +143,7 @@ def _missing(contents: Contents) -> Sequence[Entry]:
 
 
 def _only_noted(contents: Contents) -> list[Entry]:
+    """Return the unread entries that don't affect the verdict."""
     missing = set(_missing(contents))
     return [entry for entry in contents.of("unread") if entry not in missing]
 

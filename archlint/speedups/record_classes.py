@@ -28,7 +28,8 @@ class _Field:
 
     def __init__(self, default: Any, factory: Any = _MISSING, compare: bool = True) -> None:
         if isinstance(default, (list, dict, set)):  # or all instances would share it
-            default, factory = _MISSING, default.copy
+            factory = default.copy
+            default = _MISSING
         self.default = default
         self.factory = factory
         self.compare = compare
@@ -72,7 +73,7 @@ def field(*, default: Any = _MISSING, default_factory: Any = _MISSING, compare: 
 def dataclass(
     *, frozen: bool = False, slots: bool = True, kw_only: bool = False, order: bool = False, eq: bool = True
 ) -> Callable[[type[T]], type[T]]:
-    """Return a class decorator like `dataclasses.dataclass`, with these options only. It always makes slots."""
+    """Return a class decorator like `dataclasses.dataclass`, with these options only. It always sets `__slots__`."""
     assert slots
 
     def decorate(cls: type[T]) -> type[T]:
@@ -138,7 +139,7 @@ def _pop_declared_fields(namespace: dict[str, Any]) -> dict[str, _Field]:
     declared: dict[str, _Field] = {}
     for name, annotation in annotations_of(namespace).items():
         if "ClassVar" not in (text := str(annotation)) or not text.partition("[")[0].endswith("ClassVar"):
-            # A slot of the same name takes the place of the default.
+            # An entry in `__slots__` replaces the default.
             default = namespace.pop(name, _MISSING)
             declared[name] = default if isinstance(default, _Field) else _Field(default)
             declared[name].annotation = annotation
@@ -169,7 +170,7 @@ def _compile_init(cls: Any) -> Callable[..., None]:
         if declared.factory is not _MISSING:
             scope[f"__new_{name}"] = declared.factory
             value = f"__new_{name}() if {name} is _MISSING else {name}"
-        if record.frozen:  # a slot's own setter passes the refusal
+        if record.frozen:  # the descriptor's setter bypasses the frozen `__setattr__`
             scope[f"__set_{name}"] = getattr(cls, name).__set__
             lines.append(f"__set_{name}({instance}, {value})")
         else:

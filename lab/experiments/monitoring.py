@@ -41,7 +41,9 @@ _LEFT_OUT = '__name__!~".*_created|.*_bytes_bucket", schema!="sys", command=~"|s
 
 
 def _inside(value: Any, key: str) -> Any:
-    return value.get(key) if isinstance(value, dict) else value[int(key)] if isinstance(value, list) else None
+    if isinstance(value, dict):
+        return value.get(key)
+    return value[int(key)] if isinstance(value, list) else None
 
 
 def judged(manifest: Any, notes: str, truth: Mapping[str, float]) -> dict[str, str]:

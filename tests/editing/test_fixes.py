@@ -16,6 +16,7 @@ from archlint.manifest.loading import load
 from archlint.manifest.references import references
 from archlint.manifest.spelling import only_spelling, respelt_quantity
 from archlint.testing import TODAY, cases
+from tests.support.trees import children
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 MANIFESTS_ALONE = sorted({case.code for case in cases(FIXTURES / "checks") if not case.has_files})
@@ -136,7 +137,7 @@ def test_twins_are_no_slips():
 
 def leaves(value, path=()):
     yield path, value
-    for step, inner in value.items() if isinstance(value, dict) else enumerate(value) if type(value) is list else ():
+    for step, inner in children(value):
         yield from leaves(inner, (*path, step))
 
 

@@ -16,6 +16,7 @@ from archlint.cli.schema import for_editors
 from archlint.manifest.loading import load
 from archlint.manifest.schema import FILES, Draft, as_text, manifest_schema, write_schemas
 from archlint.manifest.text.reader import read
+from tests.support.trees import children
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 SYSTEMS = sorted((ROOT / "fixtures" / "systems").glob("*.archlint.yaml"))
@@ -47,7 +48,7 @@ def models_accept(data: dict[str, Any]) -> bool:
 def subschemas(schema: Any) -> Iterator[dict[str, Any]]:
     if isinstance(schema, dict):
         yield schema
-    for under in schema.values() if isinstance(schema, dict) else schema if isinstance(schema, list) else ():
+    for _, under in children(schema):
         yield from subschemas(under)
 
 
@@ -206,8 +207,8 @@ def test_what_only_the_models_can_see() -> None:
 def places(data: Any, path: tuple[Any, ...] = ()) -> Iterator[tuple[Any, ...]]:
     if path:
         yield path
-    for step in data if isinstance(data, dict) else range(len(data)) if isinstance(data, list) else ():
-        yield from places(data[step], (*path, step))
+    for step, child in children(data):
+        yield from places(child, (*path, step))
 
 
 VALUES = st.sampled_from(

@@ -85,7 +85,10 @@ def places_of_short_forms():
 def path_of(route):
     path = ()
     for step in route.split("."):
-        path += (step,) if step != "*" else ("a",) if shapes.at((*path, "a")) else (0,)
+        if step != "*":
+            path += (step,)
+        else:
+            path += ("a",) if shapes.at((*path, "a")) else (0,)
     return path
 
 

@@ -225,7 +225,8 @@ def run_job(recipe: str, folder: Path, machine: Machine, inputs: Mapping[str, st
             variables |= {name: valued(text, values) for name, text in step.get("env", {}).items()}
             where = folder / valued(step.get("working-directory", "."), values)
             result = machine.run(BASH, step["run"], where, variables)
-            job.exit_code, job.log = job.exit_code or result.returncode, job.log + result.stdout
+            job.exit_code = job.exit_code or result.returncode
+            job.log += result.stdout
             job.summary += summary.read_text(encoding="utf-8")
     return job
 

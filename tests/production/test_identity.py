@@ -43,7 +43,13 @@ def read(tmp_path):
 def fates(read, before, after):
     revisions = Revisions(read(before).production, read(after, "two").production)
     changes = [change for change in (*revisions.resources, *revisions.objects) if change.before is not None]
-    return ["gone" if change.after is None else "renamed" if change.is_renamed else "same" for change in changes]
+    return [outcome_of(change) for change in changes]
+
+
+def outcome_of(change):
+    if change.after is None:
+        return "gone"
+    return "renamed" if change.is_renamed else "same"
 
 
 def test_each_component_has_an_address_that_holds_no_name_of_the_checkout(read):

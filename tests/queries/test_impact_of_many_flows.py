@@ -49,7 +49,9 @@ def random_system(seed):
 def rounded(value):
     if isinstance(value, dict):
         return {name: rounded(one) for name, one in value.items()}
-    return list(map(rounded, value)) if isinstance(value, tuple) else round(value, 7) if type(value) is float else value
+    if isinstance(value, tuple):
+        return list(map(rounded, value))
+    return round(value, 7) if type(value) is float else value
 
 
 @pytest.mark.tier("ci", one_in=5)

@@ -290,7 +290,9 @@ def watched(signals):
     """Cases: all series healthy, and for each alert its series failing. A number is a gauge, `+n` a counter."""
 
     def values(value):
-        return f"{value:.1f}+0x40" if not isinstance(value, str) else f"0{value}x40" if value[0] == "+" else value
+        if not isinstance(value, str):
+            return f"{value:.1f}+0x40"
+        return f"0{value}x40" if value[0] == "+" else value
 
     def labelled(series):
         return series if "{" in series else f'{series}{{instance="x:9100"}}'

@@ -88,7 +88,8 @@ def outages():
     good["destination_canonical_service"] = "sidecar"
     yield from series("istio_requests_total", answered, reporter="destination", namespace="shop", **good)
     yield from series("response_total", answered, direction="inbound", deployment="linkerd", classification="success")
-    good, bad = {"classification": "success", "dst_deployment": "linkerd"}, {"classification": "failure"}
+    good = {"classification": "success", "dst_deployment": "linkerd"}
+    bad = {"classification": "failure"}
     yield from seen("response_total", good, bad, direction="outbound", deployment="ingress", dst_service="web")
 
 
@@ -365,7 +366,9 @@ def test_a_server_that_aligns_ranges_gives_the_same_figures(project, window):
     failing = 1 - parse_fraction(direct["services"]["nginx"]["measured"]["availability"])
     assert failing == near({"17m": 10 / 17, "2h": 10 / 110}[window])  # Prometheus misses ten of the 120
     with ThreadingHTTPServer(("127.0.0.1", 0), Aligning) as server:
-        server.behind, server.latest, project.url = project.url, 0, f"http://127.0.0.1:{server.server_port}"
+        server.behind = project.url
+        server.latest = 0
+        project.url = f"http://127.0.0.1:{server.server_port}"
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         try:
             assert project.measure(manifest, options) == direct

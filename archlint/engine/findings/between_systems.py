@@ -1,4 +1,4 @@
-"""Answers on linked systems: who owns what a finding is about, whose flows need it, and which own line leads there."""
+"""Relates a finding to linked systems: who owns its subject, whose flows need it, and which link leads there."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def subject_of(finding: ReportedFinding, workspace: Workspace) -> Component | Fl
 
 
 def target_in_other_system(finding: ReportedFinding, component: Component) -> Component | None:
-    """Return what the call, publish or consume at which a finding stands leads to, if that is in another system."""
+    """Return the target of the link that a finding points at, if that target is in another system."""
     for edge in component.outgoing:
         if edge.item is not component and f"{finding.path}.".startswith(f"{route_of(edge.item)}."):
             return next((target for target in edge.targets if target.system is not component.system), None)
@@ -36,7 +36,7 @@ def full_name(element: Element) -> str:
 
 
 def owner_of(system: System, element: Element | None = None) -> str:
-    """Return the team that owns the element or else its system, with its contact; "" if none is stated."""
+    """Return the team that owns the element or else its system, with its contact; "" if none is set."""
     owner = getattr(element and element.spec, "owner", None) or system.spec.owner or ""
     team = system.teams.get(owner)
     contact = team.spec.contact if team else None
@@ -48,7 +48,7 @@ def declared_regions(system: System) -> Mapping[str, object]:
 
 
 def accounts_of(system: System) -> set[str]:
-    """Return the accounts that the system's regions and components state. Systems with one account share its quotas."""
+    """Return the accounts that the system's regions and components use. Systems in one account share its quotas."""
     specs = (*declared_regions(system).values(), *(component.spec for component in system.components.values()))
     return {str(account) for spec in specs if (account := stated(spec, "domains.account"))}
 
@@ -107,7 +107,8 @@ def may_affect_other_systems(system: System, route: str) -> bool:
 
     A line of `defaults`, or one that belongs to no part, may be about any component.
     """
-    section, name, *_ = (*route_steps(route), "")
+    section, *steps = route_steps(route)
+    name = steps[0] if steps else ""
     if section == "defaults" or (section, name) == ("system", ""):
         return any(map(_is_linked_to_others, system.components.values()))
     subject = system.flows.get(name) if section == "flows" else system.components.get(name)
@@ -115,13 +116,15 @@ def may_affect_other_systems(system: System, route: str) -> bool:
 
 
 def _is_linked_to_others(subject: Component | Flow) -> bool:
+    """Return whether the subject depends on another system, sends messages to one, or is used by one."""
     system = subject.system
-    needed = needed_by(subject)
-    if any(part.system is not system or (isinstance(part, Outside) and "/" in part.name) for part in needed):
-        return True
-    consumers = (edge.source for part in needed if isinstance(part, Topic) for edge in part.incoming)
-    users = users_of(subject) if isinstance(subject, Component) else []
-    return bool(users) or any(consumer.system is not system for consumer in consumers)
+    for dependency in needed_by(subject):
+        is_in_unread_system = isinstance(dependency, Outside) and "/" in dependency.name
+        if dependency.system is not system or is_in_unread_system:
+            return True
+        if isinstance(dependency, Topic) and any(edge.source.system is not system for edge in dependency.incoming):
+            return True
+    return isinstance(subject, Component) and bool(users_of(subject))
 
 
 def routes_around(subject: Component | Flow, system: str) -> list[tuple[str, ...]]:

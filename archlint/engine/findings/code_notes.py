@@ -51,7 +51,7 @@ class CodeNote:
 
     @property
     def needs_review(self) -> bool:
-        """Return whether nobody has decided on it yet. The author has on a confirmation or a deleted origin."""
+        """Return whether the author has neither confirmed the code nor deleted its origin."""
         return self.kind not in ("confirmed", "dropped")
 
     @property

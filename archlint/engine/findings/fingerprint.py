@@ -1,4 +1,4 @@
-"""Fingerprints identify a finding across edits. They hold no file name, line, figure, severity or message."""
+"""Fingerprints identify a finding across edits. They hold no file name, line, value, severity or message."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def fingerprints(identities: Iterable[tuple[str, str, str, str]], version: str =
 def route_steps(route: str) -> Route:
     """Split a route into its names, without indexes. The section of a component becomes COMPONENT."""
     try:
-        first, *rest = (f"{part.name or ''}{f'#{part.twin}' * (part.twin > 1)}" for part in parse_route(route))
+        first, *rest = [f"{part.name}#{part.twin}" if part.twin > 1 else part.name or "" for part in parse_route(route)]
     except (FieldPathError, ValueError):
         return (route,)
     return (COMPONENT if first in COMPONENT_SECTIONS else first, *rest)

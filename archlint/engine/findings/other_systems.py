@@ -29,7 +29,7 @@ def digests_left_out(export: Document) -> set[str]:
 
 @dataclass(frozen=True, slots=True)
 class OtherSystem:
-    """A system that was read and not judged. `note` has the date of an old copy, and its unknown technologies."""
+    """A system that was read but not checked. `note` has the date of an old copy, and its unknown technologies."""
 
     name: str
     note: str = ""
@@ -82,16 +82,16 @@ class AcceptedRisk:
     def text(self) -> str:
         """Return who has accepted it, how, until when and why."""
         who = f"'{self.owner}' (system '{self.accepted_in}')" if self.owner else f"system '{self.accepted_in}'"
-        figure = "" if self.at is None else f", at an exposure of {self.at:.3g}"
+        exposure = "" if self.at is None else f", at an exposure of {self.at:.3g}"
         end = f"until {self.until}" if self.until else "with no expiry"
-        return f"Accepted by {who} in its {self.by}{figure}, {end}: {self.reason or 'no reason given'}"
+        return f"Accepted by {who} in its {self.by}{exposure}, {end}: {self.reason or 'no reason given'}"
 
 
 @dataclass(frozen=True, slots=True)
 class RemovedSystem:
     """An own system that a change removes or renames. `stub` has its name and no component, so references to it fail.
 
-    `old` is its manifest at the older revision.
+    `old` is its manifest in the base commit.
     """
 
     name: str
@@ -101,11 +101,11 @@ class RemovedSystem:
 
 @dataclass(frozen=True, slots=True)
 class Others:
-    """The other systems of a run. Both sides of a comparison get the same `copies`.
+    """The other systems of a run. The base and the head get the same `copies`.
 
-    `replaced` are the manifests of the older revision that the older side leaves out. `touched` are the own manifests
+    `replaced` are the base commit's manifests that the comparison leaves out. `touched` are the own manifests
     that a change may affect, and `joined` all files that references join with these. `settings_from` pairs a file with
-    the own manifest whose configuration judges it. `used` are the references of the own manifests in both revisions.
+    the own manifest whose configuration checks it. `used` are the references of the own manifests in both revisions.
     `has_teams` means that other teams are in sight, linked or not. `renamed` pairs the old and the new name of each
     system that has a copy under both, if the change moves the own references from one to the other.
     """

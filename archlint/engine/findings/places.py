@@ -23,7 +23,7 @@ class Located:
 
 
 def locate(element: Element, field: str = "") -> Located:
-    """Return the place of an element's field. If the field is not stated, use its nearest stated ancestor.
+    """Return the place of an element's field. If the field isn't set, use its nearest ancestor that is.
 
     If `defaults:` supplies the field, the place is the component, and the default is a related place. If an alias or a
     merge key supplies it, the place is the alias, and the anchor is a related place. An ignore has the place of its

@@ -26,11 +26,11 @@ _OF_LIMITS = frozenset((Trait.OVERLOAD, Trait.PARTITION_LOAD, Trait.SHARED_BUDGE
 class _Harm(IntEnum):
     """The kinds of harm, in the order in which findings of one severity are shown."""
 
-    CONTRADICTION = auto()  # two facts cannot both hold, or a limit is passed
+    CONTRADICTION = auto()  # two facts cannot both hold, or a limit is exceeded
     LOST_STORE = auto()
     LOSS_OR_FULL_STOP = auto()
     IRREVERSIBLE = auto()  # a duplicate that is declared or known to be harmful
-    KNOWN = auto()  # stated, or known of the technology
+    KNOWN = auto()  # declared, or known of the technology
     ASSUMED = auto()
     MISSING_PRACTICE = auto()
 
@@ -39,7 +39,7 @@ def reach(element: Element, objectives: Objectives) -> int:
     """Return how much an element matters, from 0 to 2.
 
     It is 2 on the path of a flow with an objective and for a critical component, 0 for a best-effort component, else 1.
-    The path includes messages, their brokers and their consumers if the flow promises to handle them in time.
+    The path includes messages, their brokers and their consumers if the flow has a completion SLO.
     """
     if objectives.promises.concern(element):
         return 2
@@ -69,7 +69,7 @@ def is_practice(finding: ReportedFinding) -> bool:
     """Return whether the finding is about a practice that a team may skip: no mistake, data loss or error."""
     if finding.severity >= ERROR or finding.harm >= LOSS_OF_DATA:
         return False
-    # A named rule finds one thing. A whole check may find a mistake too.
+    # On a named rule the trait is exact. A check without rules may report mistakes as well as practices.
     return Trait.PRACTICE in finding.traits and (bool(finding.rule) or not finding.mistake)
 
 
@@ -102,13 +102,13 @@ def by_urgency(finding: ReportedFinding) -> tuple[object, ...]:
 
 
 def _kind_of_harm(finding: ReportedFinding) -> _Harm:
-    # A team knows its choices, such as one replica. It does not know its mistakes.
+    # Mistakes come first, because a team already knows about its choices, such as one replica.
     is_over_limit = not finding.assumes and exceeds_a_limit(finding)
     if (finding.mistake and not is_practice(finding)) or finding.code in MANIFEST_ERRORS or is_over_limit:
         return _Harm.CONTRADICTION
     if finding.loses_store:
         return _Harm.LOST_STORE
-    # No call may show that a flow needs the store. It still has the only copy.
+    # A single datastore node has the only copy of its data, even if no declared call needs it.
     is_single_store = Trait.SINGLE_INSTANCE in finding.traits and finding.path.startswith("datastores")
     if (
         (is_single_store and not finding.is_secondary)
@@ -120,7 +120,7 @@ def _kind_of_harm(finding: ReportedFinding) -> _Harm:
         return _Harm.ASSUMED
     if Trait.IRREVERSIBLE in finding.traits:
         return _Harm.IRREVERSIBLE
-    # As an error, a missing practice breaks a stated promise.
+    # A missing practice is only an error if it breaks a declared SLO, and then it ranks higher.
     if Trait.PRACTICE in finding.traits and finding.severity < ERROR:
         return _Harm.MISSING_PRACTICE
     return _Harm.KNOWN

@@ -40,7 +40,7 @@ class Site:
     whole_components: tuple[str, ...] = ()
     """The drafted components that are in no unread part."""
     is_other: bool = False
-    """Whether it is another team's system, which the run reads and does not judge."""
+    """Whether it is another team's system, which the run reads but doesn't check."""
 
     @classmethod
     def of_manifest(cls, name: str, is_other: bool = False) -> Site:

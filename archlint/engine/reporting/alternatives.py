@@ -86,7 +86,7 @@ def _without_overridden_removals(values: list[AdvisedValue]) -> tuple[AdvisedVal
 
 
 def _values_of(edit: FieldEdit, element: Element) -> Iterator[AdvisedValue]:
-    """Yield the value of an edit, or one for each field of a mapping that is merged into the stated one."""
+    """Yield the value of an edit, or one for each field of a mapping that is merged into the existing one."""
     if isinstance(element, Outside):  # its manifest is not part of the run
         return
     system = element.system
@@ -102,13 +102,13 @@ def _values_of(edit: FieldEdit, element: Element) -> Iterator[AdvisedValue]:
         yield AdvisedValue(route, value, system.document.name, is_named=edit.is_named)
 
 
-def _with_item(stated: object, item: str) -> str:
-    """Return a list in brackets: the stated items or the one stated value, and then the new item."""
-    if stated in (ABSENT, NONE):
+def _with_item(existing: object, item: str) -> str:
+    """Return a list in brackets: the existing items or single value, followed by the new item."""
+    if existing in (ABSENT, NONE):
         return f"[{item}]"
     from archlint.manifest.text.writing import flow
 
-    items = stated if isinstance(stated, list) else [stated]
+    items = existing if isinstance(existing, list) else [existing]
     return f"[{', '.join([*map(flow, items), item])}]"
 
 

@@ -86,7 +86,7 @@ def build_report(checked: Checked, outcomes: Outcomes, faults: Iterable[Fault] =
     ordinals: Ordinals = {}
     shown = [finding for loaded in checked.files for finding in _findings_of_problems(checked, loaded, ordinals)]
     shown.extend(map(_to_reported_finding, outcomes.raised))
-    # Twins stay as the checks yielded them: an order by message would change with the figures in it.
+    # Equal findings keep their order, because sorting by message would depend on the numbers in it.
     shown.sort(key=lambda finding: (*finding.order, finding.key))
     systems = checked.workspace.systems.values()
     assumptions = redact_assumptions(checked.assumptions, systems) if checked.assumptions else ()

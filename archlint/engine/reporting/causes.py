@@ -31,7 +31,7 @@ _TARGET_CAUSE_PREFIX = "target."
 _VALUE_CAUSE_PREFIX = "value."
 """Starts the causes that name a value which each component sets for itself, such as a runtime."""
 _SYSTEM_WIDE_FIELDS = frozenset({"failover.proven"})
-"""Things that a team does for all components or for none. If they are not stated, that is one gap."""
+"""Things that a team does for all components or for none. If they are unset, that is one gap."""
 _FALLBACK_FIELDS = frozenset({"settings", "limits", "ceilings", "calls", "to"})
 """Fields that are the place of findings which have no exact field."""
 _ITEM_LABELS = {
@@ -119,13 +119,20 @@ def shared_value_cause(finding: ReportedFinding) -> Cause | None:
 def _declared_causes(raised: Raised) -> Iterator[Cause]:
     """Yield the keys of the causes that the check lists in `causes` and the finding lists in `shares`."""
     element = raised.finding.at
-    # What many components have in common, each team changes for its own.
+    # Each team fixes a shared cause for its own components, so such findings only merge within a team.
     team = element.system.name, getattr((element.component or element).spec, "owner", None) or ""
     for cause in raised.check.causes:
         kind = cause.partition(".")[0]
-        if (owner := _element_of_cause(kind, raised)) is not None:
-            key_prefix = team if kind in ("broker", "system") else (element.system.name,) if kind == "target" else ()
-            yield *key_prefix, owner.system.name, *owner.path, cause
+        owner = _element_of_cause(kind, raised)
+        if owner is None:
+            continue
+        key = owner.system.name, *owner.path, cause
+        if kind in ("broker", "system"):
+            yield *team, *key
+        elif kind == "target":
+            yield element.system.name, *key
+        else:
+            yield key
     for shared_cause in raised.finding.shares:
         yield *team, shared_cause
 

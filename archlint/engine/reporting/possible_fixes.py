@@ -38,7 +38,7 @@ def _with_possible_fix(raised: Raised, settable: Settable) -> Raised:
 
 
 def _impossible_edit(alternative: Alternative, place: Element, settable: Settable) -> FieldEdit | None:
-    """Return the first edit that adds a field which its element cannot have. A stated field may be changed."""
+    """Return the first edit that adds a field which its element cannot have. A field that is set can change."""
     for edit in alternative.edits:
         if edit.from_top:
             continue

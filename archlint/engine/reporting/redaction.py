@@ -93,47 +93,49 @@ def redact_file_finding(finding: ReportedFinding, check: Check, known_names: Ite
     names = PublicNames(chain(own_names, known_names), [*own_names, *finding.quoted])
     if not has_built_in_fixes(check):
         return _redact_finding(finding, names.redact_foreign, names.redact_foreign, names.redact_foreign)
-    # The Fix of a built-in check quotes only figures, and the names of what the finding is about.
+    # The Fix of a built-in check quotes only numbers, and the names of what the finding is about.
     hide = names.redact_with_literals
     with_secrets = [text for text in (finding.message, str(address)) if hide(text) != text]
     return _redact_finding(finding, hide, hiding_secrets_of(with_secrets), hide)
 
 
-def _redact_finding(finding: ReportedFinding, without: Hide, hide_in_fix: Hide, hide_in_edit: Hide) -> ReportedFinding:
+def _redact_finding(finding: ReportedFinding, hide: Hide, hide_in_fix: Hide, hide_in_edit: Hide) -> ReportedFinding:
     """Return the finding without credentials in its texts. The fingerprint does not change."""
     return replace(
         finding,
-        message=without(finding.message),
-        summary=without(finding.summary),
-        assumes=without(finding.assumes),
-        also_assumes=tuple(map(without, finding.also_assumes)),
+        message=hide(finding.message),
+        summary=hide(finding.summary),
+        assumes=hide(finding.assumes),
+        also_assumes=tuple(map(hide, finding.also_assumes)),
         missing_fields=tuple(
-            replace(missing, name=without(missing.name), fields=tuple(map(without, missing.fields)))
+            replace(missing, name=hide(missing.name), fields=tuple(map(hide, missing.fields)))
             for missing in finding.missing_fields
         ),
-        remarks=tuple(map(without, finding.remarks)),
-        quoted=tuple(text for text in finding.quoted if without(text) == text),
-        path=without(finding.path),
-        component=without(finding.component),
-        cause=without(finding.cause),
+        remarks=tuple(map(hide, finding.remarks)),
+        quoted=tuple(text for text in finding.quoted if hide(text) == text),
+        path=hide(finding.path),
+        component=hide(finding.component),
+        cause=hide(finding.cause),
         hint=hide_in_fix(finding.hint),
         alternatives=tuple(_redact_alternative(way, hide_in_fix, hide_in_edit) for way in finding.alternatives),
         evidence=tuple(
-            replace(row, text=without(row.text), value=without(row.value) if isinstance(row.value, str) else row.value)
+            replace(row, text=hide(row.text), value=hide(row.value) if isinstance(row.value, str) else row.value)
             for row in finding.evidence
         ),
-        clears_when=tuple(replace(clear, value=without(clear.value)) for clear in finding.clears_when),
-        origins=tuple((without(route), without(text)) for route, text in finding.origins),
-        related=tuple(replace(other, message=without(other.message)) for other in finding.related),
+        clears_when=tuple(replace(clear, value=hide(clear.value)) for clear in finding.clears_when),
+        origins=tuple((hide(route), hide(text)) for route, text in finding.origins),
+        related=tuple(replace(other, message=hide(other.message)) for other in finding.related),
     )
 
 
-def _redact_alternative(alternative: ReportedAlternative, hide: Hide, without: Hide) -> ReportedAlternative:
+def _redact_alternative(alternative: ReportedAlternative, hide: Hide, hide_in_edit: Hide) -> ReportedAlternative:
     """Return the alternative without credentials. If a route or a value has one, it loses all its values."""
     texts = [text for value in alternative.values for text in (value.path, value.value)]
-    is_public = all(without(text) == text for text in texts)
+    is_public = all(hide_in_edit(text) == text for text in texts)
     values = alternative.values if is_public else ()
-    precautions = [replace(item, path=without(item.path), text=hide(item.text)) for item in alternative.precautions]
+    precautions = [
+        replace(item, path=hide_in_edit(item.path), text=hide(item.text)) for item in alternative.precautions
+    ]
     text = hide(alternative.text)
     quoted_fields = tuple(map(hide, alternative.quoted_fields))
     return replace(alternative, text=text, values=values, precautions=tuple(precautions), quoted_fields=quoted_fields)

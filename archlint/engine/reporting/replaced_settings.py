@@ -42,10 +42,10 @@ def _with_removals(alternative: ReportedAlternative, component: Component) -> Re
 
 
 def _replaced_keys(component: Component, values: Mapping[str, str]) -> Iterator[str]:
-    """Yield the keys of the handwritten settings whose field gets another figure. `values` are by route."""
-    for setting, field, figure in figures_of_settings(component):
+    """Yield the keys of the handwritten settings whose field gets another value. `values` are by route."""
+    for setting, field, current in figures_of_settings(component):
         value = values.get(route_of(component, field))
-        if not value or _is_about(value, figure) or route_of(component, setting.field) in values:
+        if not value or _is_close(value, current) or route_of(component, setting.field) in values:
             continue
         # An option in a command line shares its setting with others.
         is_alone = stated(component.spec, "settings")[setting.key] == setting.value
@@ -53,8 +53,8 @@ def _replaced_keys(component: Component, values: Mapping[str, str]) -> Iterator[
             yield setting.key
 
 
-def _is_about(value: str, figure: float) -> bool:
+def _is_close(value: str, number: float) -> bool:
     try:
-        return isclose(quantity(value), figure, rel_tol=ROUNDING)
+        return isclose(quantity(value), number, rel_tol=ROUNDING)
     except ValueError:  # a word such as `unlimited`
         return False

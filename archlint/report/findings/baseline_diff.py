@@ -107,7 +107,7 @@ def entry_count_text(baseline: Baseline) -> str:
 
 
 def unjudged_suffix(compared: Comparison) -> str:
-    """Return ", N of them not checked in this run", or "" if all entries were judged."""
+    """Return ", N of them not checked in this run", or "" if all entries were checked."""
     count = len(compared.unjudged)
     return f", {count:,} of them not checked in this run" if count else ""
 
@@ -131,7 +131,7 @@ def as_change(action: str, update: Update, compared: Comparison, sources: str = 
 
 
 def _kept_lines(compared: Comparison) -> Iterator[str]:
-    """Yield a line for each reason to keep entries without a finding, with their count and what was not judged."""
+    """Yield a line for each reason to keep entries without a finding, with their count and what was not checked."""
     groups: dict[Unjudged, list[str]] = {}
     for entry, part in compared.unjudged.items():
         names = {"project": entry.project, "production": entry.production, "file": entry.file, "check": entry.code}

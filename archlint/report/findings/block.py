@@ -100,7 +100,7 @@ def _marked_line(finding: ReportedFinding, sources: Sources, options: RenderOpti
     if line is None:
         return
     place = extend_to_value(finding.place, line)
-    if finding.excerpt is not None:  # of another tool's file nothing else is shown, so its column has no use
+    if finding.excerpt is not None:  # a deployment file may hold secrets, so only the excerpt is shown
         line = finding.excerpt
         place = Place(place.line, 1, place.line, len(line) + 1)
     gutter = f"{INDENT}{place.line} |"

@@ -32,13 +32,13 @@ class _Arrow(NamedTuple):
 
 def picture_of(edits: Sequence[ListedEdit]) -> tuple[str, int]:
     """Return the flowchart and the number of boxes that it leaves out. It is "" if there is nothing to draw."""
-    whole = [edit for edit in edits if not edit.field and edit.kind in _STATES]
-    changed = {_Box(edit.system, edit.owner): edit for edit in whole if edit.noun in _DRAWN}
+    added_or_removed = [edit for edit in edits if not edit.field and edit.kind in _STATES]
+    changed = {_Box(edit.system, edit.owner): edit for edit in added_or_removed if edit.noun in _DRAWN}
     systems = {edit.system for edit in edits}
-    arrows = list(dict.fromkeys(_arrows(whole, systems)))
-    if not changed and all(edit.noun == "flow" for edit in whole if edit.links):
+    arrows = list(dict.fromkeys(_arrows(added_or_removed, systems)))
+    if not changed and all(edit.noun == "flow" for edit in added_or_removed if edit.links):
         return "", 0
-    boxes = _most_telling_first(list(changed), arrows)
+    boxes = _boxes_by_priority(list(changed), arrows)
     ids = {box: f"n{number}" for number, box in enumerate(boxes[:MOST_BOXES])}
     lines = ["flowchart LR"]
     for box, box_id in ids.items():
@@ -49,22 +49,23 @@ def picture_of(edits: Sequence[ListedEdit]) -> tuple[str, int]:
     return "\n".join(lines), len(boxes) - len(ids)
 
 
-def _arrows(whole: Sequence[ListedEdit], systems: set[str]) -> Iterator[_Arrow]:
+def _arrows(edits: Sequence[ListedEdit], systems: set[str]) -> Iterator[_Arrow]:
     def box(system: str, reference: str) -> _Box:
         first, _, rest = reference.partition("/")
         return _Box(first, rest) if rest and first in systems else _Box(system, reference)
 
-    for edit in whole:
+    for edit in edits:
         for source, target in edit.links:
             yield _Arrow(box(edit.system, source), box(edit.system, target), edit.kind)
 
 
-def _most_telling_first(changed: Sequence[_Box], arrows: Sequence[_Arrow]) -> list[_Box]:
-    """Return the boxes: each that comes or goes before its neighbours, so that a cut keeps arrows."""
+def _boxes_by_priority(changed: Sequence[_Box], arrows: Sequence[_Arrow]) -> list[_Box]:
+    """Return each added or removed box followed by its neighbours, so that a truncated diagram keeps its arrows."""
     neighbours: dict[_Box, list[_Box]] = {}
     for arrow in arrows:
         neighbours.setdefault(arrow.source, []).append(arrow.target)
         neighbours.setdefault(arrow.target, []).append(arrow.source)
+    # If all changed boxes fit, no neighbour may displace one.
     first = changed if len(changed) < MOST_BOXES else ()
     with_neighbours = (box for centre in changed for box in (centre, *neighbours.get(centre, ())))
     return list(dict.fromkeys((*first, *with_neighbours, *neighbours)))

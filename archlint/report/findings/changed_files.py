@@ -1,4 +1,4 @@
-"""Writes the lines about changed deployment files that were not judged or are unused."""
+"""Writes the lines about changed deployment files that were not checked or are unused."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ _PARTS_NAMED = 5
 
 
 def not_judged_line(verdict: FileVerdict, files: str = "") -> str:
-    """Return why a file was not judged, with advice. `files` replaces the name of the file."""
+    """Return why a file was not checked, with advice. `files` replaces the name of the file."""
     # A backtick in a file name would pair up with one in the advice, and garble the line to paste.
     names = (files or verdict.file).replace("`", r"\x60")
     return f"Not checked: {names} ({verdict.reason}). {as_sentence(verdict.full_advice)}"
 
 
 def not_judged_lines(report: Report, most: int | None = None, most_files: int = _FILES_NAMED) -> Iterator[str]:
-    """Yield a line for each file that was not judged, then one for the `exclude` line that they share.
+    """Yield a line for each unchecked file, then one for the `exclude` line that they share.
 
     With `most`, files with the same reason share a line, and groups after the first `most` are only counted.
     A line names at most `most_files`, and the caller shows the open questions.

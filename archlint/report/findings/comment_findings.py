@@ -43,15 +43,15 @@ class Findings:
             self._edits_by_line.setdefault((edit.file, edit.line), []).append(edit)
 
     def is_about_change(self, finding: ReportedFinding) -> bool:
-        """Return whether the finding's check judges an edit, not a state."""
+        """Return whether the finding is about an edit itself, and not about the resulting system."""
         return finding.code in self._codes_of_changes
 
     def blocks(self, groups: Sequence[Fold], room: int) -> tuple[list[str], set[ListedEdit]]:
-        """Return the groups in `room` characters, and the edits that they tell.
+        """Return the groups in `room` characters, and the edits that they mention.
 
-        The first groups are whole. Further ones get a line each, and the last are counted.
+        The first groups are shown in full. Further ones get a line each, and the last are counted.
         """
-        blocks = list(first_that_fit(min(room, _ROOM_FOR_WHOLE_FINDINGS), map(self._whole, groups)))
+        blocks = list(first_that_fit(min(room, _ROOM_FOR_WHOLE_FINDINGS), map(self._full_block, groups)))
         whole = groups[: len(blocks)]
         rest = groups[len(blocks) :]
         if lines := list(first_that_fit(room - size_of(blocks), map(self._line, rest))):
@@ -61,7 +61,7 @@ class Findings:
             blocks.append(f"{count} not shown, none more severe than these (`--format concise` lists all).")
         return blocks, {edit for group in whole for edit in self._edits_named_by(group)}
 
-    def _whole(self, group: Fold) -> str:
+    def _full_block(self, group: Fold) -> str:
         finding = group.finding
         text = self._writer.text
         items = self._cause_sentences(group)
@@ -71,9 +71,7 @@ class Findings:
         items += (text(with_full_stop(remark)) for remark in finding.remarks)
         items += (text(f"Assumes: {assumption}.") for assumption in finding.assumptions)
         items += self._fix_items(finding)
-        items += (
-            text(f"This finding is {figure.name} {figure.text}.") for figure in finding.evidence if figure.is_refusal
-        )
+        items += (text(f"This finding is {row.name} {row.text}.") for row in finding.evidence if row.is_refusal)
         items += self._repeats(group, with_fixes=True)
         items += self._ways_to_accept(group)
         return f"{self._title(finding)}: {text(with_full_stop(finding.message))}\n{bullets(items)}".rstrip()
@@ -103,11 +101,11 @@ class Findings:
     def _repeats(self, group: Fold, *, with_fixes: bool) -> list[str]:
         """Return an item for each repeat that may need its own fix. A fix that differs only in names is said once."""
         items = []
-        said = {kind_of_fix(group.finding)}
+        shown_fixes = {kind_of_fix(group.finding)}
         for repeat in separate_repeats([group.finding, *group.others]):
             text = with_full_stop(repeat.summary or repeat.message)
-            if with_fixes and repeat.remedy and (kind := kind_of_fix(repeat)) not in said:
-                said.add(kind)
+            if with_fixes and repeat.remedy and (kind := kind_of_fix(repeat)) not in shown_fixes:
+                shown_fixes.add(kind)
                 text = f"{with_full_stop(repeat.message)} Fix: {repeat.remedy}"
             rule = self._writer.text(f"{repeat.selector} ({repeat.severity.label})")
             items.append(f"Also {rule} at {self._named_place(repeat)}: {self._writer.text(text)}")
@@ -152,13 +150,13 @@ class Findings:
         line = group.finding.file, group.finding.place.line
         for finding in (group.finding, *group.others):
             for edit in finding.edits:
-                of_system = self._listed(edit, finding)
-                # Of a deployment file, the reviewer knows the keys and not the fields that they fill.
-                words = _as_cause(of_system) if of_system and of_system.is_stated else edit.words
+                listed_edit = self._listed_edit(edit, finding)
+                # For a deployment file, show the edited key, because the reviewer doesn't know its field.
+                words = _as_cause(listed_edit) if listed_edit and listed_edit.is_stated else edit.words
                 place = "" if (edit.file, edit.line) == line else f" ({self._writer.place(edit.file, edit.line)})"
                 yield self._writer.text(words) + place
 
-    def _listed(self, edit: Edit, finding: ReportedFinding) -> ListedEdit | None:
+    def _listed_edit(self, edit: Edit, finding: ReportedFinding) -> ListedEdit | None:
         """Return the edit of the system that a finding's edit means, or None if that is not certain."""
         candidates = self._edits_by_line.get((edit.file, edit.line), [])
         names = set(split_route(edit.name))
@@ -169,14 +167,14 @@ class Findings:
             lambda other: other.path == finding.path,
             lambda other: other.kind != "replaced",  # the result of a merge is also listed as added
         )
-        # One line may hold several edits.
+        # One line may hold several edits, so narrow them down. Skip any test that would leave none.
         for fits in tests:
             candidates = list(filter(fits, candidates)) or candidates
         return candidates[0] if len(candidates) == 1 else None
 
     def _edits_named_by(self, group: Fold) -> Iterator[ListedEdit]:
         for finding in (group.finding, *group.others):
-            yield from filter(None, (self._listed(edit, finding) for edit in finding.edits))
+            yield from filter(None, (self._listed_edit(edit, finding) for edit in finding.edits))
             yield from self.edits_in_message(finding)
 
     def edits_in_message(self, finding: ReportedFinding) -> Iterator[ListedEdit]:
@@ -187,12 +185,12 @@ class Findings:
             if is_subject and edit.system == finding.system:
                 yield edit
 
-    def figures(self, group: Fold) -> Iterator[str]:
-        """Yield one block with what explains a finding, if it has more than its whole form shows."""
+    def details(self, group: Fold) -> Iterator[str]:
+        """Yield a block with the finding's evidence, related places and source, if it has any."""
         finding = group.finding
         text = self._writer.text
-        refusals = {(figure.name, figure.text) for figure in finding.evidence if figure.is_refusal}
-        items = [text(f"{label}: {value}") for label, value in figures(finding) if (label, value) not in refusals]
+        already_shown = {(row.name, row.text) for row in finding.evidence if row.is_refusal}
+        items = [text(f"{label}: {value}") for label, value in figures(finding) if (label, value) not in already_shown]
         # The finding itself names its repeats.
         named = {(repeat.file, repeat.place) for repeat in finding.repeats}
         related = (other for other in finding.related if (other.file, other.place) not in named)

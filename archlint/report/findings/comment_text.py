@@ -41,6 +41,7 @@ class Writer:
         return _LIST_SIGN.sub(r"\g<0>\\", "".join(written).lstrip())
 
     def _prose(self, text: str) -> str:
+        # `split` returns the text before the first file, then each file, its position and the text after it.
         start, *rest = self._file.split(text)
         written = [_escape_except_urls(start)]
         for file, position, after in zip(rest[::3], rest[1::3], rest[2::3], strict=True):

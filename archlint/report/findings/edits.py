@@ -46,7 +46,7 @@ _EASED_SUMMARIES = {
 
 
 def by_importance(edits: Iterable[ListedEdit]) -> list[ListedEdit]:
-    """Return the edits with an effect first, then whole things that come, go or are renamed, then other values."""
+    """Sort edits: those with an effect, then added, removed or renamed elements, then other values."""
 
     def rank(edit: ListedEdit) -> tuple[int, int]:
         if edit.effect is not None:
@@ -58,6 +58,7 @@ def by_importance(edits: Iterable[ListedEdit]) -> list[ListedEdit]:
 
 def summary_line(edits: Sequence[ListedEdit]) -> str:
     """Return a line such as "1 service and 2 calls added, 1 SLO lowered"."""
+    # Components come first, then links, then fields.
     whole_first = sorted(by_importance(edits), key=lambda edit: (bool(edit.field), not edit.field and bool(edit.links)))
     nouns_by_verb: dict[str, Counter[str]] = {}
     for noun, verb in map(_noun_and_verb, whole_first):
@@ -80,12 +81,12 @@ def _noun_and_verb(edit: ListedEdit) -> tuple[str, str]:
     return "value", "set" if edit.kind == "added" else "changed"
 
 
-def _noun(whole: ListedEdit) -> str:
-    return _NOUNS.get(whole.noun, whole.noun)
+def _noun(edit: ListedEdit) -> str:
+    return _NOUNS.get(edit.noun, edit.noun)
 
 
-def _verb(whole: ListedEdit) -> str:
-    return "moved" if whole.has_moved else _VERBS[whole.kind]
+def _verb(edit: ListedEdit) -> str:
+    return "moved" if edit.has_moved else _VERBS[edit.kind]
 
 
 def label_of(edit: ListedEdit) -> str:
@@ -110,17 +111,19 @@ def sentence_of(edit: ListedEdit) -> str:
     return f"{name_of(edit)} (`{facts}`)" if facts else name_of(edit)
 
 
-def name_of(whole: ListedEdit) -> str:
-    """Return the thing that comes or goes, such as "service 'fraud'"."""
-    return whole.owners if whole.owner_has_noun else f"{_noun(whole)} {whole.owners}"
+def name_of(edit: ListedEdit) -> str:
+    """Return the added or removed element, such as "service 'fraud'"."""
+    return edit.owners if edit.owner_has_noun else f"{_noun(edit)} {edit.owners}"
 
 
 def named_edit_lines(report: Report, since: Since) -> Iterator[str]:
     """Yield a line for each edit that weakens, eases, deletes or replaces something, unless a finding says it."""
     shown = (*report.unsuppressed, *report.newly_accepted)
-    said = {finding.path for finding in shown if finding.key == finding.path}
-    explained = {edit for unjudged in since.no_longer_judged for edit in unjudged.edits}
-    edits = [edit for edit in by_importance(since.named_edits) if edit.path not in said and edit not in explained]
+    reported_paths = {finding.path for finding in shown if finding.key == finding.path}
+    explained = {edit for unchecked in since.no_longer_judged for edit in unchecked.edits}
+    edits = [
+        edit for edit in by_importance(since.named_edits) if edit.path not in reported_paths and edit not in explained
+    ]
     # Replacements are never truncated, because they explain why findings were inherited.
     replacements = [edit for edit in since.named_edits if edit.kind == "replaced"]
     edits = [edit for edit in edits if edit.kind != "replaced"]

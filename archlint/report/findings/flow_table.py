@@ -18,7 +18,7 @@ FLOWS = 20
 
 @dataclass(frozen=True, slots=True)
 class _Column:
-    """A column of figures. `blank` stands for a figure that only the other side of the change has."""
+    """A column of values. `blank` is shown for a revision that lacks the value."""
 
     head: str
     describe: Callable[[FlowSummary], RoundedAvailability | str]
@@ -39,16 +39,16 @@ class _Row:
 
 
 def flow_table(changes: Sequence[FlowChange]) -> list[tuple[str, ...]]:
-    """Return the heads and a row for each flow whose figures change; [] if none does.
+    """Return the header and a row for each flow whose values change, or [] if there is none.
 
-    An unchanged figure is shown once. Besides the objective and the availability, a column needs a changed figure.
+    An unchanged value is shown once. Apart from the SLO and availability, a column only appears if it has a change.
     """
     rows = [_row(change, has_cost=len(changes) > 1) for change in changes]
     changed = [row for row in rows if any(cell.is_changed for cell in row.cells.values())]
     if not changed:
         return []
     shown = changed[:FLOWS]
-    columns = [column for column in _COLUMNS if _says_something(column, shown)]
+    columns = [column for column in _COLUMNS if _is_shown(column, shown)]
     table = [("Flow", *(column.head for column in columns))]
     table += [(row.flow, *(row.cells[column].text for column in columns)) for row in shown]
     if len(changed) > FLOWS:
@@ -56,7 +56,7 @@ def flow_table(changes: Sequence[FlowChange]) -> list[tuple[str, ...]]:
     return table
 
 
-def _says_something(column: _Column, rows: Sequence[_Row]) -> bool:
+def _is_shown(column: _Column, rows: Sequence[_Row]) -> bool:
     if column.is_shown_unchanged:
         return any(row.cells[column].text for row in rows)
     return any(row.cells[column].is_changed for row in rows)
@@ -72,24 +72,24 @@ def _row(change: FlowChange, *, has_cost: bool) -> _Row:
 
 
 def _cell(change: FlowChange, column: _Column) -> _Cell:
-    """Return a figure as "before → after", or once if it stays."""
+    """Return a value as "before → after", or once if it is unchanged."""
     before, after = (None if side is None else column.describe(side) for side in (change.before, change.after))
     if not before and not after:
         return _Cell()
     if before == after or _differs_only_by_slo(change, column):
-        return _Cell(_figure_text(after))
-    text = " → ".join(_figure_text(figure) or column.blank for figure in (before, after))
+        return _Cell(_value_text(after))
+    text = " → ".join(_value_text(value) or column.blank for value in (before, after))
     return _Cell(text, is_changed=True)
 
 
-def _figure_text(figure: RoundedAvailability | str | None) -> str:
-    if figure is None:  # the flow was added or removed
+def _value_text(value: RoundedAvailability | str | None) -> str:
+    if value is None:  # the flow was added or removed
         return "none"
-    return figure.text if isinstance(figure, RoundedAvailability) else figure
+    return value.text if isinstance(value, RoundedAvailability) else value
 
 
 def _differs_only_by_slo(change: FlowChange, column: _Column) -> bool:
-    """Return whether both availabilities are the same figure when they are rounded for the same SLO."""
+    """Return whether both availabilities are equal when rounded for the same SLO."""
     if column not in (_AVAILABILITY, _AT_SLAS) or change.before is None or change.after is None:
         return False
     with_new_slo = replace(change.before.promised, availability=change.after.promised.availability)
@@ -129,14 +129,14 @@ def _failure_text(flow: FlowSummary) -> str:
 
 
 def _first_limit_cell(flow: FlowSummary) -> str:
-    """Return the multiple of the peak at which the flow's first component is full, and its name."""
+    """Return the multiple of the peak at which the flow's bottleneck is saturated, and its name."""
     if flow.wall is None:
         return "over 10x" if flow.measured else ""
     return f"{_format_multiple(flow.wall)} ({flow.wall.component})"
 
 
-def _format_multiple(wall: CapacityLimit) -> str:
-    return f"{wall.at:.2g}x" if wall.at < 10 else f"{wall.at:.0f}x"
+def _format_multiple(limit: CapacityLimit) -> str:
+    return f"{limit.at:.2g}x" if limit.at < 10 else f"{limit.at:.0f}x"
 
 
 def _cost_cell(flow: FlowSummary) -> str:

@@ -66,7 +66,7 @@ def headline(report: Report, since: Since, detail: str = "") -> str:
 
 
 def accepted_by_change(report: Report) -> list[tuple[ReportedFinding, str]]:
-    """Return the findings that the change itself accepts, one for each cause, with the stated reason."""
+    """Return the findings that the change itself accepts, one for each cause, with the author's reason."""
     reasons = {
         (finding.fingerprint, finding.order): _reason_with_end(finding.suppressed)
         for finding in report.newly_accepted
@@ -124,7 +124,7 @@ def documented_line(finding: ReportedFinding) -> str:
 
 
 def revealed_findings(since: Since) -> list[tuple[ReportedFinding, str]]:
-    """Return the other older warnings and errors that the change reveals, each with the reason why it is not new."""
+    """Return the other existing warnings and errors that the change reveals, each with the reason why it is not new."""
     reasons = {finding.fingerprint: finding.suppressed.reason or "" for finding in since.revealed if finding.suppressed}
     documented = {finding.fingerprint for finding in since.documented}
     findings = _worst_first(finding for finding in since.revealed if finding.fingerprint not in documented)
@@ -190,10 +190,10 @@ def with_changed_values(text: str, finding: ReportedFinding) -> str:
 
 
 def unjudged_lines(since: Since) -> Iterator[str]:
-    """Yield a line for each old finding that is gone only with a deleted or eased value."""
-    for unjudged in since.no_longer_judged:
-        if unjudged.edits:
-            yield f"{unjudged.edits[0].file}:{unjudged.edits[0].line}: {unjudged.text}."
+    """Yield a line for each old finding that only disappeared because a value was deleted or relaxed."""
+    for unchecked in since.no_longer_judged:
+        if unchecked.edits:
+            yield f"{unchecked.edits[0].file}:{unchecked.edits[0].line}: {unchecked.text}."
 
 
 def why_not_blocking(reason: str) -> str:
@@ -201,7 +201,7 @@ def why_not_blocking(reason: str) -> str:
 
 
 def deletion_lines(since: Since) -> Iterator[str]:
-    """Yield one line, if the change deletes values and no check has judged that."""
+    """Yield one line, if the change deletes values that no check covers."""
     named = ", ".join(edit.text for edit in since.unread_deletions[:_DELETIONS_NAMED])
     rest = len(since.unread_deletions) - _DELETIONS_NAMED
     if named:

@@ -26,13 +26,13 @@ _PROPERTY_ESCAPES = str.maketrans({"%": "%25", "\r": "%0D", "\n": "%0A", ":": "%
 
 
 def render(report: Report, options: RenderOptions) -> str:
-    """Return a workflow command for each fault, note, finding and unjudged file, or "" if there is none."""
+    """Return a workflow command for each fault, note, finding and unchecked file, or "" if there is none."""
     faults = (_workflow_command("error", {"title": "archlint"}, fault_line(fault)) for fault in report.faults)
     notes = (_workflow_command("notice", {"title": "archlint"}, visible(note)) for note in all_notes(report))
     worst_first = sorted(distinct_findings(report.findings), key=lambda finding: -finding.severity)
     findings = (_annotation(finding, report) for finding in worst_first)
-    not_judged = (_not_judged_warning(verdict, report) for verdict in report.not_judged)
-    return "".join([*faults, *notes, *findings, *not_judged, *_review_notices(report)])
+    unchecked = (_unchecked_file_warning(verdict, report) for verdict in report.not_judged)
+    return "".join([*faults, *notes, *findings, *unchecked, *_review_notices(report)])
 
 
 def _review_notices(report: Report) -> Iterator[str]:
@@ -60,7 +60,7 @@ def _notice(text: str, file: str, line: int, level: str = "notice") -> str:
     return _workflow_command(level, {"file": visible(file), "line": str(line), "title": "archlint"}, visible(text))
 
 
-def _not_judged_warning(verdict: FileVerdict, report: Report) -> str:
+def _unchecked_file_warning(verdict: FileVerdict, report: Report) -> str:
     properties = {"file": visible(report.location_of(verdict.file)), "title": "archlint"}
     return _workflow_command("warning", properties, visible(not_judged_line(verdict)))
 
@@ -69,7 +69,7 @@ def _annotation(finding: ReportedFinding, report: Report) -> str:
     """Return the workflow command that shows a finding at its line."""
     file, place = finding.annotated
     properties = {"file": visible(report.location_of(file)), "line": str(place.line), "endLine": str(place.end_line)}
-    if place.line == place.end_line:  # else GitHub refuses columns
+    if place.line == place.end_line:  # GitHub rejects columns on a multi-line annotation
         properties |= {"col": str(place.column), "endColumn": str(place.end_column)}
     properties["title"] = f"{finding.code} {finding.name}"
     remedy = f"\nhelp: {visible(finding.remedy)}" if finding.remedy else ""

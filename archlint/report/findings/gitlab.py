@@ -29,13 +29,15 @@ def render(report: Report, options: RenderOptions) -> str:
         seen[finding.fingerprint] += 1
         issue = _issue(finding, report, seen[finding.fingerprint])
         rows.append(f" {json.dumps(issue, ensure_ascii=False)}")
-    rows += (f" {json.dumps(_not_judged_issue(verdict, report), ensure_ascii=False)}" for verdict in report.not_judged)
+    rows += (
+        f" {json.dumps(_unchecked_file_issue(verdict, report), ensure_ascii=False)}" for verdict in report.not_judged
+    )
     notes = report.since.code_notes if report.since else ()
     rows += (f" {json.dumps(_code_issue(note, report), ensure_ascii=False)}" for note in notes if note.needs_review)
     return "[\n" + ",\n".join(rows) + "\n]\n" if rows else "[]\n"
 
 
-def _not_judged_issue(verdict: FileVerdict, report: Report) -> dict[str, Any]:
+def _unchecked_file_issue(verdict: FileVerdict, report: Report) -> dict[str, Any]:
     path = report.location_of(verdict.file).removeprefix("./")
     return {
         "description": visible(not_judged_line(verdict)),

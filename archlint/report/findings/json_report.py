@@ -38,28 +38,40 @@ def render(report: Report, options: RenderOptions) -> str:
     """Return the report as JSON, one finding a line."""
     unknown = (_not_evaluated_json(group, options.show_unknown) for group in report.not_evaluated)
     # One finding a line is easy to compare, and quick to write: the encoder's C code does the work.
-    members = (
-        ("version", _encode(1)),
-        ("tool", _encode({"name": "archlint", "version": VERSION})),
-        ("today", _encode(report.today.isoformat())),
-        ("summary", _encode(_summary_json(report.summary))),
-        ("findings", _rows(map(_finding_json, merge_repeats(report.findings)))),
-        ("questions", _rows(map(_question_json, report.questions))),
-        ("assumptions", _rows(report.assumptions)),
-        ("not_evaluated", _rows(unknown)),
-        *((("notes", _rows(report.notes)),) if report.notes else ()),
-        *((("uncompared_ceilings", _rows(report.uncompared_ceilings)),) if report.uncompared_ceilings else ()),
-        *((("without_limits", _rows(report.without_limits)),) if report.without_limits else ()),
-        *((("stale_origins", _rows(_code_notes_json(report))),) if report.origin_audit else ()),
-        *((("others", _rows(_others_json(report))),) if report.other_systems or report.unread_systems else ()),
-        *((("since", _since_json(report, report.since)),) if report.since else ()),
-        *((("inventory", _inventory_json(report.inventory)),) if report.inventory else ()),
-    )
-    return "{\n" + ",\n".join(f' "{name}": {value}' for name, value in members) + "\n}\n"
+    members = {
+        "version": _encode(1),
+        "tool": _encode({"name": "archlint", "version": VERSION}),
+        "today": _encode(report.today.isoformat()),
+        "summary": _encode(_summary_json(report.summary)),
+        "findings": _rows(map(_finding_json, merge_repeats(report.findings))),
+        "questions": _rows(map(_question_json, report.questions)),
+        "assumptions": _rows(report.assumptions),
+        "not_evaluated": _rows(unknown),
+    }
+    members.update(_optional_members(report))
+    return "{\n" + ",\n".join(f' "{name}": {value}' for name, value in members.items()) + "\n}\n"
+
+
+def _optional_members(report: Report) -> Iterator[tuple[str, str]]:
+    """Yield the key and JSON text of each top-level member that is omitted when empty."""
+    if report.notes:
+        yield "notes", _rows(report.notes)
+    if report.uncompared_ceilings:
+        yield "uncompared_ceilings", _rows(report.uncompared_ceilings)
+    if report.unknown_limits:
+        yield "without_limits", _rows(report.without_limits)
+    if report.origin_audit:
+        yield "stale_origins", _rows(_code_notes_json(report))
+    if report.other_systems or report.unread_systems:
+        yield "others", _rows(_others_json(report))
+    if report.since:
+        yield "since", _since_json(report, report.since)
+    if report.inventory:
+        yield "inventory", _inventory_json(report.inventory)
 
 
 def _since_json(report: Report, since: Since) -> str:
-    """Return the JSON text of `since`: what changed from the older revision."""
+    """Return the JSON text of `since`: what changed since the base commit."""
     fixed = ({"code": old.code, "message": old.full_message, "fingerprint": old.fingerprint} for old in since.fixed)
     return _encode(
         {
@@ -70,7 +82,7 @@ def _since_json(report: Report, since: Since) -> str:
             "accepted_worse": [finding.fingerprint for finding in since.accepted_worse],
             "revealed": [finding.fingerprint for finding in since.revealed],
             "fixed": list(fixed),
-            "no_longer_judged": [_unjudged_json(unjudged) for unjudged in since.no_longer_judged],
+            "no_longer_judged": [_unchecked_finding_json(unchecked) for unchecked in since.no_longer_judged],
             "edits": [_listed_edit_json(edit) for edit in since.edits],
             "files": [_changed_file_json(verdict) for verdict in since.files],
             "deleted_values": [_edit_json(edit) for edit in since.unread_deletions],
@@ -103,9 +115,9 @@ def _code_notes_json(report: Report) -> Iterator[dict[str, object]]:
         }
 
 
-def _unjudged_json(unjudged: UnjudgedFinding) -> dict[str, object]:
-    old = unjudged.finding
-    paths = [edit.path for edit in unjudged.edits]
+def _unchecked_finding_json(unchecked: UnjudgedFinding) -> dict[str, object]:
+    old = unchecked.finding
+    paths = [edit.path for edit in unchecked.edits]
     return {"code": old.code, "message": old.full_message, "fingerprint": old.fingerprint, "edits": paths}
 
 
@@ -247,7 +259,7 @@ def _suppression_json(finding: ReportedFinding) -> dict[str, str | None] | None:
 
 
 def _not_evaluated_json(group: NotEvaluated, list_all: bool) -> dict[str, Any]:
-    """Return the JSON object for a check that could not judge some components."""
+    """Return the JSON object for a check that could not evaluate some components."""
     components = group.components if list_all else group.components[:COMPONENTS_LISTED]
     return {
         "code": group.code,

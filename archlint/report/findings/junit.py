@@ -44,7 +44,7 @@ class _Suite:
 
 
 def render(report: Report, options: RenderOptions) -> str:
-    suites = [*_suites(report), *_not_judged_suites(report, options)]
+    suites = [*_suites(report), *_unchecked_file_suites(report, options)]
     cases = sum(len(suite.cases) for suite in suites)
     failures = sum(suite.failures for suite in suites)
     errors = sum(suite.errors for suite in suites)
@@ -65,8 +65,8 @@ def _suites(report: Report) -> Iterator[_Suite]:
     by_file: defaultdict[str, list[ReportedFinding]] = defaultdict(list)
     for finding in distinct_findings(report.findings):
         by_file[finding.file].append(finding)
-    judged = set(report.sources) - {verdict.file for verdict in report.not_judged}
-    for file in sorted(by_file if report.summary.no_verdict else {*judged, *by_file}):
+    checked = set(report.sources) - {verdict.file for verdict in report.not_judged}
+    for file in sorted(by_file if report.summary.no_verdict else {*checked, *by_file}):
         yield _file_suite(report.location_of(file), by_file[file])
     for entry in report.inventory.of("unread") if report.inventory and not report.summary.no_verdict else ():
         outcome = f'<skipped message="{_escape(f"{entry.form}: {entry.reason}")}"/>'
@@ -80,8 +80,8 @@ def _suites(report: Report) -> Iterator[_Suite]:
         yield _Suite("archlint", [_case("archlint", "no manifest")])
 
 
-def _not_judged_suites(report: Report, options: RenderOptions) -> Iterator[_Suite]:
-    """Yield a suite for each changed file that was not judged: failed if that fails the run, else skipped."""
+def _unchecked_file_suites(report: Report, options: RenderOptions) -> Iterator[_Suite]:
+    """Yield a suite for each unchecked file: failed if that fails the run, otherwise skipped."""
     fails = fails_as_not_judged(report, options.fail_on)
     for verdict in report.not_judged:
         file = report.location_of(verdict.file)

@@ -1,4 +1,4 @@
-"""What a run could not judge, by component: in one line, or in full."""
+"""What a run could not check, by component: in one line, or in full."""
 
 from __future__ import annotations
 
@@ -35,15 +35,15 @@ def not_checked_line(report: Report) -> str:
         return ""
     if not report.missing_fields:
         return f"Not checked: {_undecided_codes(report)} (not enough information)."
-    return _sentence(_unstated_subjects(report))
+    return _sentence(_unchecked_subjects(report))
 
 
 def not_checked_in_short(report: Report, columns: int) -> list[str]:
-    """Return a wrapped sentence on what is not stated, and on the limits that are not compared or not known."""
+    """Return a wrapped sentence on unset fields, and on limits that are unknown or were not compared."""
     if report.summary.no_verdict:
         return []
-    unstated = _unstated_subjects(_with_touched_fields(report))
-    parts = [*unstated[:1], *_open_limits(report), *unstated[1:]]
+    unchecked = _unchecked_subjects(_with_touched_fields(report))
+    parts = [*unchecked[:1], *_open_limits(report), *unchecked[1:]]
     return wrapped(_sentence(parts[:_SUBJECTS_NAMED]), columns, "", "  ") if parts else []
 
 
@@ -55,12 +55,12 @@ def _with_touched_fields(report: Report) -> Report:
     entries = []
     for entry in report.missing_fields:
         of_edits = (field for field in entry.fields if (entry.system, entry.owner, _link_in(field)) in touched)
-        if fields := tuple(filter(_matters, of_edits)):
+        if fields := tuple(filter(_has_subject, of_edits)):
             entries.append(replace(entry, fields=fields))
     return replace(report, missing_fields=entries, not_evaluated=report.not_evaluated if entries else ())
 
 
-def _matters(field: str) -> bool:
+def _has_subject(field: str) -> bool:
     """Return whether the line "Not checked" has a word for the field."""
     return field.removeprefix(f"{_link_in(field)}.") in subjects_by_field()
 
@@ -81,14 +81,14 @@ def _sentence(parts: Sequence[str]) -> str:
     return f"Not checked: {', '.join(parts)}. `--show-unknown` lists all."
 
 
-def _unstated_subjects(report: Report) -> list[str]:
-    """Return phrases for what checks could not judge, the most important first."""
+def _unchecked_subjects(report: Report) -> list[str]:
+    """Return phrases for what checks could not evaluate, the most important first."""
     if not report.not_evaluated:
         return []
     if not report.missing_fields:
         return [f"{_undecided_codes(report)} (not enough information)"]
-    that_matter = _fields_by_owner(list(map(_without_managed_sizes, report.missing_fields)))
-    return list(islice(_subject_phrases(that_matter), _SUBJECTS_NAMED)) or ["some details that aren't declared"]
+    entries = _fields_by_owner(list(map(_without_managed_sizes, report.missing_fields)))
+    return list(islice(_subject_phrases(entries), _SUBJECTS_NAMED)) or ["some details that aren't declared"]
 
 
 def _undecided_codes(report: Report) -> str:
@@ -118,7 +118,7 @@ def _subject_phrases(entries: Iterable[MissingFields]) -> Iterator[str]:
     """Yield a phrase such as `capacity ('web', 'api')` for each subject, the most important first."""
     named: set[str] = set()
     for subject, names in _group_by_subject(entries):
-        # Each name stands once: the read and the write capacity of one store would take both places.
+        # Show each name once, or one datastore's read and write capacity would crowd out other subjects.
         shown = [name for name in dict.fromkeys(names) if name not in named][:_NAMES_OF_A_SUBJECT]
         named.update(shown)
         if shown:

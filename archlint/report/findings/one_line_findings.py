@@ -71,7 +71,7 @@ def _needs_extra_ignores(findings: Sequence[ReportedFinding]) -> bool:
 
 
 def _groups(findings: Sequence[ReportedFinding]) -> Iterator[list[ReportedFinding]]:
-    """Yield the findings of each line. Many warnings take no line from an error."""
+    """Yield the findings for each line: one each, or one rule each from the severity that overflows the list."""
     count = 0
     for severity in reversed(Severity):
         of_severity = [finding for finding in findings if finding.severity == severity]
@@ -98,7 +98,7 @@ def _entry(finding: ReportedFinding, others: int, options: RenderOptions) -> lis
 
 
 def _in_short(finding: ReportedFinding) -> str:
-    # A misspelt name has no harm of its own, so it is never shown whole. Its line must have the right name.
+    # This finding is never shown in full, and only its message suggests the correct name.
     if finding.code == UNKNOWN_TECHNOLOGY:
         return finding.message
     return finding.summary or finding.message

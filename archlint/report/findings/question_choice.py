@@ -66,7 +66,7 @@ def choose_questions(report: Report, room: int = ROOM) -> Asked:
         questions += unanswered
         groups = grouped(_without_overlaps(questions))
         count = _fitting_count(groups, room)
-        if count < len(groups):  # the next round would cost trials, only to be counted
+        if count < len(groups):  # the screen is full, so don't spend trials on another round
             break
     shown = groups[:count]
     limit = _answer_limit(shown, room)

@@ -342,7 +342,7 @@ _LISTED_EDIT = _closed_object(
     origin=_text("Origin of the new value, if the origin is new too; otherwise empty"),
     unchanged_source=_text("File cited as a new safeguard's origin, if that file didn't change; otherwise empty"),
 )
-_UNJUDGED = _closed_object(
+_UNCHECKED_FINDING = _closed_object(
     "A finding in the base commit",
     code=_code(),
     message=_text("Its message in the base commit"),
@@ -352,7 +352,9 @@ _UNJUDGED = _closed_object(
 _SINCE = _with_optional(
     _SINCE,
     edits=_list("Edits that the change makes to the systems", _LISTED_EDIT),
-    no_longer_judged=_list("Warnings and errors that disappeared because a value was deleted or relaxed", _UNJUDGED),
+    no_longer_judged=_list(
+        "Warnings and errors that disappeared because a value was deleted or relaxed", _UNCHECKED_FINDING
+    ),
 )
 _CODE_NOTE = _closed_object(
     "A place in application code",

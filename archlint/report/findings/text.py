@@ -59,8 +59,8 @@ def render(report: Report, options: RenderOptions) -> str:
     sources = Sources(report.sources)
     corrections = [line for error in errors for line in block(error, sources, options)]
     unproven = unproven_lines([finding for finding in findings if finding.unproven], options)
-    judged = rank_findings(finding for finding in findings if not finding.unproven)
-    longer = _select(report, judged, _MOST_WHOLE, options)
+    ranked = rank_findings(finding for finding in findings if not finding.unproven)
+    longer = _select(report, ranked, _MOST_WHOLE, options)
     if options.quiet:
         lines = [*corrections, *_finding_lines(report, longer, sources, options), *unproven][:-1]
         return "".join(f"{line}\n" for line in lines) + footer(report, options)
@@ -77,12 +77,12 @@ def render(report: Report, options: RenderOptions) -> str:
     from archlint.report.findings.question_choice import ROOM, Asked, choose_questions
     from archlint.report.findings.questions import question_lines
 
-    room = ROOM - _size_of_other_parts(report, errors, len(findings) - len(judged))
-    shorter = _select(report, judged, _USUALLY_WHOLE, options)
-    # Who has so many findings needs no more. Questions also cost trials.
-    is_crowded = sum(_is_urgent(finding, options) for finding in judged) > MOST_LISTED
+    room = ROOM - _size_of_other_parts(report, errors, len(findings) - len(ranked))
+    shorter = _select(report, ranked, _USUALLY_WHOLE, options)
+    # With this many findings, questions would only distract, and they cost trials.
+    is_crowded = sum(_is_urgent(finding, options) for finding in ranked) > MOST_LISTED
     asked = Asked(waits_for_fix=True) if is_crowded else choose_questions(report, room - shorter.size)
-    selection = _fitting(longer, shorter, room - asked.size, options) or _select(report, judged, 1, options)
+    selection = _fitting(longer, shorter, room - asked.size, options) or _select(report, ranked, 1, options)
     body = _finding_lines(report, selection, sources, options)
     return "\n".join([*start, *body, *unproven, *question_lines(report, asked, options), *end]) + "\n"
 
@@ -111,7 +111,7 @@ def _size_of_whole(finding: ReportedFinding) -> int:
 
 def _select(report: Report, findings: Sequence[ReportedFinding], most_whole: int, options: RenderOptions) -> _Selection:
     """Return the worst findings of different checks to show whole, and the others to list."""
-    # Information on an edit asks the author to check it, and its summary does not say what.
+    # An info finding about an edit counts as urgent, because its summary doesn't say what to check.
     of_changes = report.codes_visiting(*CHANGE_SUBJECTS) if report.since else ()
     urgent = [finding for finding in findings if _is_urgent(finding, options) or finding.code in of_changes]
     whole = worst_of_each_check(urgent)[:most_whole]

@@ -88,7 +88,7 @@ def _paragraph(text: str, options: RenderOptions) -> list[str]:
 
 
 def _change_and_assumptions(report: Report) -> Iterator[str]:
-    """Yield the lines on what a change accepts and reveals, on unjudged files, and on assumptions."""
+    """Yield the lines on what a change accepts and reveals, on unchecked files, and on assumptions."""
     if report.since is not None:
         from archlint.report.findings.gate_summary import change_lines
 
@@ -126,7 +126,7 @@ def _exclude_step(report: Report) -> str:
 
 def _verdict_lines(report: Report, options: RenderOptions) -> Iterator[str]:
     """Yield the verdict. If its remarks don't fit on the same line they come first, so the verdict ends the report."""
-    result, *remarks = *_verdict_sentences(report, options.fail_on), *offer_to_fix(options)
+    result, *remarks = _verdict_sentences(report, options.fail_on) + offer_to_fix(options)
     lines = _paragraph(" ".join((result, *remarks)), options)
     if remarks and len(lines) > 1:
         lines = [*_paragraph(" ".join(remarks), options), *_paragraph(result, options)]

@@ -87,8 +87,8 @@ def _label(part: Spender, owners: Mapping[str, str]) -> str:
 
 def _cells(name: str, bar: Html | list[Html | str], seconds: float, *, bad: bool = False) -> tuple[Html, ...]:
     """Return the cells of a chart row: name, bar and time."""
-    figure = tag("td", rough_time(seconds), class_="n bad" if bad else "n")
-    return tag("th", name, scope="row"), tag("td", bar, class_="bar"), figure
+    time = tag("td", rough_time(seconds), class_="n bad" if bad else "n")
+    return tag("th", name, scope="row"), tag("td", bar, class_="bar"), time
 
 
 def _bar(start: float, length: float, scale: float, class_: str | None = None) -> Html:

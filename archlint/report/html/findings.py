@@ -65,7 +65,9 @@ def _filter_bar(review: Review, shown: list[ReportedFinding]) -> Html:
 
 def title_of(finding: ReportedFinding) -> str:
     """Return the summary of a finding, marked if it rests on assumptions, or else its message."""
-    return f"{finding.summary}{' (assumed)' if finding.assumes else ''}" if finding.summary else finding.message
+    if not finding.summary:
+        return finding.message
+    return f"{finding.summary} (assumed)" if finding.assumes else finding.summary
 
 
 def _dropdown(name: str, all_label: str, names: list[str]) -> Html | str:
@@ -155,7 +157,7 @@ def _clearing_values(finding: ReportedFinding) -> Iterator[Html]:
 
 
 def _arithmetic(finding: ReportedFinding) -> Iterator[Html]:
-    """Yield the figures of a finding, its formula, and the origins of the figures."""
+    """Yield a finding's evidence, its formula, and the origins of its values."""
     if finding.evidence:
         rows = (
             tag("tr", tag("th", row.name, scope="row"), tag("td", row.text, class_="n")) for row in finding.evidence

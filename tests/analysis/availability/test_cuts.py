@@ -117,7 +117,7 @@ def stopped(data: Data, kind: str, name: str) -> bool:
     up = set()
     for other, spec in components.items():
         places = standing(spec)
-        lost = 1 if (kind, name) == ("instance", other) else places.count(name) if kind == "zone" else 0
+        lost = places.count(name) if kind == "zone" else int((kind, name) == ("instance", other))
         if works(spec, len(places) - lost, len(places)):
             up.add(other)
     while fallen := {

@@ -215,7 +215,9 @@ class Simulator:
         spec = self.services[name]
         held = rate * sum(seconds * share for seconds, share in self.times(name))
         slots = spec["capacity"]["concurrency"] * spec["replicas"]
-        return 0.0 if held <= slots * (1 + 1e-9) else 1 - slots / held if "load_shedding" in spec else 1.0
+        if held <= slots * (1 + 1e-9):
+            return 0.0
+        return 1 - slots / held if "load_shedding" in spec else 1.0
 
     def run(self) -> None:
         before = self.loads(healthy=True)

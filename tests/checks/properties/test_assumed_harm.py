@@ -34,7 +34,9 @@ def denials_of(finding, manifest):
     is_loss = SAYS_LOSS.search(finding.message)
     has_objective = STATES_OBJECTIVE.search(json.dumps(manifest).replace('"', ""))
     # An objective shows that an outage does harm. It does not show that of each store's data.
-    sections = (STORES if is_loss else ()) if has_objective else ("services", "jobs", *STORES)
+    sections = ("services", "jobs", *STORES)
+    if has_objective:
+        sections = STORES if is_loss else ()
     for section in sections:
         for name in words.intersection(manifest.get(section) or ()):
             yield [f"{section}.{name}"], "tier", "best-effort"

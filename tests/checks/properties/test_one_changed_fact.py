@@ -43,6 +43,7 @@ from archlint.plugin import Check, Severity
 from archlint.records import replace
 from archlint.testing import TODAY
 from tests.support.fixture_cases import all_cases
+from tests.support.trees import children
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -172,7 +173,7 @@ def _with_numbers(node: Any) -> Any:
 
 
 def _fields(node: Any, route: Route = ()) -> Iterator[tuple[Route, Any]]:
-    for key, value in node.items() if isinstance(node, dict) else enumerate(node) if isinstance(node, list) else ():
+    for key, value in children(node):
         yield (*route, key), value
         yield from _fields(value, (*route, key))
 
@@ -415,7 +416,9 @@ def _as_timeout(settings: Any, function: Any) -> dict[str, object] | None:
 
 def _in_seconds(time: object) -> str | None:
     found = re.fullmatch(r"([0-9]+)([mh])", str(time))
-    return f"{int(found[1]) * (60 if found[2] == 'm' else 3600)}s" if found else None
+    if not found:
+        return None
+    return f"{int(found[1]) * (60 if found[2] == 'm' else 3600)}s"
 
 
 EQUAL: dict[str, tuple[str, Callable[[Any], object]]] = {

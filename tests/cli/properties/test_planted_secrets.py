@@ -14,6 +14,7 @@ from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.fast_path.specs import Spec
 from archlint.manifest.loading import load
 from archlint.manifest.text.credentials import without_credentials
+from tests.support.trees import children
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -116,7 +117,7 @@ def hidden_fields(value):
     if isinstance(value, Spec):
         yield from ((type(value).__name__, name) for name, inner in vars(value).items() if "***" in str(inner))
     inner = vars(value) if isinstance(value, Spec) else value
-    for part in inner.values() if isinstance(inner, dict) else inner if isinstance(inner, list) else ():
+    for _, part in children(inner):
         yield from hidden_fields(part)
 
 

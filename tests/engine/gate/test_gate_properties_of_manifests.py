@@ -54,9 +54,8 @@ def renamed(data: dict, dice: random.Random) -> tuple[dict, dict[str, str]]:
     tree = TreeCopy(data)
     for kind, path, text in references(data):
         first, slash, rest = text.partition("/")
-        tree.put(
-            path, (flows if kind == "flow" else names).get(first, first) + slash + rest if kind != "team" else text
-        )
+        new_names = flows if kind == "flow" else names
+        tree.put(path, new_names.get(first, first) + slash + rest if kind != "team" else text)
     for path in (("verification", "load_test", "flow"),):
         if isinstance(flow := value_at(data, path), str):
             tree.put(path, flows.get(flow, flow))

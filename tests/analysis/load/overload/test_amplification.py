@@ -147,7 +147,8 @@ def test_of_several_ways_the_worst_counts(edges: dict[tuple[int, int], int]) -> 
 
     amplification = amplification_of(system)
     for call in system.calls:
-        i, j = int(call.caller.name[1:]), int(call.name[1:])
+        i = int(call.caller.name[1:])
+        j = int(call.name[1:])
         assert amplification.storm(call).tries == edges[i, j] * worst(i)
 
 

@@ -94,7 +94,11 @@ class Simulation:
 
     def serve(self, now: float) -> None:
         begin, mended, over = FAULT
-        slow = self.slower if begin <= now < mended else min(self.slower, NEARLY) if mended <= now < over else 1.0
+        slow = 1.0
+        if begin <= now < mended:
+            slow = self.slower
+        elif mended <= now < over:
+            slow = min(self.slower, NEARLY)
         while self.queue and self.busy < SERVERS:
             self.busy += 1
             self.schedule(now + self.random.expovariate(1 / SERVICE) * slow, "served", self.queue.popleft())

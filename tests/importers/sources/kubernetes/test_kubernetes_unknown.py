@@ -10,6 +10,7 @@ from archlint.engine.session import Request
 from archlint.importers.importing import Asked
 from archlint.plugin import INFO
 from archlint.queries.drafted import check_from
+from tests.support.trees import children
 
 OBJECTS = {
     "service": """
@@ -109,8 +110,7 @@ PLACEHOLDER = "{{ hidden }}"
 
 
 def routes(value, route=()):
-    inner = value.items() if isinstance(value, dict) else enumerate(value) if isinstance(value, list) else ()
-    for key, item in inner:
+    for key, item in children(value):
         yield (*route, key)
         yield from routes(item, (*route, key))
 
