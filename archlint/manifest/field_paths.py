@@ -211,8 +211,8 @@ def _unquoted(step: str) -> str:
 def resolve(parts: Sequence[FieldPathStep], data: Any, *, absent: bool = False, top: str = TOP_LEVEL) -> Path:
     """Return the one path that the parts of a route lead to.
 
-    With `absent`, the keys after the last existing part may be missing. Raises FieldPathError if a part does not exist or
-    is `*`. `top` is what its message calls `data`.
+    With `absent`, the keys after the last existing part may be missing. Raises FieldPathError if a part does not exist
+    or is `*`. `top` is what its message calls `data`.
     """
     path: Path = ()
     for index, part in enumerate(parts):

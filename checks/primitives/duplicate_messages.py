@@ -313,6 +313,9 @@ def _key_or_else(call: Call, when: str, name: str, other_way: Remedy, *, has_sen
 
 
 def _fix_of_second_run(call: Call) -> Remedy:
+    # An unsafe write downstream contradicts `idempotency: natural`, so that alternative wouldn't clear the finding.
+    if unsafe_write_behind(call):
+        return _use_a_key(call, "on every run", "record_id")
     return _key_or_else(call, "on every run", "record_id", _RESUME, has_sender=False)
 
 

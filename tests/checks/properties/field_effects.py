@@ -15,6 +15,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.loss import Loss
 from archlint.analysis.operations.outage_timeline import timeline
 from archlint.engine.configuration.settings import uniform_settings
+from archlint.engine.questions.missing_users import missing_roles
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.running.subjects import is_subject
@@ -73,9 +74,14 @@ def _impact(analyses: Analyses) -> list:
     return [event.seconds for event in timeline(analyses.outages, loss).events]
 
 
+def _missing_roles(analyses: Analyses) -> list:
+    """Return the roles that the report asks about for each topic, such as its consumer."""
+    return [missing_roles(topic) for topic in analyses.systems["shop"].topics.values()]
+
+
 ANSWERS = {
     "alerts": _alerts, "cost": cost, "impact": _impact, "obligations": _obligations, "runbook": _runbook,
-    "slo": objectives, "experiments": _experiments,
+    "slo": objectives, "experiments": _experiments, "questions": _missing_roles,
 }  # fmt: skip
 
 

@@ -202,6 +202,12 @@ def test_a_provider_fails_over_two_shards(resource, attributes):
     assert not lint(f"{manifest}from: auto\n--- # main.tf\n{block}", select=("LAW120",)).findings
 
 
+def test_a_cluster_without_replicas_is_a_single_point_of_failure():
+    report = lint(shop("redis, mode: cluster, nodes: 6, replication: none"), select=("LAW120",))
+    assert not report.faults
+    assert [finding.component for finding in report.findings] == ["db"]
+
+
 @pytest.mark.parametrize(("failover", "code"), [("none", "LAW120"), ("{automatic: false}", "LAW123")])
 def test_automatic_failover_comes_with_its_mode_and_voters(failover, code):
     text = shop(f"valkey, mode: standalone, {PAIR}, replication: async, failover: {failover}")

@@ -30,6 +30,7 @@ from archlint.engine.session import check_side
 from archlint.engine.suppression.admission import admit_all
 from archlint.engine.trials import TrialScope, link_files
 from archlint.files.discovery import Source
+from archlint.files.live_manifests import is_live
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.reader import read
 from archlint.plugin import WARNING
@@ -110,8 +111,11 @@ class Fixture:
     def __init__(self, sample: Sample) -> None:
         self.sample = sample
         source, tree, _ = _split_off_files(Source("shop.archlint.yaml", sample.text.encode()))
-        self.source = source
         self.has_files = source.content != sample.text.encode()
+        if not self.has_files and is_live(source):  # its deployment files are on the disk, next to it
+            source = Source(str(ROOT / sample.name), source.content)
+            self.has_files = True
+        self.source = source
         self.request = Request(today=sample.today, tree=tree, profile=sample.profile, check_timeout=0, tries_fixes=True)
         self.registry = all_checks()
         checks = [check for check in self.registry.checks if check.default or check.code == sample.code]
