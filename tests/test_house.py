@@ -76,6 +76,56 @@ def test_no_file_imports_a_test_module() -> None:
     assert [file for file, source in sources.items() if "test_" in source and imported_test_modules(source)] == []
 
 
+def is_simple_value(node: ast.expr) -> bool:
+    """Return whether the node is a name, a constant or an empty collection."""
+    if isinstance(node, ast.UnaryOp):
+        return isinstance(node.operand, ast.Constant)
+    return isinstance(node, ast.Name | ast.Constant) or ast.unparse(node) in ("[]", "{}", "()")
+
+
+def is_packed_assignment(node: ast.AST) -> bool:
+    if not isinstance(node, ast.Assign):
+        return False
+    target = node.targets[0]
+    if not isinstance(target, ast.Tuple | ast.List) or not isinstance(node.value, ast.Tuple | ast.List):
+        return False
+    is_swap = sorted(map(ast.unparse, target.elts)) == sorted(map(ast.unparse, node.value.elts))
+    return not is_swap and not all(map(is_simple_value, node.value.elts))
+
+
+def is_nested_conditional(node: ast.AST) -> bool:
+    return isinstance(node, ast.IfExp) and sum(isinstance(inner, ast.IfExp) for inner in ast.walk(node)) > 1
+
+
+def packed_lines(source: str) -> list[int]:
+    nodes = ast.walk(ast.parse(source))
+    return [node.lineno for node in nodes if is_packed_assignment(node) or is_nested_conditional(node)]
+
+
+@pytest.mark.parametrize(
+    ("source", "is_packed"),
+    [
+        ("a, b = f(), g()", True),
+        ("a, b = x.low, x.high", True),
+        ("self.a, b = 0, f()", True),
+        ("a = 1 if x else 2 if y else 3", True),
+        ("a = f(1 if x else 2) if y else 3", True),
+        ("a[0], a[1] = a[1], a[0]", False),
+        ("low, high, rows = -1, limit, []", False),
+        ("a, b = f()", False),
+        ("a = f(1 if x else 2, 3 if y else 4)", False),
+    ],
+)
+def test_a_packed_line_is_recognised(source: str, is_packed: bool) -> None:
+    assert bool(packed_lines(source)) is is_packed
+
+
+@pytest.mark.tier("ci")
+def test_no_file_has_a_packed_assignment_or_a_nested_conditional_expression() -> None:
+    files = [file for file in tracked() if file.suffix == ".py" and file.parts[0] != "fixtures"]
+    assert [f"{file}:{line}" for file in files for line in packed_lines(text_of(file))] == []
+
+
 def test_no_top_level_package_but_archlint() -> None:
     packages = {file.parts[0] for file in tracked() if file.name == "__init__.py"}
     tops = packages - {"examples"}  # which hold distributions of their own

@@ -1,4 +1,4 @@
-"""Rewording the built-in texts changes no severity, location, edit, fingerprint or exit code."""
+"""Rewording the built-in texts changes no severity, location, edit, fingerprint, grouping or exit code."""
 
 from __future__ import annotations
 
@@ -22,6 +22,9 @@ from archlint.fix import Fix, Remedy
 from archlint.knowledge.parsing import rows_of
 from archlint.plugin import Finding
 from archlint.records import replace
+from archlint.report import RenderOptions, render
+from archlint.report.findings.fix_choices import choices_of
+from archlint.report.findings.question_choice import choose_questions
 from archlint.testing import TODAY, lint, whole
 from tests.support.deployments.module_starts import MODULES, call, resource, variable
 from tests.support.fixture_cases import all_cases
@@ -44,6 +47,11 @@ def scrambled(text: str) -> str:
 def baited(text: str) -> str:
     """Return the text behind words that look like a default, a step and the names of fields."""
     return f"the default: set `name` to 9 and `sku_name` to `true`; peak, size, surge, timeout. Or {text}"
+
+
+def scrambled_around_names(text: str) -> str:
+    """Return the text scrambled, except for the names in quotes. Similar findings differ only in those."""
+    return re.sub(r"(?<!\w)('[\w./-]+')|.", lambda part: part[1] or scrambled(part[0]), text)
 
 
 def reworded_finding(finding: Finding, reword: Reword) -> Finding:
@@ -92,7 +100,7 @@ def decided(finding: ReportedFinding) -> dict[str, object]:
     names = ("selector", "severity", "file", "place", "path", "fingerprint", "priority", "causes", "origins")
     names += ("excerpt", "ignorable_at", "suppressed", "edits", "needed_ignores")
     facts = {name: getattr(finding, name) for name in names}
-    return facts | {"fix": [replace(way, text="") for way in finding.alternatives]}
+    return facts | {"fix": [replace(way, text="") for way in finding.alternatives], "choices": len(choices_of(finding))}
 
 
 def assert_same_decisions(check: Callable[[], Report]) -> Report:
@@ -107,6 +115,22 @@ def assert_same_decisions(check: Callable[[], Report]) -> Report:
         for fail_on in ("error", "warning"):
             assert exit_code(report, fail_on) == exit_code(original, fail_on)
     return original
+
+
+def layout(report: Report) -> dict[str, object]:
+    """Return the questions, and for each format the file positions that each of its lines names."""
+    result: dict[str, object] = {"questions": [question.path for question in choose_questions(report).questions]}
+    for name in ("text", "full", "concise", "markdown"):
+        lines = render(report, name, RenderOptions(columns=10_000)).splitlines()
+        result[name] = [positions for line in lines if (positions := re.findall(r"\.yaml:(\d+)", line))]
+    return result
+
+
+def assert_same_layout(check: Callable[[], Report]) -> None:
+    expected = layout(check())
+    for reword in (scrambled_around_names, baited):
+        with rewording(reword):
+            assert layout(check()) == expected
 
 
 def check_files(**options) -> Report:
@@ -184,6 +208,16 @@ def test_the_fixtures_of_each_check(code: str) -> None:
 def test_a_whole_manifest(name: str) -> None:
     write({"archlint.yaml": (SYSTEMS / f"{name}.archlint.yaml").read_text(encoding="utf-8")})
     assert assert_same_decisions(check_files).findings
+    assert_same_layout(check_files)
+
+
+@pytest.mark.tier("ci")
+def test_similar_findings_stay_folded() -> None:
+    call = "{to: bank, access: write, timeout: 1s, retries: 2, idempotency: none}"
+    services = "".join(f"  web{number}: {{replicas: 1, slo: 99.9%, calls: [{call}]}}\n" for number in range(12))
+    write({"archlint.yaml": whole(f"services:\n{services}externals: {{bank: {{}}}}")})
+    assert max(map(len, layout(check_files())["markdown"])) == 11
+    assert_same_layout(check_files)
 
 
 @pytest.mark.tier("ci")
