@@ -1,4 +1,4 @@
-"""Spells out what a production deploys as texts. Where two spellings are equal, the importers get the same."""
+"""Serialises what a production deploys. If two serialisations are equal, the importers get the same input."""
 
 from __future__ import annotations
 
@@ -23,14 +23,15 @@ def name_pattern(name: str) -> re.Pattern[str]:
 
 
 def without_name(text: str, name: str) -> str:
-    """Return a text with the name of a production blanked, if that name can mean nothing else there.
+    """Return the text with the production's name blanked out, unless that name is ambiguous.
 
-    `prod-eu` cannot. `production`, `kafka` and `2` can. The blank keeps the length, because lengths have limits.
+    `prod-eu` is unambiguous, but `production`, `kafka` and `2` can mean other things. The blank is as long as the name,
+    because lengths have limits.
     """
     words = words_of(name)
     has_only_labels = all(kind_of(word) or is_place(word) for word in words)
-    is_only_a_name = has_only_labels and len(words) > 1 and any(map(kind_of, words))
-    return name_pattern(name).sub(_BLANK * len(name), text) if is_only_a_name else text
+    is_unambiguous = has_only_labels and len(words) > 1 and any(map(kind_of, words))
+    return name_pattern(name).sub(_BLANK * len(name), text) if is_unambiguous else text
 
 
 def may_act_on_name(production: Production, name: str) -> bool:
@@ -63,25 +64,33 @@ def spell_without_name(
 
     Its name is blanked. The texts of the files are there too, because their comments can accept a finding.
     """
-    numbers = {file: number for number, file in enumerate(files)}
+    file_numbers = {file: number for number, file in enumerate(files)}
     expanded = [file for file in files if isinstance(file, ExpandedFile)]
     parts = [part for file in expanded for part in file.documents]
     parts += (part for production in productions for part in _parts_of((), production))
     values = [
-        (key, _shape(value), numbers.setdefault(file, len(numbers)), spans)
+        (key, _shape(value), file_numbers.setdefault(file, len(file_numbers)), spans)
         for key, value, file, *spans in entries_in(parts)
     ]
     charts = [_spell_chart(chart) for production in productions for chart in production.charts.values()]
     targets = [file.target for file in files if isinstance(file, Applied)]
     targets += (twin.target for production in productions for twin in production.twins)
-    texts = (repr(values), *(file.text for file in numbers))
-    in_order = (*(file.name for file in numbers), *(_spell_target(target, name) for target in targets), *charts)
-    listed = (*contents.inputs, *map(repr, contents.unread_inputs), *(entry.path for entry in contents.of("unread")))
+    texts = (repr(values), *(file.text for file in file_numbers))
+    ordered_paths = (
+        *(file.name for file in file_numbers),
+        *(_spell_target(target, name) for target in targets),
+        *charts,
+    )
+    unordered_paths = (
+        *contents.inputs,
+        *map(repr, contents.unread_inputs),
+        *(entry.path for entry in contents.of("unread")),
+    )
     pattern = name_pattern(name)
     return (
         *(without_name(text, name) for text in texts),
-        *(pattern.sub(_BLANK, path) for path in in_order),
-        *sorted(pattern.sub(_BLANK, path) for path in listed),
+        *(pattern.sub(_BLANK, path) for path in ordered_paths),
+        *sorted(pattern.sub(_BLANK, path) for path in unordered_paths),
     )
 
 
@@ -93,7 +102,7 @@ def _parts_of(files: Iterable[SourceFile], production: Production) -> Iterator[P
 
 
 def _shape(value: object) -> object:
-    """Return a scalar as it is, and of a mapping or a list all but its entries."""
+    """Return a scalar unchanged, or a summary of a mapping or list that omits its entries."""
     if isinstance(value, Fields):
         return "mapping", len(value), value.is_open, value.repeated
     return ("list", len(value)) if isinstance(value, Items) else value

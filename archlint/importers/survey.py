@@ -34,7 +34,7 @@ class Surveyed:
 
 
 def reads_charts_as_releases(imported: Imported) -> bool:
-    """Return whether the import has searched only folders, and each for charts. Their files are then no plain files."""
+    """Return whether all paths were folders that were searched for charts, so no chart was read as plain files."""
     assert imported.question is not None
     sources, _ = imported.question
     has_only_folders = all(imported.reads.is_folder(path) for source in sources for path in source.paths)
@@ -73,7 +73,7 @@ class Survey:
         return Surveyed(inventory.contents(has_deployment=True, decided={}), tuple(deployed), has_other_formats)
 
     def without_name(self, name: str, names: Sequence[str]) -> tuple[str, ...]:
-        """Return all that the importers get for one of the productions, with its name blanked. All is rendered."""
+        """Render one production fully, and return the importers' serialised input with its name blanked out."""
         inventory = Inventory(choose_production(self._choice, name, names))
         unused_draft = Draft(Origin(ParsedFile("", ""), 0, 0))
         search = Search(unused_draft, inventory, self._opened, self._repositories[0].exclude)

@@ -20,7 +20,7 @@ _SECRETS = re.compile(
     r"|(?:password|passwd|pwd|pass|secret|token|key)\s*+=\s*+(?:\"[^\"]*+|'[^']*+|[^\s;&]*+)",
     re.IGNORECASE,
 )
-"""`me:secret@` and `password=secret`, in which no host stands."""
+"""Matches `me:secret@` and `password=secret`, which contain no host."""
 _HOST = r"(?:[a-zA-Z0-9](?:[a-zA-Z0-9_-]*[a-zA-Z0-9])?)(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?)*"
 _HOST_AND_PORT = re.compile(rf"(?<![\w./:-])({_HOST}):(\d{{1,5}})(?!\w|@|:(?!\d))")
 _HOST_ASSIGNMENT = re.compile(
@@ -131,10 +131,12 @@ def _with_unknown_namespace(text: str) -> str:
 
 
 def _addresses_in_urls(text: str) -> Iterator[Address]:
-    for scheme, rest in _URL.findall(text) if "://" in text else ():
+    if "://" not in text:
+        return
+    for scheme, rest in _URL.findall(text):
         if scheme.lower() in _NAMING_SCHEMES:
             rest = rest.rpartition("/")[2]
-        # Several hosts in one address, as MongoDB, Kafka and PostgreSQL take them.
+        # MongoDB, Kafka and PostgreSQL accept several hosts in one address.
         for host in _hosts_of_url(rest, scheme.lower() in _WEB).split(","):
             address = _parse_host_and_port(host, scheme.lower())
             if address is not None:
@@ -148,6 +150,7 @@ def _hosts_of_url(rest: str, is_web: bool) -> str:
         return authority.rpartition("@")[2]
     if is_web and "@" in authority:  # `https://me:secret@host/@scope`, or a password with `@` and `/`
         return ""
+    # The password contains a delimiter such as `/`, so the hosts follow the last `@`.
     return _split_at_path(rest.rpartition("@")[2])[0]
 
 

@@ -47,7 +47,7 @@ class AddressForm:
         return self.comparable(name)
 
     def comparable(self, name: str) -> str:
-        """Return a name without the differences that addresses of this form do not keep."""
+        """Normalise a resource name to the case and length that it has in addresses of this form."""
         if "{short}" in self.text:
             return name.lower().replace("-", "")[:_SHORT_NAME_LENGTH]
         return name.lower() if "{host}" in self.text else name
@@ -63,7 +63,7 @@ class CloudAddress:
     project: str
 
     def may_be_at(self, resource: Resource) -> bool:
-        """Return whether the resource states no other region or project."""
+        """Return whether the resource's region and project match this address, as far as both are known."""
         project = resource.get("project").text()
         if project and self.project and project != self.project:
             return False
@@ -87,9 +87,9 @@ def may_be_in_region(resource: Resource, region: str) -> bool:
     """Return whether a resource is in this region, or one of the two regions is not known."""
     if not region[-1:].isdigit():  # none, or a placeholder
         return True
-    own = resource.get("region")
-    stated = own.text() if own else resource.region
-    return not stated or region in _spellings_of_region(stated)
+    attribute = resource.get("region")
+    resource_region = attribute.text() if attribute else resource.region
+    return not resource_region or region in _spellings_of_region(resource_region)
 
 
 def _spellings_of_region(region: str) -> tuple[str, ...]:

@@ -98,22 +98,31 @@ def _configuration_keys(slug: str) -> tuple[str, ...]:
 
 
 def _normalise_key(key: str) -> str:
+    # Short flags, such as `-I`, keep their case.
     return key if len(key) <= 2 else _KEY_SEPARATORS.sub(".", key.lower()).strip(".")
 
 
 def settings_in_variable(slug: str, image: str, key: str, value: str) -> list[tuple[str, str | int]]:
     """Return the known settings of a technology that one environment variable states."""
     keys = known_keys(slug)
-    if any(word in image and key.endswith(ending) for word, ending in _FLAG_VARIABLES):
-        return [(name, setting) for _, name, setting in settings_in_arguments(slug, words_of([value]))]
-    if "bitnami" in image and key.endswith("_NUM_SYNCHRONOUS_REPLICAS") and re.fullmatch(r"[1-9]", value):
-        return [("synchronous_standby_names", f"{value} (*)")]  # its standbys share one name
-    if "bitnami" in image and key.endswith("_SYNCHRONOUS_COMMIT_MODE"):
-        key = key.removesuffix("_MODE")
-    image_prefixes = (prefix for word, prefix in _PREFIXES_OF_IMAGES if word in image and slug == "postgresql")
-    for prefix in (*_PREFIXES.get(slug, ()), *image_prefixes):
-        if key.upper().startswith(prefix) and (name := keys.get(_normalise_key(key[len(prefix) :]))):
-            return [] if (setting := _setting_value(name, value)) is None else [(name, setting)]
+    for image_word, ending in _FLAG_VARIABLES:
+        if image_word in image and key.endswith(ending):
+            return [(name, setting) for _, name, setting in settings_in_arguments(slug, words_of([value]))]
+    if "bitnami" in image:
+        if key.endswith("_NUM_SYNCHRONOUS_REPLICAS") and re.fullmatch(r"[1-9]", value):
+            return [("synchronous_standby_names", f"{value} (*)")]  # its standbys share one name
+        if key.endswith("_SYNCHRONOUS_COMMIT_MODE"):
+            key = key.removesuffix("_MODE")
+    prefixes = list(_PREFIXES.get(slug, ()))
+    if slug == "postgresql":
+        prefixes += [prefix for word, prefix in _PREFIXES_OF_IMAGES if word in image]
+    for prefix in prefixes:
+        if not key.upper().startswith(prefix):
+            continue
+        name = keys.get(_normalise_key(key[len(prefix) :]))
+        if name:
+            parsed = _setting_value(name, value)
+            return [] if parsed is None else [(name, parsed)]
     return []
 
 
@@ -121,8 +130,9 @@ def settings_in_arguments(slug: str, words: Sequence[str]) -> Iterator[tuple[int
     """Yield the word index, key and value of each known setting: `--key=value`, `--key value`, `-c key=value`."""
     keys = known_keys(slug)
     for index, word in enumerate(words):
-        is_joined = slug == "postgresql" and word.startswith("-c") and "=" in word
-        name, equals, value = (word[2:] if is_joined else _SHORT_FLAGS.get((slug, word), word)).partition("=")
+        is_joined = slug == "postgresql" and word.startswith("-c") and "=" in word  # as in `-ckey=value`
+        argument = word[2:] if is_joined else _SHORT_FLAGS.get((slug, word), word)
+        name, equals, value = argument.partition("=")
         bare = name if name in keys else name.lstrip("-")
         if not equals:
             if not word.startswith("-"):
@@ -131,8 +141,9 @@ def settings_in_arguments(slug: str, words: Sequence[str]) -> Iterator[tuple[int
         elif not word.startswith("-") and (index == 0 or words[index - 1] not in ("-c", "--set", "-O", "-E")):
             continue
         key = keys.get(bare if bare in keys else _normalise_key(bare))
-        if key == "save" and value.isdigit():  # of Redis: pairs of seconds and changes
-            yield index, key, " ".join([value, *takewhile(str.isdigit, words[index + 2 - bool(equals) :])])
+        if key == "save" and value.isdigit():  # Redis takes pairs of seconds and changes
+            following = words[index + 1 :] if equals else words[index + 2 :]
+            yield index, key, " ".join([value, *takewhile(str.isdigit, following)])
         elif key == "save" and not value:
             yield index, key, "none"
         elif key is not None and (setting := _setting_value(key, value)) is not None:
@@ -151,7 +162,7 @@ def settings_in_file(slug: str, text: str) -> Iterator[tuple[int, str, str | int
 
 def _setting_value(key: str, value: str) -> str | int | None:
     """Return a setting's value as a number or a plain text, or None if it may not be copied."""
-    # A hidden size is stated as unknown. Otherwise its default or earlier value would count.
+    # A hidden size is set to "unknown". Otherwise its default or earlier value would count.
     if UNKNOWN_TEXT in value or not _VALUES_BY_KEY.get(key, _VALUE).fullmatch(value):
         return "unknown" if key in _SIZES else None
     return int(value) if _NUMBER.fullmatch(value) else value

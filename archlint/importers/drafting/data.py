@@ -29,7 +29,7 @@ class Finished:
     """The components that only the live manifest has."""
 
     def origin(self, path: Path) -> Origin | None:
-        """Return the origin of the longest prefix of `path` that a source stated, or None."""
+        """Return the origin of the longest prefix of `path` that has one, or None."""
         for length in range(len(path), 0, -1):
             origin = self.origins.get(path[:length])
             if origin is not None:

@@ -17,10 +17,15 @@ def data_path_of(store: Component, program: Program) -> PurePosixPath | None:
     """Return the data directory of a database server; None if it is unknown or may differ between instances."""
     slug = str(store.stated("technology")).partition("@")[0]
     for publisher, technologies, default, variable, flag in rows_of("data_paths.tsv"):
-        if slug in technologies.split() and (publisher == "*" or publisher in program.image):
-            path = _configured_path(program, variable, flag) or default
-            is_known = path.startswith("/") and "$" not in path and UNKNOWN_TEXT not in path
-            return PurePosixPath(path) if is_known and not runs_a_script(program) else None
+        if slug not in technologies.split():
+            continue
+        if publisher != "*" and publisher not in program.image:
+            continue
+        path = _configured_path(program, variable, flag) or default
+        is_known = path.startswith("/") and "$" not in path and UNKNOWN_TEXT not in path
+        if not is_known or runs_a_script(program):
+            return None
+        return PurePosixPath(path)
     return None
 
 
@@ -30,6 +35,7 @@ def mount_that_holds(path: PurePosixPath, targets: Iterable[str]) -> str | None:
 
 
 def _configured_path(program: Program, variable: str, flag: str) -> str | None:
+    """Return the path that a command-line flag or else a variable sets. `flag` is "-" if the server has none."""
     words = " ".join(word.text for word in (*(program.entrypoint or ()), *(program.command or ())))
     if flag != "-" and (argument := re.search(rf"(?<!\S){re.escape(flag)}[= ](\S+)", words)):
         return argument[1]

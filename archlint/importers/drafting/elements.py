@@ -27,14 +27,14 @@ _PROGRAM = re.compile(
 
 
 def is_program(*texts: str | None) -> bool:
-    """Return whether a name or technology suggests own code, which only uses the rest, as in `Java, Kafka`."""
+    """Return whether a name or technology suggests application code: `Java, Kafka` is a program that uses Kafka."""
     return any(_PROGRAM.search(text.strip()) for text in texts if text)
 
 
 @dataclass(frozen=True, slots=True)
 class _Relation:
     origin: Origin
-    stated: dict[str, Any]
+    fields: dict[str, Any]
 
 
 class Elements:
@@ -67,7 +67,7 @@ class Elements:
         """Return the component that represents the element with this id, or None."""
         return self._components.get(id or "")
 
-    def relate(self, source: str | None, target: str | None, origin: Origin, **stated: Any) -> None:
+    def relate(self, source: str | None, target: str | None, origin: Origin, **fields: Any) -> None:
         """Record that the source calls the target. Calls to clients and within one component are dropped."""
         caller = self.find(source)
         callee = self.find(target)
@@ -75,21 +75,23 @@ class Elements:
             caller, callee = callee, caller  # a bus that delivers to a reader: the reader needs the bus
         if caller is None or callee is None or caller.name == callee.name or callee.section == "clients":
             return
-        if stated.get("async_") is None and _MESSAGES.search(str(stated.get("description") or "")):
-            stated["async_"] = True
-        self._relations.setdefault(caller, {}).setdefault(callee, []).append(_Relation(origin, stated))
+        if fields.get("async_") is None and _MESSAGES.search(str(fields.get("description") or "")):
+            fields["async_"] = True
+        self._relations.setdefault(caller, {}).setdefault(callee, []).append(_Relation(origin, fields))
 
     def state_calls(self) -> None:
         """Draft a call for each recorded relation. Call this after all relations are recorded."""
         called = {callee for callees in self._relations.values() for callee in callees}
-        # A network in front of several components needs none of them. Its callers do, through it.
+        # A network in front of several components doesn't depend on them. Its callers call them `through` it.
         passing = {
             caller
             for caller, callees in self._relations.items()
             if caller.section == "networks" and caller in called and self._leads_to_several(caller)
         }
         for caller, callees in self._relations.items():
-            for callee, relations in callees.items() if caller not in passing else ():
+            if caller in passing:
+                continue
+            for callee, relations in callees.items():
                 for target, through in self._targets_behind(callee, passing):
                     if target is not caller and not caller.holds("calls", target.name):
                         caller.call(
@@ -121,8 +123,16 @@ class Elements:
 
 
 def _merge_relations(relations: list[_Relation]) -> dict[str, Any]:
-    """Merge the relations of one pair into the fields of a call: the first, but awaited or writing if any is."""
-    needed = [relation.stated for relation in relations if relation.stated.get("phase") is None]
-    needed = [stated for stated in needed if not stated.get("async_")] or needed or [relations[0].stated]
-    writes = any(stated.get("access") == "write" for stated in needed)
-    return needed[0] | ({"access": "write"} if writes else {})
+    """Merge the relations between two components into the fields of one call.
+
+    Runtime relations take precedence, and among those the synchronous ones. The call gets the fields of the first such
+    relation, and is a write if any of them is.
+    """
+    at_runtime = [relation for relation in relations if relation.fields.get("phase") is None]
+    synchronous = [relation for relation in at_runtime if not relation.fields.get("async_")]
+    strongest = synchronous or at_runtime or [relations[0]]
+    fields = dict(strongest[0].fields)
+    for relation in strongest:
+        if relation.fields.get("access") == "write":
+            fields["access"] = "write"
+    return fields

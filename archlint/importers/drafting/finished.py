@@ -33,6 +33,7 @@ def finish(draft: Draft) -> Finished:
     for section in SECTIONS:
         if section == "system":
             system = _to_plain_data(top.get(section), (section,), finished) | {"name": draft.name}
+            # `billing` goes last.
             finished.data[section] = dict(sorted(system.items(), key=lambda item: item[0] == "billing"))
         elif section in sections:
             finished.data[section] = _section_data(section, sections[section], finished)
@@ -78,10 +79,12 @@ def _to_plain_data(node: Leaf | Branch | Listing | None, path: Path, finished: F
         return {}
     finished.origins[path] = node.origin
     if isinstance(node, Leaf):
-        finished.defaults.update([path] if node.default else [])
+        if node.default:
+            finished.defaults.add(path)
         return node.value
     if isinstance(node, Branch):
         return {name: _to_plain_data(inner, (*path, name), finished) for name, inner in node.fields.items()}
+    # Sort the items by their first plain value, which is normally the name.
     items = sorted(node.items, key=lambda item: [str(leaf.value) for leaf in _leaves(item)][:1])
     return [_to_plain_data(item, (*path, index), finished) for index, item in enumerate(items)]
 
@@ -92,7 +95,7 @@ def _leaves(branch: Branch) -> list[Leaf]:
 
 
 def _is_cache_without_eviction(component: Component) -> bool:
-    """Return whether a cache refuses writes instead of evicting. Then it holds queues or sessions, not copies."""
+    """Return whether a full cache rejects writes instead of evicting, as one for queues or sessions does."""
     return component.section == "caches" and component.stated("settings.maxmemory-policy") == "noeviction"
 
 

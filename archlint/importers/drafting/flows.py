@@ -65,9 +65,9 @@ def _choose_entries(draft: Draft, *, may_guess: bool) -> dict[str, _Entry]:
         public = {name: candidate for name, candidate in uncalled.items() if name not in for_operators} or uncalled
     open_to_all = public.keys() - draft.side_doors
     for name in public.keys() & draft.side_doors:
-        if not open_to_all.isdisjoint(_reachable_from(draft, name)):  # a console of an entry does not take its place
+        if not open_to_all.isdisjoint(_reachable_from(draft, name)):  # it is only a console for a public entry
             del public[name]
-    # The requests to a proxy are those of what it passes them to.
+    # A proxy's flow already covers the requests to its backends.
     behind_proxies = {
         name for entry in public if _is_proxy(draft.find(entry)) for name in _runtime_targets(draft.find(entry))
     }
@@ -105,7 +105,7 @@ def _entries_at(draft: Draft, name: str, origin: Origin, through: tuple[str, ...
 
 
 def _uncalled_entries(draft: Draft) -> Iterator[_Entry]:
-    """Yield the services that may have users and that only workers call. A worker is no way into a service."""
+    """Yield the services that have dependencies, may have users, and have no callers other than workers."""
     reached = {target for caller in draft if caller.name not in draft.workers for target in _runtime_targets(caller)}
     for component in draft:
         if component.name in reached:
@@ -116,7 +116,7 @@ def _uncalled_entries(draft: Draft) -> Iterator[_Entry]:
 
 
 def _may_have_users(component: Component, draft: Draft) -> bool:
-    """Return whether a component is a service that is neither started by events nor a mere bridge of brokers."""
+    """Return whether a component is a service that is not event-driven and does more than connect brokers."""
     if component.section != "services" or component.name in draft.workers or any(component.items("consumes")):
         return False
     if component.stated("technology") in _STARTED_BY_EVENTS:
@@ -132,9 +132,11 @@ def _may_have_users(component: Component, draft: Draft) -> bool:
 
 def _can_serve_users(component: Component | None) -> bool:
     """Return whether a component is a service or an HTTP cache."""
-    if component is None or component.section != "caches":
-        return component is not None and component.section == "services"
-    return str(component.stated("technology")).partition("@")[0] in _HTTP_CACHES
+    if component is None:
+        return False
+    if component.section == "caches":
+        return str(component.stated("technology")).partition("@")[0] in _HTTP_CACHES
+    return component.section == "services"
 
 
 def _is_proxy(component: Component | None) -> bool:

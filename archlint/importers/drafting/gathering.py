@@ -50,10 +50,10 @@ class Search:
         self._draft = draft
         self._exclude = exclude
         self._repositories: dict[tuple[str, bool], Repository] = {}
-        self._refused: dict[SourceError, bool] = {}
+        self._read_errors: dict[SourceError, bool] = {}
         """What could not be read, and whether that is an error."""
         self._named_file_errors: dict[SourceFile, SourceError | None] = {}
-        """Why a named file is no data; None once a source has read it all the same, as Kamal's does with ERB."""
+        """The parse error of each named file, or None if a source read it anyway, as Kamal's does with ERB."""
         self._seen_errors: set[SourceError] = set()
         self._searched_for_all: dict[Repository, None] = {}
         """Those that are searched for all sources."""
@@ -108,7 +108,7 @@ class Search:
         for repository in self._searched_for_all:
             record_pipeline(repository)
         for error in filter(None, self._named_file_errors.values()):
-            self._record_error(error, True)
+            self._record_error(error, is_error=True)
         repositories = self._repositories.values()
         left_out = tuple(dict.fromkeys(line for repository in repositories for line in repository.left_out))
         for line in left_out:
@@ -124,7 +124,7 @@ class Search:
             self._draft.note(
                 f"the `roles` pattern `{pattern}` in the configuration matches no files", kind="unmatched-role"
             )
-        skipped = [error for error, is_error in self._refused.items() if not is_error]
+        skipped = [error for error, is_error in self._read_errors.items() if not is_error]
         self._note_templates([error.file for error in skipped if isinstance(error, TemplateError)])
         if broken := [error for error in skipped if not isinstance(error, TemplateError)]:
             more = f" and {len(broken) - 1} more" if len(broken) > 1 else ""
@@ -149,7 +149,7 @@ class Search:
         """Return the repository for a folder. It is created once, and chooses an environment only if needed."""
         choice = self.inventory.choice
         chooses = is_auto or importer.expand is not None or choice.environment is not None or bool(choice.production)
-        chooses = chooses or self._has_stated_file(folder, importer)
+        chooses = chooses or self._has_declared_file(folder, importer)
         key = self.tree.real(folder), chooses
         if key not in self._repositories:
             refuse_link_out(folder, self.tree)
@@ -158,7 +158,7 @@ class Search:
             self._searched_for_all[self._repositories[key]] = None
         return self._repositories[key]
 
-    def _has_stated_file(self, folder: str, importer: Importer) -> bool:
+    def _has_declared_file(self, folder: str, importer: Importer) -> bool:
         """Return whether `roles` mark a file of this source as deploying, which the source might otherwise skip."""
         if all(stated.role != "deploys" for stated in self.inventory.choice.roles):
             return False
@@ -196,7 +196,10 @@ class Search:
         except SourceError as error:
             if error not in self._seen_errors and repository.resolve("", path) is not None:
                 self._seen_errors.add(error)
-                text = error.text if isinstance(error, NoTextError) else file.text if file else None
+                if isinstance(error, NoTextError):
+                    text: str | None = error.text
+                else:
+                    text = file.text if file else None
                 self._record_unparsed(error, text, repository, path)
             return None
 
@@ -205,24 +208,21 @@ class Search:
         if isinstance(error, EncryptedError):
             return
         is_template = isinstance(error, TemplateError)
-        if not repository.chooses:  # a named source; settings of editors and compilers are JSON with comments
-            self._record_error(error, not is_template and not path.endswith(".json"))
-        elif (text is not None and not _looks_like_deployment(text, path)) or (
-            is_template and _is_compose(text or "") and not repository.keeps(ComposeTemplate(path, "template"))
-        ):
+        if not repository.chooses:  # the user named the source
+            # Invalid JSON isn't an error, because editor and compiler settings are JSON with comments.
+            self._record_error(error, is_error=not is_template and not path.endswith(".json"))
             return
-        elif is_template and repository.select([path], "template"):
-            repository.skip(Gap(path, "template", "it hasn't been rendered", "render it and check the output"))
-        elif not is_template and repository.select([path], "broken file"):
-            repository.skip(
-                Gap(
-                    path,
-                    "broken file",
-                    error.cause if text else "it can't be opened",
-                    is_refused=isinstance(error, SyntaxFault),
-                )
-            )
-            self._record_error(error, True)
+        if text is not None and not _looks_like_deployment(text, path):
+            return
+        if is_template:
+            if _is_compose(text or "") and not repository.keeps(ComposeTemplate(path, "template")):
+                return
+            if repository.select([path], "template"):
+                repository.skip(Gap(path, "template", "it hasn't been rendered", "render it and check the output"))
+        elif repository.select([path], "broken file"):
+            reason = error.cause if text else "it can't be opened"
+            repository.skip(Gap(path, "broken file", reason, is_refused=isinstance(error, SyntaxFault)))
+            self._record_error(error, is_error=True)
 
     def _recognises(self, importer: Importer, file: SourceFile) -> bool:
         """Return whether the importer recognises a file. A file that does not parse is not recognised."""
@@ -239,7 +239,7 @@ class Search:
         try:
             file = self.opened.open(Path(path))
         except SourceError as error:
-            self._record_error(error, True)
+            self._record_error(error, is_error=True)
             return None
         try:
             if importer.recognises(file):
@@ -255,13 +255,13 @@ class Search:
             elif is_auto:
                 self._named_file_errors.setdefault(file, error)
             else:
-                self._record_error(error, True)
+                self._record_error(error, is_error=True)
         return None
 
     def _record_error(self, error: SourceError, is_error: bool) -> None:
         """Record a file that cannot be read, once for all sources. With `is_error`, report it in the draft."""
-        if error not in self._refused:
-            self._refused[error] = is_error
+        if error not in self._read_errors:
+            self._read_errors[error] = is_error
             if is_error:
                 report(self._draft, error)
 

@@ -27,9 +27,10 @@ class Importer:
     find: Callable[[Repository], Iterable[str]] | None = None
     """The files of a folder that is read for this source alone, in place of `reads`."""
     choose: Callable[[Repository, Mapping[str, SourceFile], Draft], Iterable[SourceFile]] | None = None
-    """Of its own files in a folder, by their paths: what is drafted for production. It keeps the inventory of them.
+    """Picks the production files among the recognised ones, given by path, and records them in the inventory.
 
-    Without it, files are chosen by their paths. The draft has what sources nearer to production say."""
+    Without it, files are chosen by their paths. The draft already holds the sources that are nearer to production.
+    """
     expand: Callable[[Repository], Iterable[SourceFile]] | None = None
     """Renders or evaluates the files of a folder that are no data yet, and claims them."""
     feeds: str = ""
@@ -38,9 +39,9 @@ class Importer:
     """The controls whose absence the format can show. A draft takes `none` from the source for these alone, so any
     other control is asked for and never missed. With `settings`, a setting that is left out has its default."""
     is_partial: bool = False
-    """What the files do not show may be there all the same."""
+    """Whether the system may have parts that the files omit."""
     of_calls: bool = False
-    """It says more of calls that other sources know, so it is read after them."""
+    """Whether it only adds details to calls from other sources, and so is read after them."""
     exported_by: Mapping[str, str] = field(default_factory=dict)
     """How to get data out of a file that it cannot read, by the ending or the name of the file."""
     advice_on: Callable[[SourceFile], str | None] | None = None

@@ -41,7 +41,7 @@ _OBJECT_STORE_WORDS = frozenset({"bucket", "blob"})
 
 @dataclass(frozen=True, slots=True)
 class Kind:
-    """The section; the technology where it is one that is known; whether the store holds objects."""
+    """A component's section, its technology if known, and whether it is an object store."""
 
     section: Section
     technology: str | None = None

@@ -1,4 +1,4 @@
-"""Several containers of a store that nothing tells to replicate. Each then has data of its own."""
+"""Detects datastores that run several containers without replication, so that each has its own data."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _ONLY_PREPARES = word_set("command that only prepares")
 
 
 def state_lone_copies(store: Component, program: Program, helpers: Sequence[Program] = ()) -> None:
-    """State that a store does not replicate, if all that configures it is known. `helpers` run in the same pod."""
+    """Record that a datastore doesn't replicate, if its whole configuration is known. `helpers` share its pod."""
     count = store.leaf(INSTANCES) or store.leaf(f"{INSTANCES}.max")
     if count is None or not isinstance(count.value, int) or count.value < 2 or store.stated("replication"):
         return
@@ -46,15 +46,21 @@ def _may_replicate(program: Program) -> bool:
 
 
 def runs_a_script(program: Program) -> bool:
+    """Return whether a container runs a script with branches, or a command other than the known setup commands."""
     words = [(word.text, word.origin) for word in (*(program.entrypoint or ()), *(program.command or ()))]
     commands = commands_of(words)
     if words and not commands:  # a script with branches
         return True
-    starts = (next((word for word in command.words if word != "exec"), "") for command in commands)
-    return any(not start.startswith("-") and start.rpartition("/")[2] not in _ONLY_PREPARES for start in starts)
+    for command in commands:
+        executable = next((word for word in command.words if word != "exec"), "")
+        is_flag = executable.startswith("-")
+        if not is_flag and executable.rpartition("/")[2] not in _ONLY_PREPARES:
+            return True
+    return False
 
 
 def _variables(program: Program) -> Iterator[str]:
+    """Yield the variable names and flag-like values, if the image can configure replication through variables."""
     if _CONFIGURED_BY_VARIABLES.search(program.image):
         yield from program.environment.variables
         yield from (value.text for value in program.environment.variables.values() if value.text.startswith("-"))
@@ -63,12 +69,13 @@ def _variables(program: Program) -> Iterator[str]:
 
 
 def _arguments(program: Program) -> Iterator[str]:
-    """Yield its words, without the unknown value of a flag, such as a password."""
+    """Yield the words of the command line, except for unknown flag values such as passwords."""
     words = [word.text for word in (*(program.entrypoint or ()), *(program.command or ()))]
     for before, word in pairwise(["", *words]):
+        is_unknown_flag_value = word == UNKNOWN_TEXT and before.startswith("--")
         if word.endswith((".conf", ".cnf")) and not program.mounts:
-            yield UNKNOWN_TEXT
-        elif word != UNKNOWN_TEXT or not before.startswith("--"):
+            yield UNKNOWN_TEXT  # the file is inside the image, so its contents are unknown
+        elif not is_unknown_flag_value:
             yield word
 
 

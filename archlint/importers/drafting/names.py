@@ -34,9 +34,10 @@ def slug(text: str) -> str:
 
 
 def common_prefix(names: Sequence[str]) -> str:
+    # All names share the prefix that the alphabetically first and last ones share.
     first = min(names)
     last = max(names)
-    length = next(
-        (index for index, pair in enumerate(zip(first, last, strict=False)) if pair[0] != pair[1]), len(first)
-    )
-    return first[:length]
+    for index, character in enumerate(first):
+        if character != last[index]:
+            return first[:index]
+    return first

@@ -39,7 +39,7 @@ def _fold_key(remark: Remark, components: Collection[str]) -> object:
 
 
 def first_subjects(names: Sequence[object], most: int = 5) -> list[object]:
-    """Return the subjects of a note that prints `most` names and counts the rest. One mark stands for any count."""
+    """Return the first `most` names as the subjects of a note, followed by "..." if there are more."""
     return [*names[:most], "..."] if len(names) > most else list(names)
 
 

@@ -83,11 +83,11 @@ class Graph:
             callee = draft.find(target)
             if caller is None or callee is None or caller.name == callee.name or callee.section == "clients":
                 continue
-            stated = caller.call(callee.name, call.origin.noted(call.note) if call.note else call.origin)
+            drafted_call = caller.call(callee.name, call.origin.noted(call.note) if call.note else call.origin)
             for key, value in call.facts.items():
-                stated.state(key, value, call.origin)
+                drafted_call.state(key, value, call.origin)
             if len(call.protocols) == 1 and callee.section != "brokers":
-                stated.state("protocol", next(iter(call.protocols)), call.origin)
+                drafted_call.state("protocol", next(iter(call.protocols)), call.origin)
 
     def _classify_by_name(self) -> None:
         """Turn services named like a load generator into clients, and leaves named like a store into stores."""

@@ -1,4 +1,4 @@
-"""Formats figures from other tools as the manifest writes them, without rounding."""
+"""Formats quantities from other tools as the manifest writes them, without rounding."""
 
 from __future__ import annotations
 

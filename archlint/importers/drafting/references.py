@@ -62,7 +62,7 @@ class References:
         for step in steps:
             inner = self.resolve(part, level)
             if part and not inner:
-                return inner  # which is remarked on where it refers to what is not to be had
+                return inner  # a broken reference on the way, which `resolve` has reported
             part = _child_at(inner, step)
         if not part:
             return self._report_broken(reference, f"`{reference.value}` can't be resolved", "dangling-ref", level)
@@ -77,7 +77,7 @@ class References:
                 self._draft.error(message, reference.origin)
             else:
                 self._draft.note(message, reference.origin, kind=kind)
-        return reference["nothing"]
+        return reference["nothing"]  # any key of a string gives an empty part
 
 
 def _document_for_pointer(file: SourceFile, steps: list[str]) -> Part:

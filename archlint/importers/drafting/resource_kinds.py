@@ -190,7 +190,7 @@ KINDS: Mapping[str, Kind] = MappingProxyType(
             },
         ),
         **_kinds_in_section("jobs", {"google_cloud_run_v2_job": "job"}),
-        # Of a module that is elsewhere, and whose name shows no cloud.
+        # For a remote module whose name doesn't identify a cloud.
         "some_service": Kind("services", None, "service"),
         "some_postgresql": Kind("datastores", "postgresql", "database"),
         "some_mysql": Kind("datastores", "mysql", "database"),

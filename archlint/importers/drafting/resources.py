@@ -50,7 +50,7 @@ class Resource(deployed.Resource):
     others: list[Value] = field(default_factory=list)
     """The bodies of the other instances."""
     offered: tuple[str, ...] = ()
-    """Of a network in a module: the ids of what the module is given as its targets."""
+    """For a network in a module: the ids of the targets that are passed to the module."""
     aws_major: int = 0
     """The oldest major version of Terraform's provider for AWS that may apply it; 0 where that is not known."""
     image_expressions: tuple[str, ...] | None = None
@@ -71,8 +71,8 @@ class Cloud:
 
     def __init__(self) -> None:
         self._resources: dict[str, Resource] = {}
-        self._known_as: dict[str, str | None] = {}
-        self._belong_to: dict[str, str | None] = {}
+        self._components_by_identifier: dict[str, str | None] = {}
+        self._others_by_identifier: dict[str, str | None] = {}
         self._named: dict[tuple[str, str], str | None] = {}
         self._stands_for: dict[str, str] = {}
         self._attached: dict[str, list[Resource]] = {}
@@ -86,7 +86,7 @@ class Cloud:
         self.may_hide_alarms = False
         """Whether a module or stack that was not read may hold alarms on these resources, or policies of queues."""
         self.integrations: list[tuple[Resource, Value]] = []
-        """Each gateway with what says how it passes some of its requests on."""
+        """Each gateway, paired with an integration that forwards some of its requests."""
         self.awaited: dict[tuple[Component, Component], bool] = {}
         """By a gateway and its target: whether any integration waits for the answer."""
         self.scheduled: list[tuple[str, Value]] = []
@@ -106,20 +106,21 @@ class Cloud:
     def _index(self, resource: Resource, body: Value) -> None:
         """Record the ARNs, ids, addresses and physical name by which a resource can be found."""
         self._users = None
-        spelled = {key.replace("_", "").lower() for key in body.part.value} if body.part.is_mapping else ()
+        normalised_keys = {key.replace("_", "").lower() for key in body.part.value} if body.part.is_mapping else ()
         for name in _IDENTIFYING_ATTRIBUTES:
-            text = body.get(name).text() if name.replace("_", "") in spelled else None
+            text = body.get(name).text() if name.replace("_", "") in normalised_keys else None
             if text and len(text) > 3 and (":" in text or "." in text or name in ("arn", "id")):
-                table = self._known_as if resource.type in KINDS else self._belong_to
+                table = self._components_by_identifier if resource.type in KINDS else self._others_by_identifier
                 _register_identifier(table, text.strip(), resource.id)
         if resource.physical:
             key = (resource.type, resource.physical)
+            # A name that two resources share identifies neither.
             self._named[key] = resource.id if self._named.setdefault(key, resource.id) == resource.id else None
 
     def identify(self, text: str) -> str | None:
         """Return the id of the resource that an ARN, a queue's URL or a cloud id refers to, or None."""
         text = text.strip()
-        resource_id = self._known_as.get(text) or self._belong_to.get(text)
+        resource_id = self._components_by_identifier.get(text) or self._others_by_identifier.get(text)
         if resource_id is not None or not text.startswith(("arn:", "http")):
             return resource_id
         invoked = _INVOKED.search(text)
@@ -198,7 +199,7 @@ class Cloud:
     def called(self, name: Value, type: str) -> list[Resource]:
         """Return the only resource of a type with this `name` attribute in a list, or else an empty list.
 
-        A state has names where a plan has references.
+        A Terraform state has names where a plan has references.
         """
         matching = [
             resource for resource in self.of(type) if name.text() and resource.get("name").text() == name.text()

@@ -1,4 +1,4 @@
-"""Decides which texts a draft may copy: names, figures and plain sentences. Anything else may hold a secret."""
+"""Decides which texts a draft may copy: names, numbers and plain sentences. Anything else may hold a secret."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from archlint.manifest.text.credentials import holds_credentials
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT
 
 _PLAIN = re.compile(r"[\w/*(][\w .,:/%+&()*?#@-]*|-1")
-"""A name, a figure with its unit, a technology with its version, a schedule, or an email address."""
+"""A name, a number with its unit, a technology with its version, a schedule, or an email address."""
 _SENTENCE = re.compile(r"[^=@$\\{}<>|~^]*")
 _WORD = re.compile(r"[^\W_]+")
 _MENTIONS_SECRET = re.compile(

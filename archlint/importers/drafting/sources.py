@@ -39,7 +39,7 @@ class Sources:
 
         Things in files that the user named are never left out.
         """
-        others: list[T] = []
+        excluded: list[T] = []
         things = [(file, thing) for file, thing in things if file.path and file not in self.named]
         for repository in (repository for repository in self.searched if repository.chooses):
             paths = {file: repository.path_of(file) for file in dict(things)}
@@ -47,8 +47,8 @@ class Sources:
                 member_of(thing, paths[file]): thing for file, thing in things if repository.holds(paths[file])
             }
             kept = set(repository.keep(by_member))
-            others += (thing for member, thing in by_member.items() if member not in kept)
-        return others
+            excluded += (thing for member, thing in by_member.items() if member not in kept)
+        return excluded
 
     def skip(self, gap: Gap, note_at: Origin | None = None) -> None:
         """Record a part of production that was not read. The gap's path is the name of a file.

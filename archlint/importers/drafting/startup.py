@@ -74,8 +74,8 @@ def fill_sizes(text: str, variables: Mapping[str, str]) -> str:
     """Replace `$NAME`, `${NAME}` and `$(NAME)` where the variable holds a number or a size."""
 
     def replacement(match: re.Match[str]) -> str:
-        stated = variables.get(match[0].strip("${}()"), "")
-        return stated if stated[:1].isdecimal() and size(stated) is not None else match[0]
+        value = variables.get(match[0].strip("${}()"), "")
+        return value if value[:1].isdecimal() and size(value) is not None else match[0]
 
     return _VARIABLE.sub(replacement, text)
 
@@ -85,13 +85,13 @@ def commands_of(texts: Iterable[Text]) -> list[Command]:
     scripts = ((without_comments(text[:_MAX_LENGTH]), origin) for text, origin in texts)
     tokens = [(token, origin) for text, origin in scripts for token in _TOKEN.findall(text)]
     if len(tokens) > 1 and tokens[0][0].rpartition("/")[2] in _SHELLS and tokens[1][0].startswith("-"):
-        del tokens[:2]
+        del tokens[:2]  # a wrapper such as `sh -c`
     groups: list[list[Text]] = [[]]
-    for token in tokens:
-        if token[0] in ";&|\n":
+    for token, origin in tokens:
+        if token in ";&|\n":
             groups.append([])
         else:
-            groups[-1].append(token)
+            groups[-1].append((token, origin))
     commands = [Command(tuple(word for word, _ in group), group[0][1]) for group in groups if group]
     if any(command.words[0] in _BRANCHES for command in commands):
         return []
@@ -152,11 +152,19 @@ def state_memory(component: Component, commands: Sequence[Command], variables: M
     """
     options = _commands_in_option_variables(variables)
     heap_variables = [variables[name] for name in _HEAP_VARIABLES if name in variables]
-    flags = list(_heap_sizes(_with_jvm_options(command, variables) for command in commands))[-1:]
-    heaps = flags or [*_heap_sizes(options), *(text for text in heap_variables if (size(text[0]) or 0) > 2**20)]
-    for key in MEMORY_KEYS:  # a deployment states its variables before the command of the image is known
+    heap_in_command = list(_heap_sizes(_with_jvm_options(command, variables) for command in commands))[-1:]
+    heaps = heap_in_command or [
+        *_heap_sizes(options),
+        *(text for text in heap_variables if (size(text[0]) or 0) > 2**20),
+    ]
+    for key in MEMORY_KEYS:  # a deployment's variables are drafted before the image's command is known
         existing = component.leaf(f"settings.{key}")
-        if existing and (any(command.option(key) for command in commands) if key in _MEMORY_OPTIONS else flags):
+        if not existing:
+            continue
+        is_overridden = (
+            any(command.option(key) for command in commands) if key in _MEMORY_OPTIONS else bool(heap_in_command)
+        )
+        if is_overridden:
             component.retract(f"settings.{key}")
     if heaps:
         component.entry("settings", "-Xmx", *min(heaps, key=lambda heap: size(heap[0]) or 0))
@@ -171,10 +179,10 @@ def state_memory(component: Component, commands: Sequence[Command], variables: M
     if "GOMEMLIMIT" in variables and size(variables["GOMEMLIMIT"][0]):
         component.entry("settings", "GOMEMLIMIT", *variables["GOMEMLIMIT"])
     for key in _MEMORY_OPTIONS:
-        stated = (
+        values = (
             (value, command.origin) for command in (*reversed(commands), *options) if (value := command.option(key))
         )
-        value, origin = next(stated, ("", component.origin))
+        value, origin = next(values, ("", component.origin))
         if value.isdecimal() and len(value) < 15:
             component.entry("settings", key, int(value), origin)
 
@@ -202,14 +210,18 @@ def _with_jvm_options(command: Command, variables: Mapping[str, Text]) -> Comman
     for word in takewhile(lambda word: word != "-jar", command.words):
         variable = variables.get(word.strip("${}()")) if word.startswith("$") else None
         # The JVM takes the last size, so a hidden option may replace those before it.
-        words = [] if word == UNKNOWN_TEXT else [*words, *(variable[0][:_MAX_LENGTH].split() if variable else [word])]
+        if word == UNKNOWN_TEXT:
+            words = []
+        elif variable:
+            text, _ = variable
+            words += text[:_MAX_LENGTH].split()
+        else:
+            words.append(word)
     overriding = variables.get(OVERRIDING_OPTIONS)
-    if (
-        overriding
-        and any(map(_HEAP.fullmatch, words))
-        and (_HEAP.search(overriding[0]) or UNKNOWN_TEXT in overriding[0])
-    ):
-        return Command(tuple(overriding[0][:_MAX_LENGTH].split()), overriding[1])
+    if overriding and any(map(_HEAP.fullmatch, words)):
+        text, origin = overriding
+        if _HEAP.search(text) or UNKNOWN_TEXT in text:
+            return Command(tuple(text[:_MAX_LENGTH].split()), origin)
     return Command(tuple(words), command.origin)
 
 
@@ -217,17 +229,18 @@ def _heap_sizes(commands: Iterable[Command]) -> Iterator[Text]:
     """Yield the last `-Xmx` size of each command that has one."""
     for command in commands:
         sizes = [match[1] for word in command.words if (match := _HEAP.fullmatch(word))]
-        yield from ((last, command.origin) for last in sizes[-1:])
+        if sizes:
+            yield sizes[-1], command.origin
 
 
 def _state_shutdown(component: Component, commands: Sequence[Command], variables: Mapping[str, Text]) -> None:
     """State the graceful shutdown time from the first option or variable that sets it."""
-    stated = [
-        (command.option(*(("t", "timeout") if command.runs(["sidekiq"]) else _SHUTDOWN_OPTIONS)), command.origin)
-        for command in commands
-    ]
-    stated += [text for name, text in variables.items() if name.replace("_", "").upper() == _SHUTDOWN_VARIABLE]
-    for text, origin in stated:
+    candidates = []
+    for command in commands:
+        option_names = ("t", "timeout") if command.runs(["sidekiq"]) else _SHUTDOWN_OPTIONS
+        candidates.append((command.option(*option_names), command.origin))
+    candidates += [text for name, text in variables.items() if name.replace("_", "").upper() == _SHUTDOWN_VARIABLE]
+    for text, origin in candidates:
         if text and 0 < (seconds := time(text) or 0) < LONGEST_WAIT:
             component.state("deploy.shutdown", duration(seconds), origin)
             return
@@ -237,6 +250,7 @@ def state_migrations(component: Component, commands: Iterable[Command], *, is_pr
     """State the migrations of the first command that runs any. `is_probed`: health checks run meanwhile."""
     for command in commands:
         if migrates(command):
+            # The most specific match, which has the most words, decides.
             _, when = max(
                 (len(tool), when) for when, tools in _MIGRATIONS.items() for tool in tools if command.runs(tool)
             )
@@ -253,7 +267,7 @@ def migrates(command: Command) -> bool:
 def state_default_grace(component: Component, seconds: int, platform: str) -> None:
     """State the platform's default drain time, if the component has a shutdown time or stop delay to fit in it.
 
-    The caller knows that the source states no drain time.
+    Only call this if the source sets no drain time.
     """
     if component.stated("deploy.shutdown") or component.stated("deploy.stop_delay"):
         origin = component.origin.based_on(f"default of {platform}")
@@ -300,7 +314,7 @@ def state_withdrawn_image(component: Component, image: str | None, origin: Origi
 
 
 def state_runtime(component: Component, text: str | None, origin: Origin) -> None:
-    """State the runtime that an image, a platform or a buildpack line shows, unless one is stated.
+    """State the runtime that an image, a platform or a buildpack line shows, unless it is already set.
 
     No check asks for a runtime whose support has no end.
     """

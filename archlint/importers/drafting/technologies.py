@@ -93,6 +93,7 @@ def _version_inside(name: str, image: str, version: str | None) -> str | None:
         minor = minor.partition(".")[0]
         if major not in _CONFLUENT or not minor:
             return None
+        # Confluent Platform 6.0 contains Kafka 2.6. In other major versions, the minor versions agree.
         return f"{_CONFLUENT[major]}.{int(minor) + 6 if major == '6' else minor}"
     return None if _OWN_VERSIONS.match(name) else version
 
@@ -187,7 +188,8 @@ _TOOLS_IN_RELEASES = frozenset({"prometheus", "grafana", "alertmanager", "kibana
 def _stem(name: str) -> str:
     """Return a tool's name without affixes: `grafana` for `grafana-server`, and for Helm's `shop-grafana`."""
     stem = re.sub(r"[-_.]?(server|service|svc)$", "", name.lower())
-    return last if (last := stem.rpartition("-")[2]) in _TOOLS_IN_RELEASES else stem
+    last_word = stem.rpartition("-")[2]
+    return last_word if last_word in _TOOLS_IN_RELEASES else stem
 
 
 def collects_telemetry(name: str, image: str = "") -> bool:
