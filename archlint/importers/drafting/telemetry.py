@@ -28,6 +28,7 @@ def is_telemetry(name: str) -> bool:
     words = words_of_name(name)
     if not _CERTAIN.isdisjoint(words) or {"metrics", "export"} <= set(words):
         return True
+    # An ambiguous word counts only if the words after it describe a receiver: `SENTRY_DSN`, not `SENTRY_REDIS_HOST`.
     last = max((index for index, word in enumerate(words) if word in _LIKELY), default=None)
     return last is not None and _RECEIVER_WORDS.issuperset(words[last + 1 :])
 

@@ -14,19 +14,20 @@ from archlint.manifest.text.tree import value_at
 
 _ROUNDS = 3
 """Several rounds are needed, because a mapping may become invalid once it has lost a field."""
-_REFUSED_VALUE = "MAN002"
+_INVALID_VALUE = "MAN002"
 
 
 def made_valid(finished: Finished, draft: Draft) -> Loaded:
-    """Load the draft as a manifest with its `origins`. Drop each field that the schema refuses, with a note."""
+    """Load the draft as a manifest with its `origins`. Drop each field that the schema rejects, with a note."""
     loaded = load(body(with_origins(finished)).encode(), "draft")
     for _ in range(_ROUNDS):
-        refused = [problem for problem in loaded.problems if problem.code == _REFUSED_VALUE]
-        if not refused:
+        invalid_values = [problem for problem in loaded.problems if problem.code == _INVALID_VALUE]
+        if not invalid_values:
             break
+        # `origins` may name a dropped field, so it is rebuilt afterwards.
         for holder in origins_by_holder(finished.origins, finished.data):
             del value_at(finished.data, holder)[ORIGINS]
-        for problem in refused:
+        for problem in invalid_values:
             _drop_field(problem.path, problem.message, finished, draft)
         loaded = load(body(with_origins(finished)).encode(), "draft")
     return loaded

@@ -17,7 +17,7 @@ from archlint.production.verdicts.alarms import AlarmVerdicts, BrokenAlarm
 def state_verdicts(component: Component, verdicts: Iterable[NoEffect]) -> None:
     """State each setting that has no effect under `no_effect`. Of several with one name, the first wins."""
     for verdict in verdicts:
-        # A variable that is not read is no setting.
+        # A variable that the program never reads doesn't belong in `settings`.
         if verdict.because == "not-read":
             component.retract_entries("settings", verdict.origin)
         if may_be_copied("no_effect", verdict.name):

@@ -24,7 +24,7 @@ class _Origins:
 
     @cached_property
     def first_below(self) -> dict[Path, Origin]:
-        """Return for each mapping and list the first origin of a part of it."""
+        """Return the origin of the first value inside each mapping and list, by path."""
         first: dict[Path, Origin] = {}
         for path, origin in self.at.items():
             for length in range(1, len(path)):
@@ -104,4 +104,6 @@ def origin_comment(origin: Origin | None) -> str:
 
 
 def _replace_unprintable(text: str) -> str:
-    return text if text.isprintable() else "".join(char if char.isprintable() else "?" for char in text)
+    if text.isprintable():
+        return text
+    return "".join(char if char.isprintable() else "?" for char in text)

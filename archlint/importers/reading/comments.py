@@ -21,6 +21,7 @@ _KEYS_WITH_YAML = ("patch", "values")
 
 def comments_of(file: SourceFile) -> list[Comment]:
     """Return the `# archlint: ...` comments of a file: YAML, JSON with comments, a Go template or an env file."""
+    # Rewrite Go template comments as `#` comments of the same length, so that positions stay valid.
     text = _GO_TEMPLATE_COMMENT.sub(lambda match: "#" + match[1].strip().rjust(len(match[0]) - 1), file.text)
     if not may_have_directives(text):
         return []
@@ -52,6 +53,6 @@ def _scalar_bounds(text: str) -> tuple[list[int], list[int]]:
                 # A block scalar starts after its header line, which may have a comment.
                 starts.append(text.find("\n", start) if event.style in _BLOCK_STYLES else start)
                 ends.append(marks.end_mark.index)
-    except yaml.YAMLError:  # an env file, say: what was read before holds
+    except yaml.YAMLError:  # not YAML, such as an env file: keep the scalars found so far
         pass
     return starts, ends

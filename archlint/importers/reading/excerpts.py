@@ -24,7 +24,7 @@ _OPTION = re.compile(r"[\"']?(?:--[A-Za-z][\w.-]*|-[A-Za-z])")
 _PROGRAM = re.compile(r"[\"']?[A-Za-z][\w./-]*(?= (?:.* )?-)")
 """The first word of a command with options."""
 _NUMBER = r"\d{1,5}(?:\.\d{1,3})?(?:ms|[smhd%]|[KMGT]i?B?)?"
-_FIGURE = re.compile(rf"(?:: +| *= *)([\"']?)(?:{_NUMBER}|true|false)\1(?= *(?:[,}}\r\n]| #|$))")
+_NUMBER_OR_SWITCH = re.compile(rf"(?:: +| *= *)([\"']?)(?:{_NUMBER}|true|false)\1(?= *(?:[,}}\r\n]| #|$))")
 """What may be shown after a key: a short number with its unit, or a switch."""
 _VALUE = re.compile(r"(?:: +| *= *)([\"']?)(\w[\w./:@-]{0,200}+)\1(?= *(?:[,}\r\n]| #| //|$))")
 """What may be shown after a key if the finding prints it anyway: a name, a version or a size."""
@@ -61,8 +61,8 @@ def _public_value(key: str, origin: Origin, printed: Container[str]) -> str:
     if not name[:1].isalpha() or names_a_secret(name):  # the value of an option, such as `-p`, may be a password
         return ""
     end_of_key = origin.start + len(key)
-    if figure := _FIGURE.match(origin.file.text, end_of_key):
-        return figure[0]
+    if harmless := _NUMBER_OR_SWITCH.match(origin.file.text, end_of_key):
+        return harmless[0]
     value = _VALUE.match(origin.file.text, end_of_key)
     if value is None or value[2] not in printed or holds_credentials(key + value[0]):
         return ""
@@ -106,11 +106,10 @@ def _keys_to(part: Part, index: int) -> list[str]:
         documents = embedded(part) if part.name == "values" else ()
         return _keys_to(documents[0], index) if documents else [_IN_TEXT]
     if part.is_list:
-        spans = enumerate(part.value.values_at)
-        return next(
-            (_keys_to(list(part.each())[position], index) for position, (start, end) in spans if start <= index < end),
-            [],
-        )
+        for position, (start, end) in enumerate(part.value.values_at):
+            if start <= index < end:
+                return _keys_to(list(part.each())[position], index)
+        return []
     for key, (start, end) in part.value.values_at.items() if part.is_mapping else ():
         if part.value.keys_at[key][0] == index or start <= index < end:
             # In a pair of `name` and `value`, the name is used as the key.

@@ -61,11 +61,16 @@ def _may_be_template_error(text: str, error: SourceError) -> bool:
     They have not if the error is a tab, or is on a line before the first placeholder.
     """
     starts = [index for mark in ("{{", "{%") if (index := text.find(mark)) >= 0]
+    if not starts:
+        return False
+    if error.place is None:
+        return True
     lines = text.splitlines()
-    line = lines[error.place.line - 1] if error.place and error.place.line <= len(lines) else ""
+    line = lines[error.place.line - 1] if error.place.line <= len(lines) else ""
     if line.lstrip(" -").startswith("\t") and "{" not in line:
         return False
-    return bool(starts) and (error.place is None or text.count("\n", 0, min(starts)) < error.place.line)
+    first_placeholder_line = text.count("\n", 0, min(starts)) + 1
+    return first_placeholder_line <= error.place.line
 
 
 def decode(name: str, source: bytes) -> str:

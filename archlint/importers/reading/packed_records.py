@@ -56,8 +56,10 @@ class RecordPacker(Packer):
             return [_COLLECTIONS[kind], *map(self._pack_any, items)]
         if kind is Part:
             return [_PART, *self._entry(*value.entry)]
-        if kind is Guess or isinstance(value, SourceFile):
-            return [_GUESS, value] if kind is Guess else [_FILE, self._file_numbers[value]]
+        if kind is Guess:
+            return [_GUESS, value]
+        if isinstance(value, SourceFile):
+            return [_FILE, self._file_numbers[value]]
         if id(value) in self._object_numbers:
             return [_SAME, self._object_numbers[id(value)]]
         if kind not in self._kinds:
@@ -70,15 +72,19 @@ class RecordPacker(Packer):
         """Return the scalar, collection, part, file or record that `_pack_any` turned into `packed`."""
         if type(packed) is not list:
             return packed
-        number, *values = packed
-        if number == _PART:
+        tag, *values = packed
+        if tag == _PART:
             return self._part(*values)
-        if number in (_SAME, _FILE):
-            return (self._objects if number == _SAME else self._files)[values[0]]
-        if number < 0:
-            return _CONSTRUCTORS[number](list(map(self._unpack_any, values)))
-        kind: Any = self._kinds[number]
-        self._objects.append(record := object.__new__(kind))
+        if tag == _SAME:
+            return self._objects[values[0]]
+        if tag == _FILE:
+            return self._files[values[0]]
+        # Negative tags are built-in types. Any other tag is the index of a record's class.
+        if tag < 0:
+            return _CONSTRUCTORS[tag](list(map(self._unpack_any, values)))
+        kind: Any = self._kinds[tag]
+        record = object.__new__(kind)
+        self._objects.append(record)
         for name, value in zip(kind.__slots__, values, strict=True):
             object.__setattr__(record, name, self._unpack_any(value))
         return record

@@ -36,7 +36,7 @@ class Packer:
         """In the order in which they were packed or unpacked. One that stands in several parts is kept once."""
 
     def described(self, parts: Iterable[Part]) -> list[object]:
-        """Return all facts that a reader of the parts can see, except their positions in files other than `files`.
+        """Return a cache key for the parts: all their contents, but positions only for those in `files`.
 
         This also numbers the positions, so that packed parts can refer to them.
         """
@@ -69,7 +69,8 @@ class Packer:
 
     def _place_number(self, file: SourceFile, span: Span) -> int:
         """Return the number of a position in a file. A new position gets the next number."""
-        number = self._numbers.setdefault(place := (file, span), len(self._places))
+        place = (file, span)
+        number = self._numbers.setdefault(place, len(self._places))
         if number == len(self._places):
             self._places.append(place)
         return number
@@ -81,8 +82,10 @@ class Packer:
 
     def _pack_value(self, value: Any, file: SourceFile) -> list[Any]:
         """Return a value that is not a scalar as a tagged list for JSON. Raises LookupError if it is not data."""
-        if value is UNKNOWN or isinstance(value, Guess):
-            return ["unknown"] if value is UNKNOWN else ["guess", value]
+        if value is UNKNOWN:
+            return ["unknown"]
+        if isinstance(value, Guess):
+            return ["guess", value]
         if isinstance(value, Link):
             return ["link", value.text, value.targets]
         if not isinstance(value, Fields | Items):
@@ -112,8 +115,13 @@ class Packer:
         """Return the value of a tagged list that `_pack_value` made."""
         if kind == "same":
             return self._collections[data[0]]
-        if kind not in ("fields", "items"):
-            return UNKNOWN if not data else Guess(*data) if kind == "guess" else Link(data[0], tuple(data[1]))
+        if kind == "unknown":
+            return UNKNOWN
+        if kind == "guess":
+            return Guess(*data)
+        if kind == "link":
+            text, targets = data
+            return Link(text, tuple(targets))
         value = self._unpack_fields(*data) if kind == "fields" else self._unpack_items(*data)
         if isinstance(value, LinkedFields | LinkedItems):
             value.targets = tuple(data[1])

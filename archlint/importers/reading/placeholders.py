@@ -41,17 +41,18 @@ def read_template_with_gaps(file: SourceFile) -> tuple[tuple[Part, ...], Extent]
     template = _Template(file.text)
     hidden = [*template.dropped, *((hole, hole) for hole in template.holes)]
     documents = read_edited(file, template.edits)
-    whole: list[Span] = []
+    whole_document_blocks: list[Span] = []
     ends = [part.value_origin.start for part in documents[1:]] + [len(file.text)]
     for part, end in zip(documents, ends, strict=False):
         starts = _child_starts(part.value)
+        # A block around a whole document doesn't make its values unknown.
         enclosing = [block for block in template.blocks if starts and block[0] <= min(starts) <= max(starts) < block[1]]
         start = part.value_origin.start
         blocks = [block for block in template.blocks if block not in enclosing and block[0] < end and start < block[1]]
         _mark_unknown(part.value, blocks, [hole for hole in template.holes if start < hole < end], set())
         hidden += blocks
-        whole += enclosing
-    origins = (Origin(file, *span) for span in hidden if span not in whole)
+        whole_document_blocks += enclosing
+    origins = (Origin(file, *span) for span in hidden if span not in whole_document_blocks)
     return documents, frozenset().union(*map(extent_of_span, origins))
 
 
@@ -62,23 +63,37 @@ def _placeholder_spans(text: str) -> Iterator[Span]:
         start, index = opening.span()
         end = text.find(_ENDS[opening[0]], index, index + _MAX_TAG_LENGTH)
         line = text[max(0, start - _MAX_TAG_LENGTH) : start].rpartition("\n")[2]
-        is_shell_length = opening[0] == "{#" and line.endswith("$")  # the length of a variable of a shell
-        if end >= 0 and not is_shell_length and not (opening[0] != "<%" and line.lstrip().startswith("#")):
-            index = end + 2
-            yield start - (opening[0] == "{{" and line.endswith("$")), index
+        is_shell_length = opening[0] == "{#" and line.endswith("$")  # as in `${#name}`
+        is_commented_out = opening[0] != "<%" and line.lstrip().startswith("#")
+        if end < 0 or is_shell_length or is_commented_out:
+            continue
+        if opening[0] == "{{" and line.endswith("$"):  # include the `$` of `${{ ... }}`
+            start -= 1
+        index = end + 2
+        yield start, index
 
 
 def _tag_role(tag: str) -> str:
     """Return what a template tag does: `opens`, `branches` or `closes` a block, `prints`, or is `silent`."""
     words = _WORD.findall(tag.removeprefix("$")[2:-2].strip("-+~ \t\r\n")) or [""]
     is_go = tag.endswith("}}")
-    if tag.startswith(("{#", "<%#")) or words[:2] == ["/", "*"] or (is_go and words[1:3] == [":", "="]):
+    is_comment = tag.startswith(("{#", "<%#")) or words[:2] == ["/", "*"]
+    is_go_assignment = is_go and words[1:3] == [":", "="]
+    if is_comment or is_go_assignment:
         return "silent"
-    if words[0] in _OPENS or (tag.startswith("<%") and ("do" in words or words[-1] == "|") and words[-1] != "end"):
+    keyword = words[0]
+    if keyword in _OPENS:
         return "opens"
-    if words[0] in _BRANCHES or words[0] in _CLOSES:
-        return "branches" if words[0] in _BRANCHES else "closes"
-    return "prints" if is_go or words[0] in ("=", "include") else "silent"
+    has_ruby_block = "do" in words or words[-1] == "|"  # as in `hosts.each { |host|`
+    if tag.startswith("<%") and has_ruby_block and words[-1] != "end":
+        return "opens"
+    if keyword in _BRANCHES:
+        return "branches"
+    if keyword in _CLOSES:
+        return "closes"
+    if is_go or keyword in ("=", "include"):
+        return "prints"
+    return "silent"
 
 
 class _Template:
@@ -104,7 +119,8 @@ class _Template:
         if role == "opens":
             self._open_blocks.append((start, None))
         elif role == "branches" and self._open_blocks and self._open_blocks[-1][1] is None:
-            self._open_blocks[-1] = self._open_blocks[-1][0], start
+            block_start, _ = self._open_blocks[-1]
+            self._open_blocks[-1] = block_start, start  # its second branch starts here
         elif role == "closes" and self._open_blocks:
             self._close_block(*self._open_blocks.pop(), end)
             return
@@ -119,7 +135,9 @@ class _Template:
             return
         self.blocks.append((start, end))
         if branch is None:
-            self._replace(self._text.rindex(self._text[start : start + 2], start, end), end, "")
+            delimiter = self._text[start : start + 2]
+            closing_tag_start = self._text.rindex(delimiter, start, end)
+            self._replace(closing_tag_start, end, "")
         else:
             self._replace(branch, end, "")
             self.holes.append(branch)

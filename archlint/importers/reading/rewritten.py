@@ -31,7 +31,11 @@ _MAX_MATCHED_LINES = 3000
 def read_edited(file: SourceFile, edits: Iterable[Edit]) -> tuple[Part, ...]:
     """Return the documents of a file after edits, which are in order and do not overlap. Raises SourceError."""
     pieces: list[str] = []
-    starts, originals, copied_to, length = [0], [(0, len(file.text))], 0, 0
+    # For each piece: its start in the edited text, and its span in the file.
+    starts = [0]
+    originals = [(0, len(file.text))]
+    copied_to = 0
+    length = 0
     for start, end, text in edits:
         pieces += file.text[copied_to:start], text
         length += start - copied_to
@@ -43,7 +47,8 @@ def read_edited(file: SourceFile, edits: Iterable[Edit]) -> tuple[Part, ...]:
     def original_index(index: int) -> int:
         """Return the index in the file for an index in the edited text."""
         piece = bisect_right(starts, index) - 1
-        return min(originals[piece][0] + index - starts[piece], originals[piece][1])
+        original_start, original_end = originals[piece]
+        return min(original_start + index - starts[piece], original_end)
 
     return read_text(
         "".join(pieces) + file.text[copied_to:], file, lambda span: (original_index(span[0]), original_index(span[1]))
@@ -61,13 +66,18 @@ def embedded(part: Part) -> tuple[Part, ...]:
     key = part.origin
     lines = part.value.split("\n")
     source_lines = block.file.text[block.start : block.end].split("\n")
-    starts, originals, index, original = [], [], 0, block.start + len(source_lines[0]) + 1
+    # For each line: its start in the embedded text, and in the file.
+    starts = []
+    originals = []
+    index = 0
+    original = block.start + len(source_lines[0]) + 1
     for line, source_line in zip(lines, source_lines[1:], strict=False):
         if not source_line.rstrip("\r").endswith(line):
             break
         starts.append(index)
         originals.append(original + len(source_line.rstrip("\r")) - len(line))
-        index, original = index + len(line) + 1, original + len(source_line) + 1
+        index += len(line) + 1
+        original += len(source_line) + 1
     if index < len(part.value.rstrip()) or not starts:
         return read_text(part.value, key.file, lambda _: (key.start, key.end))
 
@@ -94,30 +104,24 @@ def read_rendered(text: str, origin: Origin) -> tuple[Part, ...]:
         return read_text(text, file, lambda span: span)
     lines = _HOLE.sub(rf"\1{UNKNOWN_TEXT}: {UNKNOWN_TEXT}", text).splitlines(keepends=True)
     template_lines = file.text[origin.start :].splitlines(keepends=True)[: min(3 * len(lines), _MAX_MATCHED_LINES)]
-    keys, template_keys = (
-        [line.partition(":")[0].strip() for line in some_lines]
-        for some_lines in (lines[:_MAX_MATCHED_LINES], template_lines)
-    )
+    keys = [line.partition(":")[0].strip() for line in lines[:_MAX_MATCHED_LINES]]
+    template_keys = [line.partition(":")[0].strip() for line in template_lines]
     blocks = SequenceMatcher(None, keys, template_keys).get_matching_blocks()
     matched = {block.a + offset: block.b + offset for block in blocks for offset in range(block.size)}
-    sources = list(accumulate((matched.get(number, 0) for number in range(len(lines) + 1)), max))
-    starts, originals = ([0, *accumulate(map(len, some_lines))] for some_lines in (lines, template_lines))
+    last_matched = list(accumulate((matched.get(number, 0) for number in range(len(lines) + 1)), max))
+    starts = [0, *accumulate(map(len, lines))]
+    template_starts = [0, *accumulate(map(len, template_lines))]
 
     def original_index(index: int) -> int:
         """Return the index in the template's file for an index in the rendered text."""
         line_index = bisect_right(starts, index) - 1
         if line_index not in matched:
-            return origin.start + originals[sources[line_index]]
+            return origin.start + template_starts[last_matched[line_index]]
         line = template_lines[matched[line_index]]
-        column = (
-            index
-            - starts[line_index]
-            + len(lines[line_index].lstrip())
-            - len(lines[line_index])
-            + len(line)
-            - len(line.lstrip())
-        )
-        return origin.start + originals[matched[line_index]] + max(0, min(column, len(line.rstrip())))
+        rendered_indent = len(lines[line_index]) - len(lines[line_index].lstrip())
+        template_indent = len(line) - len(line.lstrip())
+        column = index - starts[line_index] - rendered_indent + template_indent
+        return origin.start + template_starts[matched[line_index]] + max(0, min(column, len(line.rstrip())))
 
     return read_text("".join(lines), file, lambda span: (original_index(span[0]), original_index(span[1])))
 
@@ -139,15 +143,18 @@ def read_text(text: str, file: SourceFile, place: Callable[[Span], Span]) -> tup
             seen.add(id(value))
             for key, child in value.items():
                 value[key] = relocate(child)
-                value.keys_at[key], value.values_at[key] = place(value.keys_at[key]), place(value.values_at[key])
+                value.keys_at[key] = place(value.keys_at[key])
+                value.values_at[key] = place(value.values_at[key])
             value.is_open = any(UNKNOWN_TEXT in key for key in value)
         elif isinstance(value, Items) and id(value) not in seen:
             seen.add(id(value))
-            value[:], value.values_at = map(relocate, value), list(map(place, value.values_at))
+            value.values_at = list(map(place, value.values_at))
+            value[:] = map(relocate, value)
         return UNKNOWN if value == UNKNOWN_TEXT else value
 
-    return tuple(
-        Part(file, relocate(part.value), place((key.start, key.end)), place((whole.start, whole.end)))
-        for part in documents
-        for key, whole in [(part.origin, part.value_origin)]
-    )
+    relocated = []
+    for part in documents:
+        key = part.origin
+        whole = part.value_origin
+        relocated.append(Part(file, relocate(part.value), place((key.start, key.end)), place((whole.start, whole.end))))
+    return tuple(relocated)

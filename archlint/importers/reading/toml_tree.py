@@ -25,7 +25,7 @@ def read_toml(file: SourceFile) -> tuple[Part, ...]:
 
 class _TreeBuilder:
     def __init__(self, text: str) -> None:
-        self._spots = places_in(text)
+        self._locations = places_in(text)
         self._starts = [0, *(line_break.end() for line_break in re.finditer("\n", text))]
 
     def tree(self, data: Any, path: Path, fallback: Span) -> Any:
@@ -45,8 +45,8 @@ class _TreeBuilder:
 
     def _spans(self, path: Path, fallback: Span) -> tuple[Span, Span]:
         """Return the spans of the key and of the value at a path, or `fallback` for both if they are not known."""
-        spot = self._spots.get(path)
-        return (fallback, fallback) if spot is None else (self._span(spot.key), self._span(spot.value))
+        location = self._locations.get(path)
+        return (fallback, fallback) if location is None else (self._span(location.key), self._span(location.value))
 
     def _span(self, place: Place) -> Span:
         """Convert lines and columns to the start and end index in the text."""

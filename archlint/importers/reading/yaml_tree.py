@@ -111,7 +111,8 @@ class _DeploymentTreeBuilder:
         span = (event.start_mark.index, event.end_mark.index)
         wrapped = Fields()
         wrapped[tag] = value
-        wrapped.keys_at[tag] = wrapped.values_at[tag] = span
+        wrapped.keys_at[tag] = span
+        wrapped.values_at[tag] = span
         return wrapped
 
     def _resolve_alias(self, event: Any) -> Any:
@@ -193,4 +194,5 @@ def _add_missing_keys(fields: Fields, source: Any) -> None:
     for name, value in source.items():
         if name not in fields:
             fields[name] = value
-            fields.keys_at[name], fields.values_at[name] = source.keys_at[name], source.values_at[name]
+            fields.keys_at[name] = source.keys_at[name]
+            fields.values_at[name] = source.values_at[name]

@@ -11,24 +11,34 @@ from archlint.importers.selection.layout import Layout
 
 
 def not_chosen(candidates: Candidates[Alternative]) -> Found[Alternative]:
-    """Choose one alternative, and yield all others with the names of their environments.
+    """Choose one alternative, and yield each of the others with its environment's name.
 
-    The likeliest come first. If one is needed and none is wanted, one that shows no other environment is chosen.
+    The candidates must be sorted with the likeliest first. If a choice is required and none is for the wanted
+    environment, fall back to one that doesn't clearly name another environment.
     """
     layout = candidates.layout
     labels = {option: read_path(layout.name_of(option.path)).label for option in candidates.left}
     fitting = [option for option in labels if layout.is_wanted(option.path)]
     fitting += [option for option, label in labels.items() if option.is_needed and label is None]
     fitting += [option for option, label in labels.items() if option.is_needed and label and not label.is_certain]
+    chosen = fitting[0] if fitting else None
     for option, label in labels.items():
-        has_own_name = option.is_needed and len(labels) > 1 and not layout.is_stated(option.path)
-        name = label.name if label else posixpath.basename(option.path).partition(".")[0] if has_own_name else ""
-        if option not in fitting[:1]:
+        uses_file_name = option.is_needed and len(labels) > 1 and not layout.is_stated(option.path)
+        name = ""
+        if label:
+            name = label.name
+        elif uses_file_name:
+            name = posixpath.basename(option.path).partition(".")[0]
+
+        if option is not chosen:
             yield option, name
         elif label is None and layout.wanted.is_named_by(layout.name_of(option.path)):
             candidates.environments[option] = layout.wanted.name
-        elif name and not (label and label.is_usual and not layout.is_wanted(option.path)):  # `dev-portal` is none
-            candidates.environments[option] = name
+        elif name:
+            # A fallback such as `dev-portal` names a component, not an environment.
+            names_component = label and label.is_usual and not layout.is_wanted(option.path)
+            if not names_component:
+                candidates.environments[option] = name
 
 
 def stage_of_targets(layout: Layout, deployer: Deployer) -> str | None:
@@ -40,8 +50,9 @@ def stage_of_targets(layout: Layout, deployer: Deployer) -> str | None:
 def other_deployers(candidates: Candidates[Deployer]) -> Found[Deployer]:
     """Yield the deployers of other environments, each with the environment's name.
 
-    One file or generator may deploy several environments. A name alone shows an environment only next to its twin. So
-    does a path of Flux, which applies only to its own cluster: `apps/dev` there is a namespace of production.
+    One file or generator may deploy several environments. A deployer's name only counts if it has a twin: another
+    deployer whose name differs only in the environment. The same goes for a Flux path, because Flux applies it only to
+    its own cluster, where `apps/dev` is a production namespace.
     """
     layout = candidates.layout
     wanted = candidates.layout.wanted

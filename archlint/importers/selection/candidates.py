@@ -23,7 +23,7 @@ class Evidence:
     components: Sequence[str] = ()
     """The files that describe the components of the draft."""
     variables: Callable[[str], Mapping[str, str]] | None = None
-    """The names to which a root module gives one plain word, each with that word."""
+    """A root module's variables whose value is one plain word."""
 
     def differ(self, path: str, other: str) -> bool:
         """Return whether two paths are known to share at most half of what they deploy."""
@@ -46,7 +46,7 @@ class Candidates(Generic[C]):
         self.evidence = evidence
         self.set_aside: Mapping[C, Entry] = {}
         self.environments: dict[C, str] = {}
-        """Of those whose names show the environment that is read: how they spell it."""
+        """How each candidate spells the environment that is read, if its name includes it."""
 
 
 Found = Iterable[tuple[C, str]]
@@ -64,7 +64,10 @@ def each(kind: type[C], holds: Callable[[Layout, C], str | bool | None]) -> Cond
     """Return a condition for a rule that tests one candidate at a time. A text from `holds` is the detail."""
 
     def find_matches(candidates: Candidates[C]) -> Found[C]:
-        answers = ((candidate, holds(candidates.layout, candidate)) for candidate in candidates.left)
-        return ((candidate, "" if answer is True else answer) for candidate, answer in answers if answer)
+        for candidate in candidates.left:
+            result = holds(candidates.layout, candidate)
+            if result:
+                detail = "" if result is True else result
+                yield candidate, detail
 
     return {kind: find_matches}

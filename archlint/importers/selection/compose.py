@@ -44,10 +44,10 @@ def distinctive_words(path: str, *, whole: bool = False) -> list[str]:
 
 
 def is_wanted(layout: Layout, path: str) -> bool:
-    """Return whether a Compose file is for the wanted environment: `compose.live.yml` is, `live-indexing.yml` not."""
-    words = [
-        word for word in distinctive_words(path) if len(distinctive_words(path)) == 1 or not _may_name_a_part(word)
-    ]
+    """Return whether a Compose file is for the wanted environment, like `compose.live.yml` but not `live-index.yml`."""
+    words = distinctive_words(path)
+    if len(words) > 1:
+        words = [word for word in words if not _may_name_a_part(word)]
     name = posixpath.join(posixpath.dirname(layout.name_of(path)), "-".join(words) + ".yml")
     return layout.is_stated(path) or layout.wanted.matches(name)
 
@@ -93,23 +93,24 @@ def is_spare_template(layout: Layout, template: ComposeTemplate) -> bool:
 
 def sign_of_development(layout: Layout, project_or_layer: Layer | Project) -> str | None:
     """Return the first sign that a project or layer is for development, or None. Services with a profile give none."""
-    if _wants_test_or_lower(layout) or (
-        isinstance(project_or_layer, Project) and _is_for_environment(layout, project_or_layer)
-    ):
+    if _wants_test_or_lower(layout):
         return None
-    return next(
-        (
-            f"'{service.name}' {sign}"
-            for service in project_or_layer.services
-            if not service.has_profile
-            for sign in _signs_of_development(service)
-        ),
-        None,
-    )
+    if isinstance(project_or_layer, Project) and _is_for_environment(layout, project_or_layer):
+        return None
+    for service in project_or_layer.services:
+        if service.has_profile:
+            continue
+        sign = next(_signs_of_development(service), None)
+        if sign is not None:
+            return f"'{service.name}' {sign}"
+    return None
 
 
 def other_projects(candidates: Candidates[Project]) -> Found[Project]:
-    """Yield the projects that are not read. One for the whole system is read, or else one for each part."""
+    """Yield the Compose projects to skip.
+
+    archlint reads the best project that covers the whole system, or else one project for each part of it.
+    """
     layout = candidates.layout
 
     def rank(project: Project) -> tuple[bool, bool, int]:
@@ -120,30 +121,38 @@ def other_projects(candidates: Candidates[Project]) -> Found[Project]:
         return not _is_named_for_environment(layout, project), not is_deployed, project.path.count("/")
 
     whole_system = sorted((project for project in candidates.left if covers_whole_system(layout, project)), key=rank)
-    read = [project for project in candidates.left if project not in whole_system]
-    named_projects = [project for project in read if _is_named_for_environment(layout, project)]
+    selected = [project for project in candidates.left if project not in whole_system]
+    named_projects = [project for project in selected if _is_named_for_environment(layout, project)]
     if whole_system and (not named_projects or _is_named_for_environment(layout, whole_system[0])):
-        read = [whole_system[0], *named_projects]
+        selected = [whole_system[0], *named_projects]
     elif named_projects or any(covers_whole_system(layout, project) for project in candidates.set_aside):
-        read = [project for project in read if project in named_projects or _has_restart_policy(project)]
+        selected = [project for project in selected if project in named_projects or _has_restart_policy(project)]
     for project in candidates.left:  # a cluster runs many stacks
-        if project.is_swarm_stack and not any(_service_names(project) <= _service_names(other) for other in read):
-            read.append(project)
+        if project.is_swarm_stack and not any(_service_names(project) <= _service_names(other) for other in selected):
+            selected.append(project)
     return (
-        (project, "") for project in candidates.left if project not in read and not layout.lies_in_stated(project.path)
+        (project, "")
+        for project in candidates.left
+        if project not in selected and not layout.lies_in_stated(project.path)
     )
 
 
 def is_left_over(layout: Layout, project: Project) -> bool:
-    """Return whether a project is named for production, but no script runs it and other files deploy.
+    """Return whether a project is named for production, although no script runs it and other files deploy.
 
-    It must have an application of the team's own. If other files deploy only machines, one of them may run it.
+    The project must include one of the team's own applications. It doesn't count if the other files deploy only
+    machines, because one of those may run it.
     """
     if project.is_swarm_stack:
         return False
-    has_machines = bool(project.technologies & _MACHINES) and project.technologies <= _HOSTS_NO_CONTAINER
-    has_own = any(service.is_own for service in project.services)
-    if _wants_test_or_lower(layout) or has_machines or not has_own or not _is_named_for_environment(layout, project):
+    deploys_only_machines = bool(project.technologies & _MACHINES) and project.technologies <= _HOSTS_NO_CONTAINER
+    has_own_application = any(service.is_own for service in project.services)
+    if (
+        _wants_test_or_lower(layout)
+        or deploys_only_machines
+        or not has_own_application
+        or not _is_named_for_environment(layout, project)
+    ):
         return False
     names = (
         posixpath.basename(path) if distinctive_words(path) else posixpath.dirname(path) for path in project.layers
@@ -223,7 +232,7 @@ def _signs_of_development(service: ComposeService) -> Iterator[str]:
     if service.mounts_its_source:
         yield "mounts its source code into the container"
     for key, value, is_literal in service.variables:
-        # Production has such values by mistake at times, or trusts its private network, and then restarts the service.
+        # Production may have these values too, by mistake or on a trusted network. But there it has a restart policy.
         is_mode = key in _MODES or (key in _OWN_MODES and not service.is_restarted)
         if is_mode and is_literal and FOR_DEVELOPMENT.search(value):
             yield f"sets {key} for development"

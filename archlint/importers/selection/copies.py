@@ -21,18 +21,21 @@ def copied_roots(candidates: Candidates[str]) -> Found[str]:
         for folder in candidates.left
         if candidates.evidence.contents and _certainly_names_environment(candidates.layout, folder)
     ]
-    for folder in (folder for folder in candidates.left if folder not in wanted_roots):
+    for folder in candidates.left:
+        if folder in wanted_roots:
+            continue
         steps = folder.split("/")
         for wanted_root in wanted_roots:
-            names = [
-                (own_step, step)
-                for own_step, step in zip(steps, wanted_root.split("/"), strict=False)
-                if own_step != step
-            ]
-            is_sibling = len(names) == 1 and len(steps) == wanted_root.count("/") + 1
-            is_sibling = is_sibling and (candidates.layout.is_stated(wanted_root) or not read_path(names[0][1]).rest)
-            if is_sibling and not candidates.evidence.differ(folder, wanted_root):
-                yield folder, names[0][0]
+            wanted_steps = wanted_root.split("/")
+            if len(steps) != len(wanted_steps):
+                continue
+            differences = [(step, wanted) for step, wanted in zip(steps, wanted_steps, strict=True) if step != wanted]
+            if len(differences) != 1:
+                continue
+            name, wanted_name = differences[0]
+            is_environment_folder = candidates.layout.is_stated(wanted_root) or not read_path(wanted_name).rest
+            if is_environment_folder and not candidates.evidence.differ(folder, wanted_root):
+                yield folder, name
                 break
 
 
@@ -68,7 +71,7 @@ def second_files(candidates: Candidates[Application]) -> Found[Application]:
 def second_releases(candidates: Candidates[ReleaseValues]) -> Found[ReleaseValues]:
     """Yield all but the first values file of each release, with the file's stem as the name of its production.
 
-    The first is named in the same way, unless its name says no more than `values-prod.yaml`.
+    The first file's stem names its production too, unless it is as generic as `values-prod.yaml`.
     """
     firsts: dict[object, ReleaseValues] = {}
     for file in candidates.left:
@@ -89,14 +92,16 @@ def planned_roots(candidates: Candidates[RootModule]) -> Found[RootModule]:
     for root in candidates.left:
         for path, addresses in root.plans.items():
             is_in_folder = posixpath.dirname(path) == root.path
-            is_alike = 2 * len(root.addresses & set(addresses)) > len(root.addresses) or (
-                is_in_folder and not root.addresses
-            )
-            if is_alike and (is_in_folder or posixpath.dirname(path) not in folders):
+            shares_most_addresses = 2 * len(root.addresses & set(addresses)) > len(root.addresses)
+            if is_in_folder:
+                belongs_to_root = shares_most_addresses or not root.addresses
+            else:
+                belongs_to_root = shares_most_addresses and posixpath.dirname(path) not in folders
+            if belongs_to_root:
                 yield root, ""
 
 
-class _Deployed:
+class _DeployedWorkloads:
     """The workloads of the roots seen so far. A workload without a namespace matches any namespace."""
 
     def __init__(self) -> None:
@@ -117,7 +122,9 @@ class _Deployed:
 
     def _is_deployed(self, kind: str, name: str, namespace: str) -> bool:
         namespaces = self._namespaces.get((kind, name), set())
-        return not namespaces.isdisjoint(("", namespace)) if namespace else bool(namespaces)
+        if not namespace:  # matches any namespace
+            return bool(namespaces)
+        return namespace in namespaces or "" in namespaces
 
 
 def copied_folders(candidates: Candidates[PlainFile]) -> Found[PlainFile]:
@@ -128,11 +135,11 @@ def copied_folders(candidates: Candidates[PlainFile]) -> Found[PlainFile]:
     folders: dict[str, list[PlainFile]] = {}
     for file in candidates.left:
         folders.setdefault(posixpath.dirname(file.path), []).append(file)
-    by_parent: dict[str, _Deployed] = {}
+    by_parent: dict[str, _DeployedWorkloads] = {}
     for folder, files in folders.items():
         name = posixpath.basename(folder)
         workloads = [] if is_shared(name) else [workload for file in files for workload in file.whole]
-        deployed = by_parent.setdefault(posixpath.dirname(folder) if folder else "..", _Deployed())
+        deployed = by_parent.setdefault(posixpath.dirname(folder) if folder else "..", _DeployedWorkloads())
         if deployed.is_repeated_by(workloads):
             yield from ((file, name) for file in files)
         else:
@@ -141,7 +148,7 @@ def copied_folders(candidates: Candidates[PlainFile]) -> Found[PlainFile]:
 
 def built_already(candidates: Candidates[PlainFile]) -> Found[PlainFile]:
     """Yield the plain files whose workloads are all deployed by overlays, applications or releases."""
-    deployed = _Deployed()
+    deployed = _DeployedWorkloads()
     deployed.add(workload for root in candidates.left[0].built for workload in root.workloads)
     return ((file, "") for file in candidates.left if deployed.share_of(file.workloads) == 1)
 
@@ -149,7 +156,7 @@ def built_already(candidates: Candidates[PlainFile]) -> Found[PlainFile]:
 def repeated_roots(candidates: Candidates[Built]) -> Found[Built]:
     """Yield the roots that mostly repeat the workloads of earlier roots. Each is another cluster."""
     layout = candidates.layout
-    deployed = _Deployed()
+    deployed = _DeployedWorkloads()
     first_roots: dict[tuple[str, str], str] = {}
     for root in candidates.left:
         # The importer reports duplicates in plain files.

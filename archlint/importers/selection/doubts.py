@@ -36,9 +36,8 @@ def stage_folders(candidates: Candidates[str]) -> Found[str]:
     """
     layout = candidates.layout
     for path in candidates.left:
-        if (stage := _stage_of(layout, path)) and not all(
-            _stage_of(layout, component_file) for component_file in candidates.evidence.components
-        ):
+        stage = _stage_of(layout, path)
+        if stage and not all(_stage_of(layout, component_file) for component_file in candidates.evidence.components):
             yield path, stage
 
 
@@ -50,7 +49,8 @@ def _stage_of(layout: Layout, path: str) -> str | None:
     steps = layout.name_of(path).split("/")
     if not layout.is_folder(path):
         name = steps.pop()
-        steps += [posixpath.splitext(name)[0]] if stage_of_file(name) else []
+        if stage_of_file(name):
+            steps.append(posixpath.splitext(name)[0])
     return next(filter(stage_in, steps), None)
 
 
@@ -84,8 +84,10 @@ def values_of_others(layout: Layout, chart: BareChart) -> str | None:
     Next to `values-staging.yaml`, the defaults may be production's, unless other charts have files for production.
     """
     is_for_sites = all(name.startswith("values") and read_path(name).label is None for name in chart.own_values)
-    has_files = any(name.startswith("values") and layout.wanted.matches(name) for name in chart.other_files)
-    is_doubted = chart.own_values and (is_for_sites or has_files)
+    others_have_production_values = any(
+        name.startswith("values") and layout.wanted.matches(name) for name in chart.other_files
+    )
+    is_doubted = chart.own_values and (is_for_sites or others_have_production_values)
     return f"{chart.own_values[0]}, but none for '{layout.wanted.name}'" if is_doubted else None
 
 

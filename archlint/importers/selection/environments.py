@@ -97,10 +97,17 @@ def stage_beside(name: str, neighbours: Iterable[str]) -> str | None:
     It is `dev` for `wiki-dev` next to `wiki`, and `internal` for `game-internal` next to `game-main`.
     """
     *stem, last = _WORD.findall(name.lower()) or [""]
-    if not stem or not (stage_in(name) or last in _INNER_STAGES):
+    if not stem:
         return None
-    twins = [[*stem, word] for word in _MAIN] + ([] if last in _INNER_STAGES else [stem])
-    return last if any(_WORD.findall(neighbour.lower()) in twins for neighbour in neighbours) else None
+    if not stage_in(name) and last not in _INNER_STAGES:
+        return None
+    production_names = [[*stem, word] for word in _MAIN]
+    if last not in _INNER_STAGES:  # `game-internal` isn't taken for a stage of a plain `game`
+        production_names.append(stem)
+    for neighbour in neighbours:
+        if _WORD.findall(neighbour.lower()) in production_names:
+            return last
+    return None
 
 
 def spellings_of(kind: str) -> tuple[str, ...]:
@@ -154,10 +161,12 @@ def read_path(path: str) -> Reading:
             labels.append(replace(label, is_certain=label.is_certain or is_in_holder))
             words = tuple(word for word in words if not kind_of(word) and not _PLACE.fullmatch(word))
         elif labels and not is_file and words and all(map(_PLACE.fullmatch, words)):
+            # A folder named after a region extends the label above it, as in `prod/eu-west-1`.
             last = labels.pop()
             labels.append(Label(last.kind, f"{last.name}/{segment}", last.is_certain))
             words = ()
         elif is_in_holder and not is_shared(segment):
+            # Inside a folder such as `clusters`, any name may be an environment.
             labels.append(Label(segment.lower(), segment, is_certain=False))
             words = ()
         if words:
@@ -178,7 +187,8 @@ def naming_words(name: str) -> tuple[str, ...]:
 
 def is_same_production(first: str, second: str) -> bool:
     """Return whether two names are spellings of one environment, such as `prod-eu` and `eu/production`."""
-    words, other_words = (sorted(_KINDS.get(word, word) for word in naming_words(name)) for name in (first, second))
+    words = sorted(_KINDS.get(word, word) for word in naming_words(first))
+    other_words = sorted(_KINDS.get(word, word) for word in naming_words(second))
     return words == other_words
 
 
@@ -224,11 +234,10 @@ def _label_of_words(words: Sequence[str]) -> Label | None:
         all(other_word in label_words or other_word in _NEUTRAL for other_word in words)
         and word not in _ALSO_COMPONENTS
     )
-    is_cdk_stack = [other_word for other_word in words if other_word != "stack"][-2:] == [
-        word,
-        "template",
-    ] and word in _GLUED
-    is_certain = is_alone or is_cdk_stack or (word in _CERTAIN and (word != "qa" or word == words[-1]))
+    without_stack = [other_word for other_word in words if other_word != "stack"]
+    is_cdk_stack = without_stack[-2:] == [word, "template"] and word in _GLUED  # `ShopDevStack.template.json`
+    is_unambiguous_word = word in _CERTAIN and (word != "qa" or word == words[-1])
+    is_certain = is_alone or is_cdk_stack or is_unambiguous_word
     return Label(kind_of(word) or word, "-".join(label_words), is_certain)
 
 

@@ -59,7 +59,7 @@ class Application(Candidate):
 
 @dataclass(frozen=True, eq=False)
 class Procfile(Candidate):
-    """`commands` are by process. With `is_drafted`, services of another format may run all of them."""
+    """A Procfile, with the command of each process. `is_drafted`: services from another format may run them all."""
 
     commands: Mapping[str, str]
     is_drafted: bool
@@ -76,7 +76,7 @@ class Member(Candidate):
     tags: Callable[[], Iterable[tuple[str, str]]]
     key: str = ""
     inputs: tuple[tuple[str, str], ...] = ()
-    """Those that name its environment."""
+    """The inputs that name its environment."""
     outer: Member | None = None
     """The module that holds it."""
 
@@ -189,7 +189,7 @@ class Deployer(Candidate):
     name: str
     is_of_argo: bool
     folders: Sequence[str]
-    """Those that Argo CD applies."""
+    """The folders that Argo CD applies."""
     hints: Sequence[str]
     """Its values files, paths, cluster and namespaces, the most telling first."""
 
@@ -223,7 +223,7 @@ class LoneChart(Candidate):
 
     values: Sequence[str]
     charts: Sequence[str]
-    """All of the repository."""
+    """All charts in the repository."""
     are_others_installed: bool
 
 
@@ -250,11 +250,11 @@ class ComposeService:
     build: Sequence[str]
     """Its target and its Dockerfile."""
     variables: Sequence[tuple[str, str, bool]]
-    """Each with its value, and whether that is written as it stands."""
+    """The name and value of each variable, and whether the value is a literal."""
     has_profile: bool
     mounts_its_source: bool
     is_own: bool
-    """Whether its image is none that archlint knows."""
+    """Whether its image is unknown to archlint, and so presumably the team's own."""
     is_restarted: bool
     survives_a_reboot: bool
     source_paths: Sequence[str]
@@ -301,9 +301,9 @@ class Project(Candidate):
     parts: Sequence[str]
     services: Sequence[ComposeService]
     technologies: Set[str]
-    """Of the services that other formats deploy."""
+    """The technologies of the services that other formats deploy."""
     has_jobs: bool
-    """Whether they deploy jobs."""
+    """Whether other formats deploy jobs."""
     unread: Callable[[], Sequence[UnreadDeployment]]
     """What else deploys and was not read."""
     is_swarm_stack: bool = False

@@ -60,7 +60,7 @@ class Files:
         return file
 
     def regular(self, path: Path) -> SourceFile:
-        """Open a regular file. Pipes, sockets and devices are refused: only the user may name those."""
+        """Open a regular file. Pipes, sockets and devices are rejected, because only the user may name those."""
         if self.tree.kind(str(path)) not in ("file", None):
             raise SourceError(display_name(path), "it isn't a regular file")
         return self.open(path)
@@ -72,7 +72,8 @@ class Files:
         """
         if self._stdin is not None and str(path) == STANDARD_INPUT:
             return ParsedFile("<stdin>", decode("<stdin>", self._stdin))
-        name = Activity.file = display_name(path)
+        name = display_name(path)
+        Activity.file = name
         try:
             content = self.tree.content(str(path), MAX_BYTES + 1)
         except OSError as error:

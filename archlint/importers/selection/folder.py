@@ -167,11 +167,13 @@ class Folder:
     def has_file(self, fits: Callable[[str], bool]) -> bool:
         """Return whether the path of some file below the folder passes the test `fits`."""
         first_match = next(filter(fits, self._walked), None)
+        # With a match, the cached result depends on that file alone. Without one, it depends on all files.
         return any(map(fits, self.files)) if first_match is None else self.is_file(first_match)
 
     def files_in(self, folder: str, *patterns: str) -> list[str]:
         """Return the paths of the files directly in a folder: all, or those whose names match a shell pattern."""
-        self._record_read("names_in", folder, folder, expression := shell_globs_to_regex(patterns))
+        expression = shell_globs_to_regex(patterns)
+        self._record_read("names_in", folder, folder, expression)
         return with_name(self._listing(folder).files, expression)
 
     def folders_in(self, folder: str) -> tuple[str, ...]:
@@ -243,7 +245,7 @@ class Folder:
         return self._relative(self.location(path))
 
     def location(self, path: str) -> str:
-        """Return the absolute path with links resolved, by which a revision knows its changed files."""
+        """Return the absolute path with links resolved, which is how a revision identifies changed files."""
         return self.tree.real(self._absolute(self.links.followed(path)))
 
     def holds(self, path: str) -> bool:
@@ -253,7 +255,8 @@ class Folder:
         return not path.startswith("../") and not os.path.splitdrive(path)[0]
 
     def is_file(self, path: str) -> bool:
-        self._record_read("entry", folder := posixpath.dirname(path), path, "")
+        folder = posixpath.dirname(path)
+        self._record_read("entry", folder, path, "")
         return path in self._listing(folder).files and path not in self.unfollowed
 
     def is_folder(self, path: str) -> bool:
@@ -264,12 +267,12 @@ class Folder:
 
         An excluded path is not absent. Neither is one in an empty folder, which is a submodule that is not checked out.
         """
-        holder = path
-        while holder and not self.tree.has(self._absolute(holder)):
-            holder = posixpath.dirname(holder)
-        self._record_read("names_in", holder, holder, "")
-        entries = self._entries(holder)
-        return bool(entries) and (holder != path or entries.keys().isdisjoint(names))
+        nearest_existing = path
+        while nearest_existing and not self.tree.has(self._absolute(nearest_existing)):
+            nearest_existing = posixpath.dirname(nearest_existing)
+        self._record_read("names_in", nearest_existing, nearest_existing, "")
+        entries = self._entries(nearest_existing)
+        return bool(entries) and (nearest_existing != path or entries.keys().isdisjoint(names))
 
     def file(self, path: str) -> SourceFile | None:
         """Return the file at a path, or None if it is missing, outside the repository, encrypted or no text."""
@@ -286,10 +289,10 @@ class Folder:
         if path in self.unfollowed:
             raise SourceError(self.shown(path), self.unfollowed[path])
         if path not in self._read:
-            self._read[path] = file = self.opened.regular(self._path_to_open(path))
+            file = self.opened.regular(self._path_to_open(path))
             if _is_link_as_text(path, file.text):
-                del self._read[path]
-                self._read[path] = self._follow_text_link(path, file.text)
+                file = self._follow_text_link(path, file.text)
+            self._read[path] = file
         return self._read[path]
 
     def _follow_text_link(self, path: str, link: str) -> SourceFile:
@@ -335,11 +338,13 @@ class Folder:
         return "" if path == self.folder else path.removeprefix(f"{self.folder}/")
 
     def _listing(self, folder: str) -> _Listing:
-        """Return what a folder has, without hidden, excluded and tools' entries. It is cached."""
+        """Return a folder's cached listing, without hidden folders, excluded entries and tool files."""
         if folder not in self._listings:
-            listing = self._listings[folder] = _Listing()
+            listing = _Listing()
+            self._listings[folder] = listing
             real_folder = self.links.followed(folder)
-            self._linked_folder_count += real_folder != folder
+            if real_folder != folder:
+                self._linked_folder_count += 1
             absolute = self._absolute(real_folder)
             spelled = os.path.abspath(self._spelled(folder))
             entries = self._entries(folder)
@@ -351,7 +356,8 @@ class Folder:
                 is_hidden = is_folder and name.startswith(".") and not self._with_hidden
                 is_tool_file = is_lock_or_metadata_file(name) or name in _NEVER_ENTERED
                 if is_hidden or is_tool_file or self._excludes(spelled, name, is_folder):
-                    self._skipped.update([path] if is_folder else ())
+                    if is_folder:
+                        self._skipped.add(path)
                 elif is_folder:
                     listing.folders.append(path)
                 elif self._may_link_to_folder(absolute, name):
@@ -409,7 +415,7 @@ class Folder:
         return self._outside[path]
 
     def _absolute(self, path: str) -> str:
-        """Return the path of the operating system, with the links above its last name followed."""
+        """Return the absolute native path, following the links in its parent folders."""
         return os.path.join(self.root, self.links.place_of(path).replace("/", os.sep))
 
     def _path_to_open(self, path: str) -> Path:

@@ -49,7 +49,7 @@ class Form:
         return any(fnmatchcase(posixpath.basename(path), name) for name in self.names.split())
 
     def has_own_file(self, path: str, text: str) -> bool:
-        """Return whether a file shows this form by itself, with no look at other files."""
+        """Return whether a file is recognisable as this form from its own path and text."""
         if self.has_name(path):
             return self._matches_patterns(path, text)
         return _may_be_program(self, path) and bool(re.search(self.imports, text))

@@ -59,7 +59,7 @@ class Gap:
 
     @property
     def has_path(self) -> bool:
-        """Return False for mere lines, which `exclude` names by the files that they are in."""
+        """Return whether the gap has a path of its own. Otherwise it is only lines, which `exclude` names by file."""
         return bool(self.form or self.file_form or self.name)
 
     @property

@@ -25,25 +25,26 @@ class NotIsolatedError(Exception):
     """The work needs a search of the whole repository."""
 
 
-class _Files(Files):
+class _IsolatedFiles(Files):
     """A view of the import's files. `tree` records each as read, even if something else opened it before."""
 
     def __init__(self, whole: Files) -> None:
         super().__init__(tree=Recording(whole.tree))
         self._whole = whole
         self.paths: dict[SourceFile, str] = {}
-        """By which each was asked for here. The file itself has that of the first who asked, maybe by another link."""
+        """The path by which each file was opened here. `file.path` is from its first opening, maybe via another link."""
 
     def _read(self, path: Path) -> SourceFile:
         """Open a file through the shared cache, and record its path and the read."""
         try:
-            self.paths[file := self._whole.open(path)] = str(path)
+            file = self._whole.open(path)
+            self.paths[file] = str(path)
             return file
         finally:
             self.tree.answer(("content", self.tree.real(str(path)), MAX_BYTES + 1))
 
 
-class _Isolated(Repository):
+class _IsolatedRepository(Repository):
     """A repository without state from other work, so that every read passes through its own tree."""
 
     def __init__(self, whole: Repository, opened: Files) -> None:
@@ -74,7 +75,8 @@ def in_isolation(
         whole.add_reports(reports)
         return cast("T", result)
     debug("cache: miss for %s", folder or ".")
-    repository = _Isolated(whole, opened := _Files(whole.opened))
+    opened = _IsolatedFiles(whole.opened)
+    repository = _IsolatedRepository(whole, opened)
     try:
         fresh = expand(repository)
     except NotIsolatedError:

@@ -52,7 +52,9 @@ class Layout(Folder):
         if self._roles and path not in self._statements:
             is_folder = self.is_folder(path)
             statements = (
-                statement for stated in reversed(self._roles) for statement in self._matches(stated, path, is_folder)
+                statement
+                for configured in reversed(self._roles)
+                for statement in self._matches(configured, path, is_folder)
             )
             self._statements[path] = next(filter(self._is_for_environment, statements), None)
         return self._statements.get(path)
@@ -66,7 +68,10 @@ class Layout(Folder):
         return (statement := self.statement(path)) is not None and statement.role == "deploys"
 
     def top_of(self, path: str) -> str:
-        """Return the folder below which names count. A user who names or configures `staging/` wants it read."""
+        """Return the searched or configured folder above a path. Only the names below it can rule the path out.
+
+        A user who names or configures `staging/` wants it read.
+        """
         statement = self.statement(path)
         return max(self.folder, statement.place, key=len) if statement and statement.role == "deploys" else self.folder
 
@@ -115,15 +120,18 @@ class Layout(Folder):
         """Yield the parent folder and the name of each step of a path below `top_of`."""
         steps = path.split("/")
         top = self.top_of(path)
-        return (("/".join(steps[:index]), steps[index]) for index in range(top.count("/") + bool(top), len(steps)))
+        top_depth = top.count("/") + 1 if top else 0
+        return (("/".join(steps[:index]), steps[index]) for index in range(top_depth, len(steps)))
 
     def stage_of(self, path: str) -> str | None:
         """Return the stage of a folder on the path that copies its neighbour, such as `dev` for `wiki-dev`, or None."""
-        for folder, name in () if self.is_wanted(path) else self.named_steps(path):
+        if self.is_wanted(path):
+            return None
+        for folder, name in self.named_steps(path):
             neighbours = self.folders_in(folder)
-            if posixpath.join(folder, name) in neighbours and (
-                stage := stage_beside(name, map(posixpath.basename, neighbours))
-            ):
+            if posixpath.join(folder, name) not in neighbours:
+                continue
+            if stage := stage_beside(name, map(posixpath.basename, neighbours)):
                 return stage
         return None
 
@@ -134,18 +142,18 @@ class Layout(Folder):
 
     def unmatched_roles(self) -> Iterator[str]:
         """Yield the patterns of `roles` that match no file, if their whole folder was searched."""
-        for stated in self._roles:
+        for configured in self._roles:
             searched = os.path.join(self._absolute(self.folder), "")
-            is_searched = os.path.join(stated.rules.folder, "").startswith(searched)
-            if is_searched and not self.has_file(partial(self._matches_file, stated)):
-                yield stated.pattern
+            is_searched = os.path.join(configured.rules.folder, "").startswith(searched)
+            if is_searched and not self.has_file(partial(self._matches_file, configured)):
+                yield configured.pattern
 
-    def _matches_file(self, stated: StatedRole, path: str) -> bool:
-        return any(self._matches(stated, path, False))
+    def _matches_file(self, configured: StatedRole, path: str) -> bool:
+        return any(self._matches(configured, path, False))
 
-    def _role_applies(self, stated: StatedRole) -> bool:
+    def _role_applies(self, configured: StatedRole) -> bool:
         """Return whether a configured role applies. A folder that the user names is read despite its role."""
-        return stated.role == "deploys" or not any(self._matches(stated, self.folder, True))
+        return configured.role == "deploys" or not any(self._matches(configured, self.folder, True))
 
     def _is_for_environment(self, statement: Statement) -> bool:
         """Return whether a configured role still applies under `--env`.
@@ -163,11 +171,11 @@ class Layout(Folder):
             return is_named or read_path(statement.place).label is None
         return not (is_named and statement.role == "other-environment")
 
-    def _matches(self, stated: StatedRole, path: str, is_folder: bool) -> Iterator[Statement]:
+    def _matches(self, configured: StatedRole, path: str, is_folder: bool) -> Iterator[Statement]:
         """Yield a statement for the path, and for each folder above it, that a configured pattern matches."""
         while path:
-            if stated.rules.verdict(os.path.join(self.root, *path.split("/")), is_folder):
-                yield Statement(stated.role, path)
+            if configured.rules.verdict(os.path.join(self.root, *path.split("/")), is_folder):
+                yield Statement(configured.role, path)
             path = posixpath.dirname(path)
             is_folder = True
 

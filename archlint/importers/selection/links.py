@@ -92,9 +92,9 @@ class FolderLinks:
         return purpose_of(target) is not None or (target_label is not None and target_label.kind != label.kind)
 
     def _follow(self, place: str) -> str:
-        """Return the folder that a link leads to, or else the place itself. The folders above it are followed."""
+        """Return the folder that a link leads to, or else `place` itself. Its parent folders must be resolved."""
         if place not in self._followed:
-            self._followed[place] = place  # where links lead in a cycle, it ends here
+            self._followed[place] = place  # ends the recursion if links form a cycle
             target = self._target_of(place)
             if target is not None:
                 self._followed[place] = self._folder_or_link(place, target)

@@ -22,17 +22,20 @@ from archlint.importers.selection.evidence import Member
 
 
 def beside_production(candidates: Candidates[Member]) -> Iterator[tuple[Member, str]]:
-    """Yield the members with one sign of another environment, if production or the wanted one runs here too."""
+    """Yield the members that have one sign of another environment, each with its name.
+
+    This only applies if a running member belongs to production or to the wanted environment.
+    """
     wanted = candidates.layout.wanted
     labels = dict[Member, Label]()
     running: dict[str, Label] = {}
     for siblings in _siblings(candidates.left):
-        outer = next((labels[member] for member in siblings[0].line[1:] if member in labels), None)
-        is_settled = outer is not None and outer.kind != wanted.kind
+        module_label = next((labels[member] for member in siblings[0].line[1:] if member in labels), None)
+        is_in_other_environment = module_label is not None and module_label.kind != wanted.kind
         for member, label in zip(siblings, _labels(siblings, wanted), strict=True):
-            if label and not is_settled and not candidates.layout.is_stated(member.path):
+            if label and not is_in_other_environment and not candidates.layout.is_stated(member.path):
                 labels[member] = label
-            if member.runs and (label := labels.get(member, outer)):
+            if member.runs and (label := labels.get(member, module_label)):
                 running[label.kind] = label
     if wanted.kind in running:
         candidates.layout.inventory.taken[running[wanted.kind].name] = None
@@ -54,17 +57,22 @@ def own_environments(candidates: Candidates[Member]) -> Iterator[tuple[Member, s
             for other_member in siblings
             if other_member in running
         }
+        # The names that other members may extend. A bare environment name, such as `dev`, is too general.
         leaders = {words_of(member.name) for member in siblings if labels.get(member) or member in excluded}
         leaders = {words for words in leaders if read_path("-".join(words)).rest}
         for member in (member for member in siblings if excluded.isdisjoint(member.line)):
             words = words_of(member.name)
             name_label = read_path(member.name).label
-            follows = name_label and any(words[:length] in leaders for length in range(2, len(words) + 1))
-            if (label := labels.get(member) or (name_label if follows else None)) is None:
+            is_named_after_leader = name_label and any(words[:length] in leaders for length in range(2, len(words) + 1))
+            label = labels.get(member)
+            if label is None and is_named_after_leader:
+                label = name_label
+            if label is None:
                 continue
             folder_label = read_path(layout.top_of(member.path)).label
             if label.kind == layout.wanted.kind:
-                candidates.environments |= {member: label.name} if label.kind != PRODUCTION else {}
+                if label.kind != PRODUCTION:
+                    candidates.environments[member] = label.name
             elif folder_label is None or folder_label.kind != label.kind:
                 excluded.add(member)
                 yield member, label.name
@@ -94,11 +102,12 @@ def _label_by_two_signs(member: Member, siblings: Sequence[Member], wanted: Want
     if not explicit:
         return None
     declared = (read_path(text).label for key, text in (*member.inputs, *member.tags()) if names_environment(key))
-    kinds = {label.kind for label in declared if label}
-    signs = Counter([*kinds, *(label.kind for label in (*explicit, _label_from_file_name(file)) if label)])
+    declared_kinds = {label.kind for label in declared if label}
+    # A file name such as `environment-dev.tf` counts twice, so it is enough by itself.
+    signs = Counter([*declared_kinds, *(label.kind for label in (*explicit, _label_from_file_name(file)) if label)])
     if name_label and stage_beside(member.name, (sibling.name for sibling in siblings if sibling.sort == member.sort)):
         signs[name_label.kind] += 1
-    fitting = (label for label in explicit if wanted.kind not in kinds or label.kind == wanted.kind)
+    fitting = (label for label in explicit if wanted.kind not in declared_kinds or label.kind == wanted.kind)
     return next((label for label in fitting if signs[label.kind] > 1), None)
 
 
@@ -158,8 +167,6 @@ def _label_from_file_name(name: str) -> Label | None:
     """Return the environment of a file such as `environment-dev.tf`, or None. `ci.tf` and `local.tf` need a twin."""
     reading = read_path(name)
     other_words = [word for words in reading.rest for word in words]
-    return (
-        reading.label
-        if other_words and all(word.startswith("env") and is_holder(word) for word in other_words)
-        else None
-    )
+    if other_words and all(word.startswith("env") and is_holder(word) for word in other_words):
+        return reading.label
+    return None

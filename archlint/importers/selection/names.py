@@ -54,9 +54,9 @@ def other_production(layout: Layout, *paths: str) -> str | None:
 
 
 def releases_of_other_productions(candidates: Candidates[ReleaseValues]) -> Found[ReleaseValues]:
-    """Return the releases of a chart that are for other productions, unless the chart has no further release.
+    """Return a chart's releases that belong to other productions, unless that would leave it with none.
 
-    Its defaults alone would be a worse guess. A release for plain `prod` may run in every production.
+    Reading only the chart's defaults would be a worse guess. A release for plain `prod` may run in every production.
     """
     owners = ((file, other_production(candidates.layout, file.path)) for file in candidates.left)
     others = [(file, owner) for file, owner in owners if owner and not kind_of(owner)]
@@ -64,7 +64,7 @@ def releases_of_other_productions(candidates: Candidates[ReleaseValues]) -> Foun
 
 
 def other_cluster(layout: Layout, path: str) -> str | None:
-    """Return the name of a custom-named cluster or environment on the path if another one is read, or None."""
+    """Return the custom-named cluster or environment that a path is in, if a sibling is read instead; else None."""
     label = read_path(layout.name_of(path)).label
     steps = path.split("/")
     if label is None or label.is_usual or layout.is_wanted(path) or layout.is_of_chosen_production(path):
@@ -73,7 +73,8 @@ def other_cluster(layout: Layout, path: str) -> str | None:
     holder = "/".join(steps[:cluster_step])
     if holder not in layout.likeliest:
         layout.likeliest[holder] = _likeliest_in(layout, holder)
-    return None if layout.likeliest[holder] in (None, "/".join(steps[: cluster_step + 1])) else label.name
+    cluster_folder = "/".join(steps[: cluster_step + 1])
+    return None if layout.likeliest[holder] in (None, cluster_folder) else label.name
 
 
 def _likeliest_in(layout: Layout, holder: str) -> str | None:
@@ -142,13 +143,15 @@ def _other_twins(paths: Sequence[str], candidates: Candidates[str]) -> Found[str
 
 
 def rest_of_clusters(candidates: Candidates[str]) -> Found[str]:
-    """Yield the remaining paths of a second cluster, of which at least half is already set aside as twins.
+    """Yield the remaining paths of a second cluster, if at least half its paths were already set aside as twins.
 
-    What only that cluster has must not get into the first.
+    Otherwise the workloads that only run there would be drafted as part of the first cluster.
     """
+    if candidates.evidence.contents is not None:  # the candidates are root modules
+        return
     clusters: dict[str, list[str]] = {}
     twins = [path for path, verdict in candidates.set_aside.items() if verdict.role == "other-environment"]
-    for path in (*candidates.left, *twins) if candidates.evidence.contents is None else ():
+    for path in (*candidates.left, *twins):
         label = read_path(candidates.layout.name_of(path)).label
         if label is not None and label.is_certain and not kind_of(label.name):
             clusters.setdefault(label.name, []).append(path)

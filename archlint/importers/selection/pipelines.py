@@ -32,7 +32,7 @@ _WRITES_TFVARS = re.compile(r"(?:>|\btee\b)[^>\n]{0,200}?\.tfvars\b|tfvars[\w-]{
 _IN_TFVARS = re.compile(r"""^ {0,40}(?:(?:echo|printf) ["']?)?(\w{1,100}) {0,40}=""", re.MULTILINE)
 _SET = re.compile(r"""\s--set(?:-string|-json)?[ =](\S+)""")
 _SET_KEY = re.compile(r"(?:^|,)([\w-]{1,100}(?:\.[\w-]{1,100}){0,10})=([^,]*)")
-_ONLY_TRIES = re.compile(r"\bhelm (?:lint|unittest)\b|\bhelm template\b(?!.{0,2000}\bapply\b)|--dry-run")
+_DRY_RUN = re.compile(r"\bhelm (?:lint|unittest)\b|\bhelm template\b(?!.{0,2000}\bapply\b)|--dry-run")
 _ONLY_BUILDS = re.compile(r"compose\b[^&;]{0,300} (?:build|push|config)(?: [^&;]{0,300})?$")
 _AFTER_VARIABLE = re.compile(r"""\s(?:-f|--values)[ =]["']?(?:\.|\$[\w{}]{1,100})?["']?/?([\w./-]{1,300})""")
 _PARAMETER = re.compile(r"""(?:\s-p|--param)[ =]["']?(\w{1,200})=""")
@@ -94,19 +94,25 @@ class Pipelines:
             places = (path, *command.split())
             labels = (read_path(place).label for place in places)
             is_elsewhere = any(label and label.is_certain for label in labels) and not any(map(wanted.matches, places))
-            if not is_elsewhere and (
-                word.search(command) or any(_passes_values_file(file, path, command) for file in files)
-            ):
-                for argument in _SET.findall(line):
-                    for key, text in _SET_KEY.findall(re.sub("[\"']", "", argument)):
-                        values.setdefault(key, set()).add(text)
+            if is_elsewhere:
+                continue
+            if not word.search(command) and not any(_passes_values_file(file, path, command) for file in files):
+                continue
+            for argument in _SET.findall(line):
+                for key, text in _SET_KEY.findall(re.sub("[\"']", "", argument)):
+                    values.setdefault(key, set()).add(text)
         return values
 
     def place_of_setting(self, key: str, text: str) -> Origin | None:
         """Return the place where a script passes `--set key=text`, or None."""
         pattern = re.compile(rf"(?<![\w.])({re.escape(key)})[\"']?=[\"']?{re.escape(text)}(?![\w.])")
-        files = filter(None, (self._repository.file(path) for path, line in self._set_commands if pattern.search(line)))
-        return next((Origin(file, *match.span(1)) for file in files if (match := pattern.search(file.text))), None)
+        for path, line in self._set_commands:
+            if not pattern.search(line):
+                continue
+            file = self._repository.file(path)
+            if file and (match := pattern.search(file.text)):
+                return Origin(file, *match.span(1))
+        return None
 
     def may_run(self, name: str) -> bool:
         """Return whether a script names a Compose file for more than building or pushing its images."""
@@ -133,7 +139,8 @@ class Pipelines:
         )
         written = (name for step in steps if _WRITES_TFVARS.search(step) for name in _IN_TFVARS.findall(step))
         passed = frozenset(name for line in self._pipeline_lines for name in _TERRAFORM_VARIABLE.findall(line))
-        return passed.union(name for name in written if not name.endswith("name"))  # a default still labels well
+        # Names are left out, because a name's default is still a good label.
+        return passed.union(name for name in written if not name.endswith("name"))
 
     @cached_property
     def template_parameters(self) -> frozenset[str]:
@@ -165,8 +172,11 @@ class Pipelines:
 
     def deployment(self) -> tuple[str, str] | None:
         """Return the path and command of the first pipeline that deploys something, or None."""
-        commands = ((path, _DEPLOYS.search(line)) for path, lines in self._pipeline_files.items() for line in lines)
-        return next(((path, match[0]) for path, match in commands if match), None)
+        for path, lines in self._pipeline_files.items():
+            for line in lines:
+                if match := _DEPLOYS.search(line):
+                    return path, match[0]
+        return None
 
     @cached_property
     def _pipeline_lines(self) -> list[str]:
@@ -183,7 +193,7 @@ class Pipelines:
         """Return the lines of each script and pipeline file, by path."""
         named = self._read_lines(path for path in self._repository.named(*_SCRIPTS) if not purpose_of(path))
         scripts = self._with_called_scripts(self._pipeline_files)
-        # What only a Makefile runs from a folder such as `hack` is for developers.
+        # A script in a folder such as `hack` is for developers, unless a pipeline runs it.
         called = self._with_called_scripts(named)
         return scripts | {path: lines for path, lines in called.items() if not purpose_of(path)}
 
@@ -208,7 +218,7 @@ class Pipelines:
         lines = (
             (path, line) for path, script_lines in self._scripts.items() for line in script_lines if "--set" in line
         )
-        return [(path, line) for path, line in lines if not _ONLY_TRIES.search(line)]
+        return [(path, line) for path, line in lines if not _DRY_RUN.search(line)]
 
     def _read_lines(self, paths: Iterable[str]) -> dict[str, list[str]]:
         """Return the lines of each file, with continued lines joined and without comments."""

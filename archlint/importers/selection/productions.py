@@ -58,49 +58,61 @@ def _find_productions(contents: Contents, inventory: Inventory, twins: Iterable[
     deployed = [entry.path for entry in contents.of("deploys")]
     copies = [entry.path for entry in contents.entries if entry.rule in _COPY_RULES]
     repeated = [(first, copy) for copy in copies for first in _likely_original(copy, deployed, inventory.originals)]
-    folders = [names for pair in dict.fromkeys((*twins, *repeated)) if (names := _twin_folders(*pair))]
-    folders += (names for pair in repeated if (names := _twin_files(*pair)))
-    stated = [entry.path for entry in contents.listed if entry.rule == CONFIGURED and entry.role != "deploys"]
+    name_pairs = [names for pair in dict.fromkeys((*twins, *repeated)) if (names := _twin_folders(*pair))]
+    name_pairs += (names for pair in repeated if (names := _twin_files(*pair)))
+    excluded_paths = [entry.path for entry in contents.listed if entry.rule == CONFIGURED and entry.role != "deploys"]
     all_names = {
         *_named_for_production(contents, inventory, deployed),
         *(entry.environment for entry in contents.listed if _is_unnamed_production(entry, inventory)),
-        *(copy for _, copy in folders),
+        *(copy for _, copy in name_pairs),
     }
-    others = all_names - {production_of(path, all_names) for path in stated}
-    # Best is a name that tells it from the others: `prod-eu` or `bern` before a plain `prod`.
+    others = all_names - {production_of(path, all_names) for path in excluded_paths}
+    # Prefer a name that distinguishes the production that was read: `prod-eu` or `bern` before a plain `prod`.
     read_names = sorted(
         inventory.taken, key=lambda name: (not _is_sibling(name, others, contents), bool(kind_of(name)), name)
     )
-    candidates = (*(first for first, _ in folders), *read_names)
+    candidates = (*(first for first, _ in name_pairs), *read_names)
     first = next((name for name in candidates if name not in others), "")
-    copy_names = {name for pair in folders for name in pair} & {first, *others}
+    copy_names = {name for pair in name_pairs for name in pair} & {first, *others}
     return Productions(first, tuple(sorted(others)), variants=tuple(_variants(copy_names, others, inventory)))
 
 
-def _variants(folders: Iterable[str], others: Collection[str], inventory: Inventory) -> Iterator[Variant]:
-    """Yield a variant for each of the `others` that one of the folders has files for.
+def _variants(folders: Iterable[str], other_productions: Collection[str], inventory: Inventory) -> Iterator[Variant]:
+    """Yield each combination of a custom-named folder and another production that it has files for.
 
-    Nothing else reads those files: the folder gets its first production values, and the `others` leave the folder out.
+    Nothing else reads those files: the folder is read with its first production values, and the other productions leave
+    the folder out.
     """
-    unread = [(path, name) for path, name in inventory.passed_over_paths if name in others and _has_kind(name)]
-    for folder in sorted(name for name in folders if not _has_kind(name)):
-        is_for_folder = Wanted(folder).is_named_by
-        environments = {name for path, name in unread if is_for_folder(path)}
-        yield from (Variant(folder, environment) for environment in sorted(environments))
+    unread = [
+        (path, name)
+        for path, name in inventory.passed_over_paths
+        if name in other_productions and _has_environment_word(name)
+    ]
+    for folder in sorted(folders):
+        if _has_environment_word(folder):
+            continue
+        wanted_folder = Wanted(folder)
+        environments = {name for path, name in unread if wanted_folder.is_named_by(path)}
+        for environment in sorted(environments):
+            yield Variant(folder, environment)
 
 
 def choose_production(choice: Choice, name: str, names: Sequence[str]) -> Choice:
     """Return a choice that reads only the production `name`. A custom-named cluster still gets production's values."""
-    environment = name if choice.further_environments or _has_kind(name) else None
+    environment = name if choice.further_environments or _has_environment_word(name) else None
     folder, _, rest = name.partition("/")
-    if _has_kind(rest) and not _has_kind(folder):  # a variant, such as `shop/prod-us`; `prod/eu-west-1` is none
+    if _has_environment_word(rest) and not _has_environment_word(
+        folder
+    ):  # a variant, such as `shop/prod-us`; `prod/eu-west-1` is none
         name, environment = folder, rest
-        names = [other_name for other_name in names if not _has_kind(other_name)]  # the environment chooses among these
+        names = [
+            other_name for other_name in names if not _has_environment_word(other_name)
+        ]  # the environment chooses among these
     others = tuple(other_name for other_name in names if other_name != name)
     return replace(choice, environment=environment, production=name, other_productions=others)
 
 
-def _has_kind(name: str) -> bool:
+def _has_environment_word(name: str) -> bool:
     """Return whether a name has a usual word for an environment, as `prod-eu` has and `bern` has not."""
     return any(map(kind_of, words_of(name)))
 
@@ -120,12 +132,19 @@ def _named_for_production(contents: Contents, inventory: Inventory, deployed: Se
     """Yield the names of the unread environments and clusters that are named for production."""
     for name in inventory.passed_over:
         # A plain `prod` that is also read was only passed over for another file of the same production.
-        if _is_production(name) and not (name in Wanted().spellings and name in inventory.taken):
+        is_other_production = _is_production(name) and not (name in Wanted().spellings and name in inventory.taken)
+        if is_other_production:
             yield name
-    read = {label.name for path in deployed if (label := read_path(path).label)}
+    read_names = {label.name for path in deployed if (label := read_path(path).label)}
+    if not read_names:
+        return
     for entry in contents.entries:
-        label = read_path(entry.path).label if entry.rule in _OTHER_CLUSTER_RULES else None
-        if label and label.kind == PRODUCTION and label.is_certain and read and label.name not in read:
+        if entry.rule not in _OTHER_CLUSTER_RULES:
+            continue
+        label = read_path(entry.path).label
+        if label is None or label.name in read_names:
+            continue
+        if label.kind == PRODUCTION and label.is_certain:
             yield label.name
 
 
@@ -146,15 +165,20 @@ def _likely_original(copy: str, deployed: Sequence[str], originals: Mapping[str,
     It is the deployed path that differs in one folder, else its known original if that is next to it, or else the same
     file name in a sibling folder.
     """
-    repeated = originals.get(copy)
-    if repeated:  # a root with none of its workloads is no original
-        deployed = [path for path in deployed if any(f"{path}/".startswith(f"{root}/") for root in repeated)]
-    same_name = [path for path in deployed if _twin_folders(path, copy)]
-    if not same_name and repeated and posixpath.dirname(repeated[0]) == posixpath.dirname(copy):
-        return [repeated[0]]
+    known_originals = originals.get(copy)
+    if known_originals:  # only a root that shares workloads with the copy can be its original
+        deployed = [path for path in deployed if any(f"{path}/".startswith(f"{root}/") for root in known_originals)]
+    for path in deployed:
+        if _twin_folders(path, copy):
+            return [path]
+    if known_originals and posixpath.dirname(known_originals[0]) == posixpath.dirname(copy):
+        return [known_originals[0]]
     name = posixpath.basename(copy)
-    siblings = (posixpath.join(posixpath.dirname(path), name) for path in deployed)
-    return (same_name or [path for path in siblings if _twin_folders(path, copy)])[:1]
+    for path in deployed:
+        sibling = posixpath.join(posixpath.dirname(path), name)
+        if _twin_folders(sibling, copy):
+            return [sibling]
+    return []
 
 
 def _twin_folders(first: str, copy: str) -> tuple[str, str] | None:
@@ -164,10 +188,15 @@ def _twin_folders(first: str, copy: str) -> tuple[str, str] | None:
     """
     if first.count("/") != copy.count("/"):
         return None
-    differing = [pair for pair in zip(first.split("/"), copy.split("/"), strict=True) if pair[0] != pair[1]]
-    if len(differing) != 1 or any("." in name or is_shared(name) or is_stage(name) for name in differing[0]):
+    step_pairs = zip(first.split("/"), copy.split("/"), strict=True)
+    differing = [(step, copy_step) for step, copy_step in step_pairs if step != copy_step]
+    if len(differing) != 1:
         return None
     read, dropped = differing[0]
+    for name in (read, dropped):
+        if "." in name or is_shared(name) or is_stage(name):
+            return None
+    # Next to `prod`, a folder such as `training` is only a stage. One named after a region is a production.
     is_other_stage = _is_production(read) and not _is_production(dropped) and not all(map(is_place, words_of(dropped)))
     return None if is_other_stage else (read, dropped)
 
@@ -177,13 +206,18 @@ def _twin_files(first: str, copy: str) -> tuple[str, str] | None:
 
     For `shop-prod-oslo.yaml` and `shop-prod-bern.yaml`, these are `prod-oslo` and `prod-bern`.
     """
-    words, copy_words = (words_of(posixpath.basename(path)) for path in (first, copy))
+    words = words_of(posixpath.basename(first))
+    copy_words = words_of(posixpath.basename(copy))
     are_neighbours = posixpath.dirname(first) == posixpath.dirname(copy) and "." in posixpath.basename(copy)
     if not are_neighbours or len(words) != len(copy_words):
         return None
-    places = [place for place, word in enumerate(words) if word != copy_words[place]]
-    for start in (max(places[0] - 1, 0), places[0]) if len(places) == 1 else ():
-        read, dropped = ("-".join(name[start : start + 2]) for name in (words, copy_words))
+    differing_indexes = [place for place, word in enumerate(words) if word != copy_words[place]]
+    if len(differing_indexes) != 1:
+        return None
+    # Pair the differing word with the word before it, then with the word after it.
+    for start in (max(differing_indexes[0] - 1, 0), differing_indexes[0]):
+        read = "-".join(words[start : start + 2])
+        dropped = "-".join(copy_words[start : start + 2])
         if _is_production(read) and _is_production(dropped):
             return read, dropped
     return None

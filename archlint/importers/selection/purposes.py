@@ -49,7 +49,7 @@ def is_named_as_mock(path: str) -> bool:
 
 def _is_name_of_mock(name: str) -> bool:
     words = words_of(_HUMP.sub("-", name))
-    telling = [word for word in words if word not in _AROUND_MOCK]
-    if not telling:
+    significant_words = [word for word in words if word not in _AROUND_MOCK]
+    if not significant_words:
         return False
-    return telling[-1] in _MOCKS or (len(words) > 1 and _POSSIBLE_MOCKS.issuperset(telling))
+    return significant_words[-1] in _MOCKS or (len(words) > 1 and _POSSIBLE_MOCKS.issuperset(significant_words))

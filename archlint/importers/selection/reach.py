@@ -14,7 +14,7 @@ from archlint.knowledge.words import word_set
 
 
 def is_spare_module(layout: Layout, module: UncalledModule) -> bool:
-    """Return whether an uncalled module is among other modules, while something else, not an example, is applied."""
+    """Return whether an uncalled module is in a module library, while a real root module (not an example) exists."""
     libraries = set(map(posixpath.dirname, module.called)).difference(map(posixpath.dirname, module.applied), [""])
     is_library = posixpath.dirname(module.path) in libraries or _lies_in(module.path, "folder of modules")
     return is_library and not all(map(layout.purpose_of, module.applied))
@@ -25,8 +25,9 @@ def is_left_by_flux(layout: Layout, root: Unreached | UnreachedLeader) -> bool:
 
     The folder of the environment itself is an exception.
     """
-    tops, homes = _flux_folders(root.reach, layout.wanted)
-    return not tops.isdisjoint((root.path.partition("/")[0], "")) and homes.isdisjoint(_parents(root.path))
+    top_folders, environment_folders = _flux_folders(root.reach, layout.wanted)
+    is_managed = root.path.partition("/")[0] in top_folders or "" in top_folders  # "" is the whole repository
+    return is_managed and environment_folders.isdisjoint(_parents(root.path))
 
 
 def is_applied_elsewhere(layout: Layout, root: Unreached) -> bool:
@@ -48,9 +49,9 @@ def is_beside_kustomization(layout: Layout, root: Unreached) -> bool:
 def is_among_targets(layout: Layout, root: Unreached) -> bool:
     """Return whether a root is inside an applied folder, or near a folder with several applied ones."""
     parents = list(_parents(root.path))
-    return not (
-        root.reach.targets.isdisjoint(parents) and _folders_with_several_targets(root.reach).isdisjoint(parents[:2])
-    )
+    if not root.reach.targets.isdisjoint(parents):
+        return True
+    return not _folders_with_several_targets(root.reach).isdisjoint(parents[:2])
 
 
 @lru_cache(maxsize=1)
@@ -73,4 +74,5 @@ def _lies_in(path: str, list_name: str) -> bool:
 def _parents(path: str) -> Iterator[str]:
     """Yield the folders above a path, from the nearest up to the root, ""."""
     while path:
-        yield (path := posixpath.dirname(path))
+        path = posixpath.dirname(path)
+        yield path

@@ -173,10 +173,9 @@ class Repository(Layout):
         will still choose among them.
         """
         candidates = Candidates(self, (path for path in paths if self.allows(path, form)), evidence)
-        for path, entry in (
-            self._apply_rules(candidates, lambda path: Candidate(path, form), are_read) if self.chooses else ()
-        ):
-            self.leave_out(path, entry)
+        if self.chooses:
+            for path, entry in self._apply_rules(candidates, lambda path: Candidate(path, form), are_read):
+                self.leave_out(path, entry)
         self._selected.update(candidates.left)
         return candidates.left
 
@@ -238,7 +237,8 @@ class Repository(Layout):
         if (statement := self.statement(path)) is None or statement.role == "deploys":
             return True
         label = read_path(statement.place).label if statement.role == "other-environment" else None
-        self.inventory.passed_over.update({label.name: None} if label else {})
+        if label:
+            self.inventory.passed_over[label.name] = None
         self.leave_out(path, Entry("", statement.role, form, rule=CONFIGURED))
         return False
 
@@ -254,12 +254,16 @@ class Repository(Layout):
         Doubts about paths wait for the draft: see `doubt_of`.
         """
         verdicts: dict[C, Entry] = {}
-        kind = type(candidates.left[0]) if candidates.left else object
-        for rule in (rule for rule in RULES if kind in rule.finds and not (kind is str and rule.kind == "doubt")):
-            for candidate, detail in list(rule.finds[kind](candidates)) if candidates.left else ():
+        candidate_type = type(candidates.left[0]) if candidates.left else object
+        for rule in RULES:
+            if candidate_type not in rule.finds or (candidate_type is str and rule.kind == "doubt"):
+                continue
+            matches = list(rule.finds[candidate_type](candidates)) if candidates.left else []
+            for candidate, detail in matches:
                 place = place_of(candidate)
                 if rule.kind == "doubt":
-                    self._doubted.update(((path, rule.name), detail) for path in place.paths)
+                    for path in place.paths:
+                        self._doubted[path, rule.name] = detail
                 elif self._rule_applies(rule, place.path):
                     verdicts[candidate] = rule.verdict(place.form, detail)
             candidates.left = [remaining for remaining in candidates.left if remaining not in verdicts]
@@ -268,16 +272,14 @@ class Repository(Layout):
             if entry.environment:
                 self.inventory.passed_over[entry.environment] = None
                 self.inventory.passed_over_paths[place_of(candidate).path, entry.environment] = None
-        environments = (
-            candidates.environments[remaining]
-            for remaining in candidates.left
-            if are_read and remaining in candidates.environments
-        )
-        self.inventory.taken.update(dict.fromkeys(environments))
+        if are_read:
+            for candidate in candidates.left:
+                if candidate in candidates.environments:
+                    self.inventory.taken[candidates.environments[candidate]] = None
         return list(verdicts.items())
 
     def _rule_applies(self, rule: Rule, path: str) -> bool:
-        """Return whether a rule may decide about a path, or the configuration has already decided."""
+        """Return whether a rule may decide about a path. It may not if the configuration has already decided."""
         return not (self.is_stated(path) if rule.kind in ("name", "alternative") else self.lies_in_stated(path))
 
     def uses(self, paths: Iterable[str]) -> None:
@@ -285,16 +287,23 @@ class Repository(Layout):
         self._used.update(paths)
 
     def doubt_of(self, path: str) -> tuple[Rule, str] | None:
-        """Return the first rule by which production may not get a path that was read, with its reason, or None."""
+        """Return the first rule that doubts whether production deploys a path, with its reason, or None."""
+        if not self.chooses:
+            return None
         candidates = Candidates(self, [path], Evidence(components=self.components))
         steps = path.split("/")
-        places = ["/".join(steps[:length]) for length in range(len(steps), 0, -1)]
-        for rule in (
-            rule for rule in RULES if self.chooses and rule.kind == "doubt" and self._rule_applies(rule, path)
-        ):
-            reported = (self._doubted[place, rule.name] for place in places if (place, rule.name) in self._doubted)
-            for detail in (detail for _, detail in rule.finds[str](candidates)) if str in rule.finds else reported:
-                return rule, rule.reason.format(detail)
+        path_and_parents = ["/".join(steps[:length]) for length in range(len(steps), 0, -1)]
+        for rule in RULES:
+            if rule.kind != "doubt" or not self._rule_applies(rule, path):
+                continue
+            # Rules about paths run now. `_apply_rules` has recorded the matches of all others.
+            if str in rule.finds:
+                for _, detail in rule.finds[str](candidates):
+                    return rule, rule.reason.format(detail)
+            else:
+                for place in path_and_parents:
+                    if (place, rule.name) in self._doubted:
+                        return rule, rule.reason.format(self._doubted[place, rule.name])
         return None
 
     def decided(self) -> dict[Entry, Entry]:
@@ -304,12 +313,14 @@ class Repository(Layout):
     def _final_entry(self, entry: Entry, path: str) -> Entry:
         """Return an entry with the role and rule that finally apply to its path."""
         if entry.rule:
+            # A path that was set aside only for its name still deploys if production includes it.
             is_used = path in self._used and BY_NAME[entry.rule].kind == "name" and entry.role != "generated"
             return Entry(entry.path, "deploys", entry.form, rule=USED) if is_used else entry
         if self.lies_in_stated(path):
             return replace(entry, rule=CONFIGURED)
         if entry.role == "deploys" and (doubt := self.doubt_of(path)):
-            return replace(entry, rule=doubt[0].name, reason=doubt[1])
+            rule, reason = doubt
+            return replace(entry, rule=rule.name, reason=reason)
         if path in self._used or path not in self._selected:
             return replace(entry, rule=USED)
         return replace(entry, rule=WANTED if self.is_wanted(path) else UNNAMED)

@@ -59,7 +59,7 @@ RULES = (
     Rule("other-manifest", "alternative", "unused",
          "When reading a live manifest, a folder that has its own live manifest",
          "it has its own live manifest",
-         finds=each(seen.ManifestFolder, lambda _, own: not f"{own.asking}/".startswith(f"{own.path}/"))),
+         finds=each(seen.ManifestFolder, lambda _, folder: not f"{folder.asking}/".startswith(f"{folder.path}/"))),
     Rule(UNCALLED_MODULE, "alternative", "unused",
          "A Terraform module among other modules, with no backend and no caller", "no other module calls it",
          finds=each(seen.UncalledModule, reach.is_spare_module)),

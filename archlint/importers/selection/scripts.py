@@ -40,7 +40,7 @@ class ExtensionlessScripts:
                 yield from (path for path in self._meant_by(word) if self._is_script(path, needs_shebang=not shell))
 
     def _meant_by(self, word: str) -> list[str]:
-        """Return the file with this path from the root, or else those that have it from another working directory."""
+        """Return the script at this path from the root, or else all scripts whose paths end with it."""
         relative = _UNKNOWN_FOLDER.sub("", word)
         paths = self._paths_by_name[posixpath.basename(word)]
         if relative in paths:

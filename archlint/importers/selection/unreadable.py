@@ -91,7 +91,8 @@ def record_unreadable(repository: Repository) -> None:
         matches = repository.named(*names) if form.weak else with_name(strong_matches, shell_globs_to_regex(names))
         folders: list[str] = []
         for folder in sorted({posixpath.dirname(path) for path in matches if _is_file_of_form(form, path, repository)}):
-            if not any(folder.startswith(f"{outer}/") or not outer for outer in folders if not form.output):
+            is_nested = any(not outer or folder.startswith(f"{outer}/") for outer in folders)
+            if form.output or not is_nested:
                 folders.append(folder)
         for folder in repository.select(folders, form.name):
             _record_form(repository, form, folder)
@@ -147,25 +148,26 @@ def _record_links(repository: Repository) -> None:
 
 def _record_letter_case(repository: Repository) -> None:
     """Record deployment files whose names are in the wrong case. Tools find them on Windows and macOS, not on Linux."""
-    names: dict[str, str] = {}
+    correct_names: dict[str, str] = {}
     for path in repository.matching(_IN_ANY_CASE):
         name = posixpath.basename(path)
         stem, ending = posixpath.splitext(name)
-        correct_name, sign = _EXACT_NAMES.get(name.lower()) or (
+        correct_name, content_pattern = _EXACT_NAMES.get(name.lower()) or (
             stem + ending.lower(),
             _EXACT_ENDINGS.get(ending.lower()),
         )
-        if (
-            correct_name != name
-            and sign
-            and not repository.is_file(posixpath.join(posixpath.dirname(path), correct_name))
-        ):
-            file = repository.file(path)
-            is_of_chart = correct_name != "values.yaml" or repository.is_file(path.removesuffix(name) + "Chart.yaml")
-            names |= {path: correct_name} if file and is_of_chart and re.search(sign, file.text) else {}
-    for path in repository.select(names, "misspelt file"):
+        if correct_name == name or not content_pattern:
+            continue
+        if repository.is_file(posixpath.join(posixpath.dirname(path), correct_name)):
+            continue
+        file = repository.file(path)
+        if correct_name == "values.yaml" and not repository.is_file(path.removesuffix(name) + "Chart.yaml"):
+            continue
+        if file and re.search(content_pattern, file.text):
+            correct_names[path] = correct_name
+    for path in repository.select(correct_names, "misspelt file"):
         repository.skip(
-            Gap(path, "misspelt file", "its name has the wrong capitalisation", f"rename it to {names[path]}")
+            Gap(path, "misspelt file", "its name has the wrong capitalisation", f"rename it to {correct_names[path]}")
         )
 
 

@@ -82,7 +82,9 @@ class _Generator:
         """Yield one mapping of parameters for each Application that a generator produces and its selector accepts."""
         selector = selector_of(generator["selector"])
         for kind, options in generator.items():
-            for generated in self._run_generator(kind, options) if kind not in ("selector", _PREVIEW_GENERATOR) else ():
+            if kind in ("selector", _PREVIEW_GENERATOR):
+                continue
+            for generated in self._run_generator(kind, options):
                 if options["values"].is_mapping:
                     generated = with_entry(generated, "values", self.filled(options["values"], generated))
                 if selector is None or selector.selects(texts_of(generated)):
@@ -95,9 +97,8 @@ class _Generator:
             """Return a value with its `{{ ... }}` filled in; any other value is returned unchanged."""
             if not isinstance(part.value, str) or "{{" not in part.value:
                 return part
-            if (only_parameter := _PARAMETER.fullmatch(part.value)) and (
-                value := self._parameter_value(only_parameter[1], parameters)
-            ):
+            only_parameter = _PARAMETER.fullmatch(part.value)
+            if only_parameter and (value := self._parameter_value(only_parameter[1], parameters)):
                 return value
             text = self._render_text(part, parameters)
             return part.with_value(UNKNOWN if text == UNKNOWN_TEXT else text)
@@ -112,7 +113,11 @@ class _Generator:
         def replacement(match: re.Match[str]) -> str:
             """Return the text for one matched `{{name}}`; the match itself if there is no such parameter."""
             value = self._parameter_value(match[1], parameters)
-            return UNKNOWN_TEXT if value.is_unknown else (value.text() or "")[:10_000] if value else match[0]
+            if value.is_unknown:
+                return UNKNOWN_TEXT
+            if not value:
+                return match[0]
+            return (value.text() or "")[:10_000]
 
         return _PARAMETER.sub(replacement, part.value)
 
@@ -123,6 +128,7 @@ class _Generator:
         else:
             steps = re.findall(r"[^.\[\]]+", name.replace("path[", "path.segments["))
             value = parameters.at(*(int(step[:9]) if step.isdecimal() else step for step in steps))
+        # The git generator's `path` is a mapping here, but a bare `{{path}}` means its text.
         return value["path"] if value["segments"].is_list else value
 
     def _run_generator(self, kind: str, options: Part) -> Iterator[Part]:
@@ -181,7 +187,10 @@ class _Generator:
         for path in files:
             content = workspace.manifests.first(path)
             path_parameters = _path_parameters(*posixpath.split(path), options)
-            for entry in list(content.each()) or [content] if content else [path_parameters]:
+            entries = [path_parameters]
+            if content:  # a file holds one mapping of parameters, or a list of them
+                entries = list(content.each()) or [content]
+            for entry in entries:
                 yield merged(entry, path_parameters)
 
     def _selected_paths(self, entries: Part, find: Callable[[str], list[str]]) -> list[str]:

@@ -24,7 +24,7 @@ from archlint.production.parts import UNKNOWN, Part
 FORM = "Argo CD Application"
 _KUSTOMIZE_OPTIONS = ("namePrefix", "nameSuffix", "namespace", "commonLabels", "replicas", "patches", "components")
 _TOOLS = ("helm", "kustomize", "directory")
-"""The keys of a source that choose its tool. Without one, Argo CD first tries to discover a plugin."""
+"""The keys of a source that choose its tool. Without one, Argo CD starts with plugin discovery."""
 _MISSING_NAME_PART = re.compile(r"[-_./]\.ya?ml$|//")
 _RENDER_ADVICE = "pass the output of `argocd app manifests` to `--from kubernetes` in a separate run"
 
@@ -70,9 +70,9 @@ def _build(application: Resource, source: Part, cluster: Cluster) -> Build:
         _skip_discovered_plugin(application, source, folder, cluster)
     if folder in workspace.charts.folders and _has_incomplete_values_name(source["helm"], folder, cluster):
         return Build()
-    if (folder in workspace.charts.folders and not has_kustomization) or (
-        folder is None and (source["chart"] or source["helm"])
-    ):
+    is_local_chart = folder in workspace.charts.folders and not has_kustomization
+    is_remote_chart = folder is None and (source["chart"] or source["helm"])
+    if is_local_chart or is_remote_chart:
         return cluster.rendered(_release(application, source, folder, cluster))
     if folder is None:
         cluster.skip_declaration(
@@ -115,7 +115,7 @@ def _has_known_format(folder: str, workspace: Workspace) -> bool:
 def _has_incomplete_values_name(helm: Part, folder: str, cluster: Cluster) -> bool:
     """Return whether a values file is missing and has a gap in its name, such as `values-.yaml`.
 
-    A chart made such a name without knowing the environment. The chart that it is for is then read on its own.
+    Such a name comes from a parent chart rendered without an environment. The child chart is then read on its own.
     """
     names = (name.text() or "" for name in helm["valueFiles"].each())
     return any(_MISSING_NAME_PART.search(name) and cluster.workspace.path(folder, name) is None for name in names)
@@ -152,6 +152,7 @@ def _values(helm: Part, folder: str | None, cluster: Cluster) -> Iterator[Part]:
     is_optional = bool(helm["ignoreMissingValueFiles"].flag())
     for name in helm["valueFiles"].each():
         if (text := name.text() or "").startswith("$"):
+            # `$ref/path` is relative to the root of another source's repository.
             yield cluster.workspace.values("", name.with_value(text.partition("/")[2]), is_optional=is_optional)
         elif folder is not None:
             yield cluster.workspace.values(folder, name, is_optional=is_optional, is_here=":" not in text)

@@ -53,7 +53,7 @@ def skip_discovered_plugin(application: Resource, source: Part, folder: str, for
 
 
 def extent_of_generator(generator: Part, application_set: Resource, cluster: Cluster) -> Extent:
-    """Return what decides the Applications of a top-level generator: itself, the template, and the files they name."""
+    """Return the lines that decide a generator's Applications: its own, the template's, and the files they name."""
     workspace = cluster.workspace
     spec = application_set.part["spec"]
     template = spec["template"]
@@ -135,10 +135,12 @@ def _extent_without_image_tags(parts: list[Part]) -> Extent:
     tags = [part for part in leaves if _IMAGE_TAG.search(str(part.name))]
     for part in nested_parts(parts):
         if _IMAGE_TAG.search(part["name"].text() or ""):
+            # A parameter such as `{name: image.tag, value: v1}`.
             tags += part.values()
     tag_origins = {tag.origin for tag in tags}
-    others = extent_of_values(leaf for leaf in leaves if leaf.origin not in tag_origins)
-    return (extent_of_values(parts) - extent_of_values(tags)) | others
+    other_lines = extent_of_values(leaf for leaf in leaves if leaf.origin not in tag_origins)
+    # A line that has both a tag and another value still counts.
+    return (extent_of_values(parts) - extent_of_values(tags)) | other_lines
 
 
 def _as_glob(part: Part) -> str:
