@@ -32,7 +32,7 @@ class _IsolatedFiles(Files):
         super().__init__(tree=Recording(whole.tree))
         self._whole = whole
         self.paths: dict[SourceFile, str] = {}
-        """The path by which each file was opened here. `file.path` is from its first opening, maybe via another link."""
+        """The path by which each file was opened here. `file.path` may be that of another link, opened earlier."""
 
     def _read(self, path: Path) -> SourceFile:
         """Open a file through the shared cache, and record its path and the read."""

@@ -14,7 +14,7 @@ from archlint.records import dataclass
 
 FILE_NAME = re.compile(r"(?<![\w./*-])[\w./*-]{1,300}\.\w+")
 _KIND = "ConfigManagementPlugin"
-_OLDER_PLUGINS = "configManagementPlugins"
+_LEGACY_PLUGINS_KEY = "configManagementPlugins"
 """The key of `argocd-cm` under which older versions of Argo CD define plugins."""
 
 
@@ -34,6 +34,7 @@ class Plugin:
             return any(matches_path_glob(file, form) for file in files for form in (glob, glob.replace("**/", "")))
         if not rule["find"]["command"]:
             return False
+        # The command isn't run, so guess from the file names that it mentions.
         command = " ".join(word.text() or "" for word in nested_parts([rule["find"]]))
         names = [posixpath.basename(name) for name in FILE_NAME.findall(command) if not name.endswith((".sh", ".py"))]
         if not names:
@@ -49,7 +50,7 @@ def plugins_in(documents: Iterable[Part]) -> Iterator[Plugin]:
             yield Plugin(part["metadata"]["name"].text() or "", part["spec"])
         elif part.name == "cmp":
             yield from (Plugin(name, spec) for name, spec in part["plugins"].items())
-        elif part.name == _OLDER_PLUGINS:
+        elif part.name == _LEGACY_PLUGINS_KEY:
             yield from (Plugin(spec["name"].text() or "", spec) for spec in inline_values(part).each())
         elif (_KIND in text or "cmp:" in text) and (embedded := inline_values(part)).is_mapping:
             yield from plugins_in([embedded])

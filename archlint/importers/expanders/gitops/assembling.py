@@ -34,7 +34,7 @@ def workloads_in(resources: Iterable[Resource]) -> list[Workload]:
 
 
 def summarize_cluster(cluster: Cluster) -> Built:
-    """Return the summary of a cluster by which selection judges it: its root, form and workloads."""
+    """Return the facts about a cluster that the selection rules need: its root, form and workloads."""
     is_plain = cluster.form == MANIFEST and not cluster.targets
     return Built(cluster.root, cluster.form, workloads_in(cluster.objects.values()), is_plain)
 
@@ -61,8 +61,9 @@ def assemble(
         referenced = (path for folder in cluster.paths for path in references.get(folder, ()))
         # Only files: a kustomization also names addresses, which may hold a token.
         repository.add_inputs((*cluster.paths, *cluster.values_files, *filter(repository.is_file, referenced)))
-        if (files := list(_applied_files(cluster, () if root.is_plain else seen))) and cluster.form != CHART:
-            repository.deploys(cluster.root, cluster.form)  # charts record themselves
+        files = list(_applied_files(cluster, () if root.is_plain else seen))
+        if files and cluster.form != CHART:  # charts record themselves
+            repository.deploys(cluster.root, cluster.form)
         seen.update(cluster.objects)
         yield from files
     _skip_generated([roots[root] for root in kept], workspace, references)
@@ -106,7 +107,9 @@ def _applied_files(cluster: Cluster, seen: Container[Identity]) -> Iterator[Appl
 
     def target_for(destination: str) -> Target:
         """Return the `Target` for a destination. A cluster name in the root's path replaces "" and "in-cluster"."""
-        return Target(roots, named_cluster or destination if destination in ("", IN_CLUSTER) else destination)
+        if named_cluster and destination in ("", IN_CLUSTER):
+            return Target(roots, named_cluster)
+        return Target(roots, destination)
 
     def parts_of(resources: Iterable[Resource]) -> list[Part]:
         """Return the documents of the resources that belong to the running system, with placeholders resolved."""

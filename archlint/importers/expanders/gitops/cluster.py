@@ -37,7 +37,7 @@ class Cluster:
         self.twins: list[tuple[Resource, str]] = []
         """Objects with the name of an earlier one, each with its other destination."""
         self.values: list[str] = []
-        """Of a chart that nothing here deploys: the names of the files that choose this release."""
+        """For a chart that nothing here deploys: the names of the values files of this release."""
         self.paths: dict[str, None] = {root: None}
         self.values_files: set[str] = set()
         """The paths of the values files that its releases take."""
@@ -78,10 +78,11 @@ class Cluster:
         destination = spec["destination"].first("name", "server") or remote
         if not is_certain(destination):
             return f"of {deployer.name}"
-        is_local = (
-            (destination.text() or IN_CLUSTER).removeprefix("https://").startswith((IN_CLUSTER, "kubernetes.default"))
-        )
-        return self.destinations.get(identity(deployer)) or IN_CLUSTER if is_local else destination.text() or ""
+        name = destination.text() or IN_CLUSTER
+        if name.removeprefix("https://").startswith((IN_CLUSTER, "kubernetes.default")):
+            # A local destination is whichever cluster the deployer itself was deployed to.
+            return self.destinations.get(identity(deployer)) or IN_CLUSTER
+        return name
 
     def _is_from_allowed_file(self, resource: Resource) -> bool:
         return self._allows_file_of(resource.part["kind"])
@@ -103,7 +104,8 @@ class Cluster:
         if not charts.survey(release, build.inputs):
             build.resources += map(Resource, charts.render(release, build.inputs))
         self.values_files.update(self.path_of(values) for values in release.values if values.file.path)
-        build.paths.update(dict.fromkeys([] if release.chart is None else [release.chart]))
+        if release.chart is not None:
+            build.paths[release.chart] = None
         return build
 
     def find(self, reference: Part, holder: Resource) -> Part | None:
@@ -127,11 +129,11 @@ class Cluster:
     ) -> None:
         """Record a gap: what `part` declares could not be read. It is generated from the files in `folder`."""
         repository = self.workspace.repository
-        read = self.workspace.builder.manifests.has_objects
+        has_objects = self.workspace.builder.manifests.has_objects
         paths = () if folder is None else repository.below(folder)
         endings = (*word_list("ending of a deployment file"), *word_list("ending of a generator's source"))
         files = extent_of_files(
-            repository.location(path) for path in paths if path.endswith(endings) and not read(path)
+            repository.location(path) for path in paths if path.endswith(endings) and not has_objects(path)
         )
         lines = extent_of_declaration(part.origin) | files
         self.gaps[Gap(self.path_of(part), form, reason, advice, fed_by=lines, key=key)] = None

@@ -55,18 +55,20 @@ class Expansion:
         candidates = (Root(root, self._form(root), roots.leads_on(root)) for root in self._without_links(chosen))
         kept_roots = repository.keep(candidates)
         chosen = [root.path for root in kept_roots]
-        leading = dict.fromkeys(root.path for root in kept_roots if root.leads_on)
-        for root in (root for root in leading if root not in self._reached):
-            self._apply_root(root)
-        for root in (root for root in helmfile.roots(self._workspace) if root not in self._reached):
-            self._follow_and_keep(helmfile.deploy(self._workspace, root))
+        deploying_roots = dict.fromkeys(root.path for root in kept_roots if root.leads_on)
+        for root in deploying_roots:
+            if root not in self._reached:
+                self._apply_root(root)
+        for root in helmfile.roots(self._workspace):
+            if root not in self._reached:
+                self._follow_and_keep(helmfile.deploy(self._workspace, root))
         self._apply_terraform()
         for cluster in ansible.clusters(self._workspace):
             self._follow_and_keep(cluster)
         selected_charts = self._install_deploying_charts()
         reach = self._describe_reach(chosen)
-        self._drop_rejected_roots(leading, reach)
-        self._apply_rest([root for root in chosen if root not in leading], reach)
+        self._drop_rejected_roots(deploying_roots, reach)
+        self._apply_rest([root for root in chosen if root not in deploying_roots], reach)
         standalone = [release for release in charts.standalone() if release.chart in (None, *selected_charts)]
         self._report_lone_charts(standalone)
         self._install_standalone(standalone)
@@ -194,7 +196,7 @@ class Expansion:
         """Return the charts that the `path` of an Application in a template may mean, such as `apps/{{ $name }}`."""
         pattern = re.compile("[^/]+".join(map(re.escape, _ACTION.split(path))))
         meant = [chart for chart in self._workspace.charts.folders if pattern.fullmatch(chart)]
-        # Only a chart that it has reached shows that such a template was rendered.
+        # A templated path only counts if it led to at least one chart, which shows that the template was rendered.
         return meant if path in meant or not self._reached.isdisjoint(meant) else []
 
     def _chart_has_deployer(self, folder: str) -> bool:

@@ -40,7 +40,9 @@ def _path_in_repository(path: Part, artifact: str | None, cluster: Cluster) -> P
     inside = posixpath.normpath(f"@artifact/{path.text() or ''}") + "/"
     for generator in cluster.workspace.all_of("ArtifactGenerator"):
         for entry in generator["spec"]["artifacts"].each():
-            for copy in entry["copy"].each() if entry["name"].text() == artifact else ():
+            if entry["name"].text() != artifact:
+                continue
+            for copy in entry["copy"].each():
                 source = (copy["from"].text() or "").partition("/")[2].rstrip("*")
                 target = copy["to"].text() or "?"
                 if inside.startswith(target):
@@ -84,17 +86,22 @@ def apply_kustomization(kustomization: Resource, cluster: Cluster) -> None:
 def _variables(kustomization: Resource, cluster: Cluster) -> tuple[dict[str, Part], bool]:
     """Return the `postBuild` variables of a Kustomization, and whether these are all of them.
 
-    Of a Secret only the names are read.
+    A Secret's values are treated as unknown.
     """
     post_build = kustomization.part["spec"]["postBuild"]
     variables: dict[str, Part] = {}
     is_complete = True
     for reference in post_build["substituteFrom"].each():
         source = cluster.find(reference, kustomization)
-        if source is None or is_open(source["data"]):
-            is_complete &= source is None and bool(reference["optional"].flag())
-        for key, part in (*source["data"].items(), *source["stringData"].items()) if source else ():
-            variables[key] = part if reference["kind"].text() == "ConfigMap" else part.with_value(UNKNOWN)
+        if source is None:
+            if not reference["optional"].flag():
+                is_complete = False
+            continue
+        if is_open(source["data"]):
+            is_complete = False
+        if source:
+            for key, part in (*source["data"].items(), *source["stringData"].items()):
+                variables[key] = part if reference["kind"].text() == "ConfigMap" else part.with_value(UNKNOWN)
     for key, part in post_build["substitute"].items():
         variables[key] = substitute_value(part, {}, is_complete=False)
     return variables, is_complete
@@ -148,7 +155,7 @@ def install(release: Resource, cluster: Cluster) -> None:
     namespace = target or release.namespace
     build = cluster.rendered(Release(name, namespace, folder, chart, values, origin, source, version, declared))
     for renderer in spec["postRenderers"].each():
-        build.is_partial = False  # the objects of a chart that is elsewhere have names of our own making
+        build.is_partial = False  # a remote chart's objects have names that archlint made up
         cluster.workspace.builder.apply(build, renderer["kustomize"], "", cluster.path_of(renderer))
     cluster.add(build, cluster.destination_of(release))
 

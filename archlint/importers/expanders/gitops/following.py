@@ -46,14 +46,16 @@ def follow(cluster: Cluster) -> None:
 def _next_batch(cluster: Cluster, done: set[Identity]) -> list[Resource]:
     """Return the deployers to apply next: those of the first kind that has any left."""
     waiting = [resource for key, resource in cluster.objects.items() if key not in done and is_deployer(resource)]
-    for kind in _DEPLOYERS:
-        if batch := [resource for resource in waiting if (resource.group, resource.kind) == kind]:
-            # A Kustomization that applies the root comes alone and first, because it patches the others and gives them
-            # variables.
-            may_be_first = kind[1] == "Kustomization" and not cluster.is_complete
-            return [resource for resource in batch if may_be_first and flux.applies_root(resource, cluster)][
-                :1
-            ] or batch
+    for group, kind in _DEPLOYERS:
+        batch = [resource for resource in waiting if (resource.group, resource.kind) == (group, kind)]
+        if not batch:
+            continue
+        if kind == "Kustomization" and not cluster.is_complete:
+            # One that applies the root goes first and alone, because it patches the others and sets their variables.
+            applying_root = [resource for resource in batch if flux.applies_root(resource, cluster)]
+            if applying_root:
+                return applying_root[:1]
+        return batch
     return []
 
 

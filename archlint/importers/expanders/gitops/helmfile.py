@@ -65,7 +65,8 @@ class _Helmfile:
         self._environment = environment
         self._inherited_values = inherited_values
         self._empty_part = Part(cluster.workspace.repository.open(path), None, (0, 0), (0, 0))
-        self._state = self._values = placed({}, self._empty_part.origin)
+        self._state = placed({}, self._empty_part.origin)
+        self._values = self._state
         self._loaded_paths: set[str] = set()
         self._repositories: list[Part] = []
         self._gaps: dict[Gap, None] = {}
@@ -97,7 +98,8 @@ class _Helmfile:
         charts = self._workspace.charts
         chart = release["chart"].text() or ""
         folder = self._workspace.repository.resolve(self._folder, chart)
-        if (local_chart := folder if folder in charts.folders else charts.published(chart)) is not None:
+        local_chart = folder if folder in charts.folders else charts.published(chart)
+        if local_chart is not None:
             charts.mention(local_chart)
 
     def _chosen_environment(self) -> str | None:
@@ -108,15 +110,12 @@ class _Helmfile:
             return _DEFAULT if ".Environment.Name" not in self._empty_part.file.text else repository.wanted.name
         if chosen := repository.choose(names):
             return chosen
-        if _DEFAULT in names or (chosen := repository.choose(names, or_any=True)):
-            return chosen or _DEFAULT
-        return next(
-            (
-                environment.name
-                for environment in repository.keep(Environment(self._path, FORM, name) for name in names)
-            ),
-            None,
-        )
+        if _DEFAULT in names:
+            return _DEFAULT
+        if chosen := repository.choose(names, or_any=True):
+            return chosen
+        allowed = repository.keep(Environment(self._path, FORM, name) for name in names)
+        return allowed[0].name if allowed else None
 
     def _load(self, path: str) -> None:
         """Read a helmfile or base into the state, once."""
@@ -133,7 +132,8 @@ class _Helmfile:
             self._merge_keys(documents[index], ("environments", "values", "bases"))
             if self._values.value != previous_values.value:
                 documents = self._documents(path)
-            for document in (documents or ())[index : index + 1]:
+            if documents and index < len(documents):
+                document = documents[index]
                 self._merge_keys(document, ("releases", "helmfiles", "templates", "namespace"))
                 self._repositories += document["repositories"].each()
             index += 1
@@ -163,8 +163,10 @@ class _Helmfile:
         environment = self._state["environments"][self._environment or _DEFAULT]
         entries = (*self._state["values"].each(), *environment["values"].each(), *environment["secrets"].each())
         self._values = placed({}, self._empty_part.origin)
-        for values in (part for entry in (*entries, *self._inherited_values) for part in self._values_of(entry)):
-            self._values = merged(self._values, values) if values.is_mapping else self._values
+        for entry in (*entries, *self._inherited_values):
+            for values in self._values_of(entry):
+                if values.is_mapping:
+                    self._values = merged(self._values, values)
 
     def _template_data(self, release: Part | None = None, *, has_values: bool = True) -> Part:
         """Return what templates see: `.Environment`, `.Values`, `.StateValues` and, for a release, `.Release`."""
@@ -205,7 +207,8 @@ class _Helmfile:
         """Return the existing files that a name or glob means, relative to this helmfile."""
         if "*" in name:
             return self._workspace.files(posixpath.join(self._folder, with_slashes(name)))
-        return list(filter(None, [self._workspace.path(self._folder, name)]))
+        path = self._workspace.path(self._folder, name)
+        return [path] if path else []
 
     def _include(self, entry: Part) -> None:
         """Deploy the helmfiles that an entry of `helmfiles` names, with the entry's values."""
@@ -229,11 +232,13 @@ class _Helmfile:
         for parent in list(release["inherit"].each()) or [release["inherit"]]:
             left_out = [key.text() for key in parent["except"].each()]
             for key, part in self._state["templates"][parent["template"].text() or ""].items():
-                if key not in left_out and (not release[key] or (part.is_list and release[key].is_list)):
-                    release = with_entry(
-                        release, key, with_items(part, [*part.each(), *release[key].each()]) if part.is_list else part
-                    )
-        for _ in ("name", "the fields that use the name"):
+                if key in left_out:
+                    continue
+                if part.is_list and (not release[key] or release[key].is_list):
+                    release = with_entry(release, key, with_items(part, [*part.each(), *release[key].each()]))
+                elif not release[key]:
+                    release = with_entry(release, key, part)
+        for _ in range(2):  # the first pass fills in the name, the second the fields that use it
             release = mapped(release, partial(self._fill_release_template, release))
         return release
 
@@ -241,9 +246,12 @@ class _Helmfile:
         """Add the objects of a release to the cluster, with its patches, unless the release is switched off."""
         name = release["name"].text()
         chart = release["chart"].text() or ""
-        condition = (release["condition"].text() or "").split(".")
-        if (release["installedTemplate"] or release["installed"]).flag() is False or (
-            any(condition) and not self._values.at(*condition).flag() and not self._values.at(*condition).is_unknown
+        condition_path = (release["condition"].text() or "").split(".")
+        installed = release["installedTemplate"] or release["installed"]
+        if installed.flag() is False or (
+            any(condition_path)
+            and not self._values.at(*condition_path).flag()
+            and not self._values.at(*condition_path).is_unknown
         ):
             self._mention_chart(release)
             return
@@ -272,8 +280,8 @@ class _Helmfile:
         patches = {"patchesStrategicMerge": release["strategicMergePatches"], "patches": release["jsonPatches"]}
         build.is_partial = False
         self._workspace.builder.apply(build, placed(patches, release.origin), self._folder, self._path)
-        switch = release["installedTemplate"] or release["installed"]
-        if not is_certain(switch) or (any(condition) and self._values.at(*condition).is_unknown):
+
+        if not is_certain(installed) or (any(condition_path) and self._values.at(*condition_path).is_unknown):
             build.resources = [resource.with_part(as_undecided(resource.part)) for resource in build.resources]
         context = release["kubeContext"] or self._state["helmDefaults"]["kubeContext"]
         self._cluster.add(build, context.text() or "")
@@ -316,7 +324,6 @@ class _Helmfile:
         is_template = "{{" in text and (".Release" in text or part.name == "installedTemplate")
         if not is_template:
             return part
-        data = self._template_data(
-            release, has_values="Values" in text
-        )  # they are many, and are copied for each template
+        # The values are large and are copied for each template, so pass them only if it uses them.
+        data = self._template_data(release, has_values="Values" in text)
         return part.with_value(self._workspace.charts.templates.text(part, data))

@@ -28,20 +28,22 @@ class Roots:
 
     def overlays(self) -> list[str]:
         """Return the top kustomizations of the wanted environment; if it has none, the bases of the other overlays."""
-        real = [folder for folder in self.references if self._repository.purpose_of(folder) is None]
-        bases = {path for folder in real for path in self.references[folder] if path != folder}
+        deployable = [folder for folder in self.references if self._repository.purpose_of(folder) is None]
+        bases = {path for folder in deployable for path in self.references[folder] if path != folder}
         bases = {path for path in bases if not self._repository.is_stated(path)}
         tops = [folder for folder in self.references if folder not in bases and not self._is_component(folder)]
-        tops = tops or real[:1]  # they include each other
-        chosen = self._repository.select(
-            dict.fromkeys(inner for top in tops for inner in self._split_by_environment(top)), OVERLAY
-        )
-        if not chosen:
-            top_bases = (
-                path for top in tops if top in real for path in self._bases(top) if not self._is_component(path)
-            )
-            chosen = self._repository.select(dict.fromkeys(top_bases), OVERLAY)
-        return chosen
+        if not tops:  # they include each other
+            tops = deployable[:1]
+        candidates: list[str] = []
+        for top in tops:
+            candidates += self._split_by_environment(top)
+        if chosen := self._repository.select(dict.fromkeys(candidates), OVERLAY):
+            return chosen
+        top_bases = []
+        for top in tops:
+            if top in deployable:
+                top_bases += [path for path in self._bases(top) if not self._is_component(path)]
+        return self._repository.select(dict.fromkeys(top_bases), OVERLAY)
 
     def closure(self, roots: Iterable[str]) -> list[str]:
         """Return the roots and all paths that they include, directly or indirectly."""
@@ -67,8 +69,10 @@ class Roots:
         elif _is_environment(top):
             yield from (top, *wanted_bases)
         else:
-            others = [base for base in self._bases(top) if base not in wanted_bases and _is_environment(base)]
-            yield from self._bases(top) if others else [top]
+            other_environments = [
+                base for base in self._bases(top) if base not in wanted_bases and _is_environment(base)
+            ]
+            yield from self._bases(top) if other_environments else [top]
 
     def _bases(self, folder: str) -> list[str]:
         """Return the kustomizations that the kustomization in `folder` includes."""

@@ -37,15 +37,23 @@ def substitute_value(part: Part, variables: Mapping[str, Part], *, is_complete: 
     def replacement(match: re.Match[str]) -> str:
         """Return the text for one matched variable: its value, its default, or the marker of unknown text."""
         name, default, function = match.groups()
-        if name in variables and not function:
-            text = UNKNOWN_TEXT if variables[name].is_unknown else variables[name].text() or default or ""
-            return text.strip('"') if len(text) * part.value.count("${") < _MAX_TEXT_LENGTH else UNKNOWN_TEXT
-        return default.strip('"') if is_complete and default is not None else UNKNOWN_TEXT
+        if name not in variables or function:  # a function such as `${NAME^^}` isn't evaluated
+            if is_complete and default is not None:
+                return default.strip('"')
+            return UNKNOWN_TEXT
+        if variables[name].is_unknown:
+            return UNKNOWN_TEXT
+        text = variables[name].text() or default or ""
+        may_grow_too_long = len(text) * part.value.count("${") >= _MAX_TEXT_LENGTH
+        return UNKNOWN_TEXT if may_grow_too_long else text.strip('"')
 
     text = _VARIABLE.sub(replacement, part.value)
     only_variable = _VARIABLE.fullmatch(part.value)
-    if only_variable is None or text == UNKNOWN_TEXT:
-        return part.with_value(UNKNOWN if only_variable else text)
+    if only_variable is None:
+        return part.with_value(text)
+    if text == UNKNOWN_TEXT:
+        return part.with_value(UNKNOWN)
+    # A value that is just one variable takes that variable's origin and YAML type.
     source = variables.get(only_variable[1], part)
     is_quoted = (source.text() or "").startswith('"')
     return source.with_value(text if is_quoted or not text else parse_scalar(text))
@@ -78,8 +86,9 @@ def _has_variable(value: object) -> bool:
     """Return whether any text in a nested value contains `$` or a pipeline token."""
     if isinstance(value, str):
         return "$" in value or TOKEN.search(value) is not None
-    inner = value.values() if isinstance(value, dict) else value if isinstance(value, list) else ()
-    return any(map(_has_variable, inner))
+    if isinstance(value, dict):
+        return any(map(_has_variable, value.values()))
+    return isinstance(value, list) and any(map(_has_variable, value))
 
 
 def with_name(document: Part, name: str) -> Part:

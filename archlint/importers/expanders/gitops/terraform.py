@@ -54,9 +54,9 @@ def clusters(workspace: Workspace) -> Iterator[Cluster]:
 
 def _mark_calls(build: Build, resource: Evaluated) -> None:
     """Record in each object of a build which calls of modules lead to it."""
-    way = [placed("", origin) for origin in (*resource.calls, resource.origin)]
+    call_chain = [placed("", origin) for origin in (*resource.calls, resource.origin)]
     for item in build.resources:
-        item.part.value.put(WAY_THROUGH_CALLS, placed(way, resource.origin))
+        item.part.value.put(WAY_THROUGH_CALLS, placed(call_chain, resource.origin))
 
 
 def _mention_charts(resources: Sequence[Evaluated], workspace: Workspace) -> None:
@@ -91,7 +91,7 @@ def _objects(resource: Evaluated, cluster: Cluster) -> Build:
 
 
 def _fingerprints(resource: Evaluated, parts: Sequence[Part], inputs: ManifestInputs) -> Iterator[Inputs]:
-    """Yield a fingerprint of each part, so that the gate notices if an unread one changes on none of its own lines."""
+    """Yield a fingerprint of each part, so that the gate notices when an edit elsewhere changes an unread one."""
     unknown_inputs = [feed.fingerprint for feed in inputs.feeds]
     for index, part in enumerate(parts):
         fingerprint = feed_at(part.origin, (part.value, unknown_inputs)).fingerprint

@@ -43,7 +43,7 @@ class Workspace:
         self.builder = Builder(self.manifests, self.charts)
         self._indexes: dict[str, dict[str, dict[str, Part]]] = {}
         self.own_urls: set[str] = set()
-        """What names this repository, as far as a path that is here has shown it."""
+        """The URLs known to mean this repository, because a path given with them exists here."""
 
     @cached_property
     def texts(self) -> dict[str, str]:
@@ -82,11 +82,9 @@ class Workspace:
         to them.
         """
         by_path = self._index(kind).get(name, {})
-        return (
-            by_path.get(self.repository.likeliest_file(by_path) or "")
-            if len(by_path) > 1
-            else next(iter(by_path.values()), None)
-        )
+        if len(by_path) > 1:
+            return by_path.get(self.repository.likeliest_file(by_path) or "")
+        return next(iter(by_path.values()), None)
 
     def all_of(self, kind: str) -> list[Part]:
         """Return all objects of a kind in the repository, those of the wanted environment first."""
@@ -95,12 +93,17 @@ class Workspace:
 
     def _index(self, kind: str) -> dict[str, dict[str, Part]]:
         """Return the objects of a kind in the repository, by name and then by path. The result is cached."""
-        if kind not in self._indexes:
-            index = self._indexes[kind] = {}
-            for path in (path for path, text in self.texts.items() if kind in text):
-                for part in (part for part in self.objects(path) if part["kind"].text() == kind):
-                    index.setdefault(part["metadata"]["name"].text() or "", {})[path] = part
-        return self._indexes[kind]
+        if kind in self._indexes:
+            return self._indexes[kind]
+        index = self._indexes.setdefault(kind, {})
+        for path, text in self.texts.items():
+            if kind not in text:
+                continue
+            for part in self.objects(path):
+                if part["kind"].text() == kind:
+                    name = part["metadata"]["name"].text() or ""
+                    index.setdefault(name, {})[path] = part
+        return index
 
     def folder(self, path: Part, url: str) -> str | None:
         """Return the folder that `path` names in the repository `url`, or None if that is another repository.
@@ -129,24 +132,19 @@ class Workspace:
         """
         path = self.path(folder, name.text() or UNKNOWN_TEXT)
         if path is not None and not _is_only_for_windows(name):
-            is_read = self.repository.allows(path, VALUES)
-            return self.charts.values(path) or name.with_value(UNKNOWN) if is_read else name.with_value(None)
+            if not self.repository.allows(path, VALUES):
+                return name.with_value(None)
+            return self.charts.values(path) or name.with_value(UNKNOWN)
         missing_path = self.repository.resolve(folder, name.text() or "")
-        if (
-            is_here
-            and not is_optional
-            and is_certain(name)
-            and missing_path
-            and (_is_only_for_windows(name) or self.repository.is_absent(missing_path))
-        ):
-            problem = (
-                "its path has a backslash, which doesn't work on Linux"
-                if _is_only_for_windows(name)
-                else "it doesn't exist"
-            )
-            reason = f"a release refers to it, but {problem}"
-            is_secret = not _is_only_for_windows(name) and is_auxiliary("file", missing_path.rpartition("/")[2])
-            self.repository.skip(Gap(missing_path, VALUES, reason, is_refused=True, is_secret=is_secret))
+        if is_here and not is_optional and is_certain(name) and missing_path:
+            has_backslash = _is_only_for_windows(name)
+            if has_backslash or self.repository.is_absent(missing_path):
+                problem = (
+                    "its path has a backslash, which doesn't work on Linux" if has_backslash else "it doesn't exist"
+                )
+                reason = f"a release refers to it, but {problem}"
+                is_secret = not has_backslash and is_auxiliary("file", missing_path.rpartition("/")[2])
+                self.repository.skip(Gap(missing_path, VALUES, reason, is_refused=True, is_secret=is_secret))
         return name.with_value(None if is_optional and not name.is_unknown else UNKNOWN)
 
     def path(self, folder: str, name: str) -> str | None:

@@ -57,14 +57,20 @@ def _is_counted(block: Block) -> bool:
 
 
 def moves_in(scope: Scope, root: str) -> Iterator[Move]:
-    """Yield the `moved` blocks, and the `removed` blocks that forget, of a module and of the modules it calls."""
+    """Yield the `moved` blocks and non-destroying `removed` blocks of a module and of the modules it calls."""
     module = Address(TERRAFORM, root, modules=_module_steps(scope))
-    for block in (block for body in scope.module.bodies for block in body.blocks if block.type in ("moved", "removed")):
-        old = _address_in_attribute(block, "from", module)
-        new = _address_in_attribute(block, "to", module)
-        is_move = old is not None and new is not None and bool(old.type) == bool(new.type)
-        if old is not None and (is_move or _forgets_without_destroying(block, scope)):
-            yield Move(old, new, block.origin or scope.origin)
+    for body in scope.module.bodies:
+        for block in body.blocks:
+            if block.type not in ("moved", "removed"):
+                continue
+            old = _address_in_attribute(block, "from", module)
+            new = _address_in_attribute(block, "to", module)
+            if old is None:
+                continue
+            # A move is between two resources or between two modules. A module's address has no type.
+            is_move = new is not None and bool(old.type) == bool(new.type)
+            if is_move or _forgets_without_destroying(block, scope):
+                yield Move(old, new, block.origin or scope.origin)
     for member in scope.members():
         if not isinstance(member, Instance) and member.child is not None:
             yield from moves_in(member.child, root)
@@ -89,6 +95,7 @@ def _forgets_without_destroying(block: Block, scope: Scope) -> bool:
 def _address_in_attribute(block: Block, attribute: str, module: Address) -> Address | None:
     """Return the address, from the root, of the resource or module that a block's attribute names, or None."""
     steps = _reference_steps(block.attributes[attribute].expression) if attribute in block.attributes else []
+    # Steps come in pairs: any number of `module.NAME`, then at most one `TYPE.NAME`.
     pairs = [(kind, name, key) for (kind, _), (name, key) in zip(steps[::2], steps[1::2], strict=False)]
     if not pairs or len(steps) % 2 or any(kind != "module" for kind, _, _ in pairs[:-1]):
         return None

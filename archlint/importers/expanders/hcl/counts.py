@@ -15,7 +15,7 @@ _KEEP_THE_SIZE = ("toset", "tolist", "tomap", "range", "length", "keys")
 
 
 def place_of_count(member: Instance) -> Origin | None:
-    """Return the literal to edit for more instances in the cluster of this one; None if there is none or no cluster."""
+    """Return the literal to edit to add instances to this instance's database cluster, or None."""
     scope = member.scope
     if not member.type.endswith("_cluster_instance") or not isinstance(scope, Scope):
         return None
@@ -54,7 +54,10 @@ def _deciding_place(expression: Expression, scope: Scope) -> Origin | None:
 
 
 def _deciding_place_of_choice(choice: Conditional, scope: Scope) -> Origin | None:
-    """Return the place behind the branch that is taken; or else the switch, if the other branch is a higher number."""
+    """Return where the count of a conditional's chosen branch is written.
+
+    If that is unknown, return the condition's literal, provided that flipping it gives a higher count.
+    """
     condition = _value_of(choice.condition, scope)
     if not isinstance(condition.data, bool):
         return None

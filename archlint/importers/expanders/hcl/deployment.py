@@ -63,8 +63,12 @@ class Deployment:
         problem = "is missing or outside the repository" if is_local else "is not in this repository"
         folder = self.repository.resolve(posixpath.dirname(path), source.text or "") if is_local else None
         is_absent = folder is not None and not self.repository.is_folder(folder) and self.repository.is_absent(folder)
-        advice = PLAN_ADVICE if is_local or path.endswith(".hcl") else INIT_ADVICE
-        advice = "fix its `source`" if is_absent else advice
+        if is_absent:
+            advice = "fix its `source`"
+        elif is_local or path.endswith(".hcl"):
+            advice = PLAN_ADVICE
+        else:
+            advice = INIT_ADVICE
         reason = f"module '{name}' {problem}"
         gap = Gap(path, "Terraform module", reason, advice, is_refused=is_absent, subject=name, fed_by=fed_by)
         if not is_absent and is_auxiliary("module", " ".join(words_of_module(source))):

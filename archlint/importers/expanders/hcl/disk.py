@@ -74,9 +74,9 @@ class FileReader(Evaluator):
 
     def call(self, name: str, arguments: Sequence[Value]) -> Value:
         """Return the result of an HCL function, including those that read files, such as `file` and `fileset`."""
-        if name not in _ARGUMENTS:
+        if name not in _ARGUMENT_COUNTS:
             return super().call(name, arguments)
-        if len(arguments) != _ARGUMENTS[name]:
+        if len(arguments) != _ARGUMENT_COUNTS[name]:
             raise EvaluationError
         if arguments[0].is_unknown:
             self.budget.has_unknown_path = True
@@ -132,11 +132,9 @@ class FileReader(Evaluator):
             return NOT_KNOWN
         patterns = [choice.split("/") for choice in _expand_braces("/".join(steps[fixed_steps:]))]
         matches = []
-        for path in (
-            self.repository.below(top)
-            if fixed_steps < len(steps) - 1 or "**" in steps[-1]
-            else self.repository.files_in(top)
-        ):
+        spans_subfolders = fixed_steps < len(steps) - 1 or "**" in steps[-1]
+        paths = self.repository.below(top) if spans_subfolders else self.repository.files_in(top)
+        for path in paths:
             names = path.removeprefix(f"{top}/").split("/")
             self.budget.spend(len(patterns) * len(steps))
             if any(_matches_fileset_glob(names, choice) for choice in patterns):
@@ -144,7 +142,7 @@ class FileReader(Evaluator):
         return Value(SetOf(map(Value, sorted(matches))))
 
 
-_ARGUMENTS = {"abspath": 1, "file": 1, "fileexists": 1, "fileset": 2, "templatefile": 2, "templatestring": 2}
+_ARGUMENT_COUNTS = {"abspath": 1, "file": 1, "fileexists": 1, "fileset": 2, "templatefile": 2, "templatestring": 2}
 
 
 class _Template(FileReader):
@@ -173,6 +171,7 @@ def _expand_braces(pattern: str) -> list[str]:
 
 def _matches_fileset_glob(names: Sequence[str], steps: Sequence[str]) -> bool:
     """Return whether the parts of a path match the parts of a glob, in which `**` means any number of folders."""
+    # How many names the steps so far can have consumed.
     reached = {0}
     for step in steps:
         if step == "**":

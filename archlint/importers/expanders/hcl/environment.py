@@ -57,11 +57,16 @@ class Environment:
     def _spelling(self) -> str | None:
         """Return how this root module spells the wanted environment, from its paths or its text, or None."""
         spellings = self._repository.wanted.spellings
-        candidate_paths = (path for path in self._paths if not path.endswith((".tf", ".tofu")))
-        labels = (label.name for path in candidate_paths if (label := read_path(path).label) and label.is_certain)
-        words = [word for name in labels for word in words_of(name)]
-        if in_paths := [spelling for spelling in spellings if spelling in words]:
-            return in_paths[0]
+        words_in_paths: set[str] = set()
+        for path in self._paths:
+            if path.endswith((".tf", ".tofu")):
+                continue
+            label = read_path(path).label
+            if label and label.is_certain:
+                words_in_paths.update(words_of(label.name))
+        for candidate in spellings:
+            if candidate in words_in_paths:
+                return candidate
         spelling = spelling_in(self._repository, self._paths) or self._elsewhere()
         return spelling or self._repository.inventory.choice.environment
 
@@ -86,7 +91,7 @@ def allowed_environments(module: Module) -> list[str]:
 
 
 def plain_words_in(repository: Repository, paths: Iterable[str]) -> dict[str, str]:
-    """Return the names to which these files give one plain word and no other, each with that word."""
+    """Return the variables and locals that these files always set to the same single word, with that word."""
     text = _DEFAULT.sub(r"\n\1 =", _joined_text(repository, paths))
     words: dict[str, set[str]] = {}
     for name, word in _ASSIGNED_WORD.findall(text):

@@ -51,8 +51,8 @@ _EXTRA_STACK_FRAMES = 6_000
 
 
 @dataclass(slots=True)
-class _Outcome:
-    """All that one root module gives. `exceeded` are the limits that it reached, and `steps` the work that it took."""
+class _RootResult:
+    """The result of evaluating one root module. `exceeded` are the limits it reached, and `steps` its work."""
 
     resources: list[Evaluated] = field(default_factory=list)
     moves: list[Move] = field(default_factory=list)
@@ -112,7 +112,7 @@ def _resources_of_root(folder: str, roots: Roots, survey_key: str) -> list[Evalu
     budget = roots.budget
     share = roots.budget.next_share()
     expand = partial(_outcome, folder, roots.survey, share)
-    kinds = _Outcome, Evaluated, Move, Address, Inputs, RootVariables, Feed, ManifestInputs
+    kinds = _RootResult, Evaluated, Move, Address, Inputs, RootVariables, Feed, ManifestInputs
     outcome = in_isolation(repository, folder, ("root", survey_key, share), expand, kinds) or expand(repository)
     budget.spend(outcome.steps)
     repository.production.moves += outcome.moves
@@ -133,16 +133,16 @@ def _resources_of_root(folder: str, roots: Roots, survey_key: str) -> list[Evalu
     return outcome.resources
 
 
-def _outcome(folder: str, survey: Survey, share: Share, repository: Repository) -> _Outcome:
+def _outcome(folder: str, survey: Survey, share: Share, repository: Repository) -> _RootResult:
     """Evaluate a root module, and count the files that it opens as inputs of production."""
     with repository.opening_inputs():
         return _evaluate_root(folder, survey, share, repository)
 
 
-def _evaluate_root(folder: str, survey: Survey, share: Share, repository: Repository) -> _Outcome:
+def _evaluate_root(folder: str, survey: Survey, share: Share, repository: Repository) -> _RootResult:
     """Evaluate a root module or unit within its share of steps. A limit that is reached is noted in the outcome."""
     budget = Budget(share)
-    outcome = _Outcome()
+    outcome = _RootResult()
     try:
         scopes = RootScopes(Modules(repository), survey, budget)
         if (scope := scopes.scope(folder)) is None:
@@ -162,7 +162,7 @@ def _evaluate_root(folder: str, survey: Survey, share: Share, repository: Reposi
     return outcome
 
 
-def _add_remote_unit(outcome: _Outcome, unit: Configuration, folder: str) -> None:
+def _add_remote_unit(outcome: _RootResult, unit: Configuration, folder: str) -> None:
     """Add the inputs of a Terragrunt unit whose module isn't in the repository."""
     if (origin := unit.source.origin) is None:
         return
@@ -174,14 +174,15 @@ def _add_remote_unit(outcome: _Outcome, unit: Configuration, folder: str) -> Non
         skip_unknown_files_of_unit(unit, origin)
 
 
-def _add_scope(outcome: _Outcome, scope: Scope, folder: str) -> None:
+def _add_scope(outcome: _RootResult, scope: Scope, folder: str) -> None:
     """Add a root module's resources, moves, imports, hidden addresses, inputs and variables to the outcome.
 
     If a limit is reached, what was added before stays.
     """
     members = wanted_members(scope)
     instances = list(_instances_among(members, scope))
-    regions, projects = (dict(provider_setting_by_instance(name, scope, {})) for name in ("region", "project"))
+    regions = dict(provider_setting_by_instance("region", scope, {}))
+    projects = dict(provider_setting_by_instance("project", scope, {}))
     root = posixpath.relpath(f"/{folder}", f"/{scope.repository.folder}")
     major = min_major_version(scope, "aws")
     outcome.resources += (

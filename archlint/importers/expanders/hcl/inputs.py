@@ -23,11 +23,16 @@ def inputs_in(members: Iterable[Instance | Call], root: str) -> Iterator[Inputs]
     """
     for member in members:
         if isinstance(member, Instance):
-            if member.block.type == "resource" and is_undrafted(member.type) and not is_needed(member):
-                yield _inputs_without_secrets(address_of(member, root), _argument_values(member.body), member.origin)
-        elif member.block.origin is not None and (member.child is None or member.child.is_stand_in):
+            is_unread = member.block.type == "resource" and is_undrafted(member.type) and not is_needed(member)
+            if not is_unread:
+                continue
+            address = address_of(member, root)
+        else:
+            is_remote = member.child is None or member.child.is_stand_in
+            if member.block.origin is None or not is_remote:
+                continue
             address = Address(TERRAFORM, root, modules=tuple((call.label, call.key) for call in member.calls))
-            yield _inputs_without_secrets(address, _argument_values(member.body), member.origin)
+        yield _inputs_without_secrets(address, _argument_values(member.body), member.origin)
 
 
 def inputs_of_unit(values: Mapping[str, Value], folder: str, origin: Origin) -> Inputs:

@@ -59,8 +59,10 @@ class ModuleEvaluator(FileReader):
         self.calls = calls
         self.call_origins: tuple[Origin, ...] = ()
         """The places of the calls that lead to it. A unit of Terragrunt calls its module too."""
-        self.is_guess = self.is_stand_in = False
-        """Whether it stands for a module that is elsewhere, and is known by its name alone."""
+        self.is_stand_in = False
+        """Whether it is archlint's own stand-in for a remote module."""
+        self.is_guess = False
+        """Whether the stand-in was guessed from the module's name alone."""
 
 
 def copies_of(block: Block, evaluator: Evaluator) -> list[Copy]:
@@ -68,11 +70,10 @@ def copies_of(block: Block, evaluator: Evaluator) -> list[Copy]:
     label = block.labels[-1]
     if "count" in block.attributes:
         count = _count_value(evaluator.once(block.attributes["count"]), evaluator)
-        numbers = [None] if count is None else range(count)
-        indexed = [
-            (number, {"count": Value({"index": NOT_KNOWN if number is None else Value(number)})}) for number in numbers
-        ]
-        copies = [Copy(label, number, names, number is not None) for number, names in indexed]
+        if count is None:
+            copies = [Copy(label, None, {"count": Value({"index": NOT_KNOWN})}, is_certain=False)]
+        else:
+            copies = [Copy(label, number, {"count": Value({"index": Value(number)})}) for number in range(count)]
     elif "for_each" in block.attributes:
         copies = [
             Copy(label, key.text, {"each": Value({"key": key, "value": item})}, not key.is_unknown)
@@ -166,7 +167,7 @@ class Instance(Lazy):
         if self.type.endswith("cloudinit_config"):
             return unknown_from(self.body.get("part"))
         value = self.body.get(name)
-        # A data source looks a resource up: what it is given is no fact of that resource, but for the name.
+        # A data source's arguments are search criteria, so only the name describes the resource that it finds.
         if value.data is None or (self.block.type == "data" and name not in PHYSICAL_NAMES):
             return self.computed(name)
         is_own_name = self.type in KINDS and name in PHYSICAL_NAMES
@@ -206,7 +207,7 @@ class Body:
     def get(self, name: str) -> Value:
         """Return the cached value of an attribute or nested block, or null if it is not set. Raises LimitError."""
         if name not in self._values:
-            self._values[name] = NOT_KNOWN
+            self._values[name] = NOT_KNOWN  # ends the recursion if it refers to itself
             self._values[name] = self._evaluate(name)
         return self._values[name]
 

@@ -85,9 +85,14 @@ class Modules:
         """Return the module in a folder. It is parsed only once."""
         if folder not in self._modules:
             paths = [path for path in self.paths_in(folder) if not _is_override(path) or self.repository.allows(path)]
-            parsed_files = [(path, *self.read(path)) for path in paths]
-            faults = [(path, fault) for path, _, fault in parsed_files if fault]
-            self._modules[folder] = Module(folder, (body for _, body, _ in parsed_files), faults)
+            bodies = []
+            faults = []
+            for path in paths:
+                body, fault = self.read(path)
+                bodies.append(body)
+                if fault:
+                    faults.append((path, fault))
+            self._modules[folder] = Module(folder, bodies, faults)
         return self._modules[folder]
 
     def read(self, path: str) -> tuple[Block, str]:
@@ -107,7 +112,7 @@ class Modules:
 
 
 def is_refused(repository: Repository, path: str) -> bool:
-    """Return whether Terraform also refuses a faulty file: the fault is its syntax, not its size or encoding."""
+    """Return whether Terraform also rejects a faulty file: the fault is its syntax, not its size or encoding."""
     file = repository.file(path)
     return file is not None and len(file.text) <= MAX_CHARACTERS and not is_installed(path)
 

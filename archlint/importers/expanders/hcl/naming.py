@@ -42,18 +42,21 @@ def names_of(resources: Sequence[Named]) -> list[str]:
     candidates = [_candidates(resource, has_several_roots) for resource in resources]
     names = [options[-1] for options in candidates]
     waiting = list(range(len(resources)))
-    refused: set[tuple[str, str]] = set()
+    requested_earlier: set[tuple[str, str]] = set()
     for turn in range(max(map(len, candidates), default=0)):
-        wishes = {
+        requests = {
             index: (resources[index].type, candidates[index][turn])
             for index in waiting
             if turn < len(candidates[index])
         }
-        wish_counts = Counter(wishes.values())
-        granted = {index: wish[1] for index, wish in wishes.items() if wish_counts[wish] == 1 and wish not in refused}
-        refused.update(wish_counts)
-        waiting = [index for index in wishes if index not in granted]
-        names = [granted.get(index, name) for index, name in enumerate(names)]
+        request_counts = Counter(requests.values())
+        waiting = []
+        for index, request in requests.items():
+            if request_counts[request] == 1 and request not in requested_earlier:
+                names[index] = candidates[index][turn]
+            else:
+                waiting.append(index)
+        requested_earlier.update(request_counts)
     return names
 
 
@@ -71,10 +74,11 @@ def _candidates(resource: Named, has_several_roots: bool) -> list[str]:
     physical = _GAP.sub("", resource.physical)
     places = [name for name in (*folders, *resource.modules) if is_meaningful(name)]
     is_alone = not has_several_roots and not resource.modules
-    names = (
-        [label_and_keys] if label and not resource.is_installed and (is_alone or is_meaningful(resource.label)) else []
-    )
-    names += [[physical]] if is_meaningful(physical) else []
+    names = []
+    if label and not resource.is_installed and (is_alone or is_meaningful(resource.label)):
+        names.append(label_and_keys)
+    if is_meaningful(physical):
+        names.append([physical])
     names += [[*places[-depth:], *label_and_keys] for depth in range(1, len(places) + 1)]
     names += [
         [*resource.modules[-1:], *label_and_keys],
@@ -83,9 +87,8 @@ def _candidates(resource: Named, has_several_roots: bool) -> list[str]:
         [*resource.root.split("/"), *resource.modules, *label_and_keys],
     ]
     fallback = [resource.label, *resource.keys]
-    return list(dict.fromkeys(filter(None, map(_join_without_repeats, names)))) or [
-        _join_without_repeats(fallback) or resource.type
-    ]
+    distinct_names = list(dict.fromkeys(filter(None, map(_join_without_repeats, names))))
+    return distinct_names or [_join_without_repeats(fallback) or resource.type]
 
 
 def _join_without_repeats(parts: Iterable[str]) -> str:

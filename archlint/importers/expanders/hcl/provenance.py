@@ -122,6 +122,7 @@ def _content_and_inputs(value: Value, path: Lookup) -> tuple[str, list[tuple[Val
 
 
 def _inputs_of(derivation: Derivation, path: Lookup) -> list[tuple[Value, Lookup]]:
+    """Return the values that a derivation reads, each with the keys still to be looked up in it."""
     # The keys of a decoded value are those of its text.
     operand_path = path if derivation.operation in DECODERS else ()
     inputs = [(operand, operand_path) for operand in derivation.operands]

@@ -18,11 +18,15 @@ _LOWER_BOUND = re.compile(r"(?:^|,) ?(?:~>|>=?|=)? ?(\d{1,3})")
 def min_major_version(scope: Scope, provider: str) -> int:
     """Return the oldest major version of a provider that a module accepts, or 0 if it does not say."""
     settings = (block for body in scope.module.bodies for block in body.of("terraform"))
-    for block in (requirements for terraform in settings for requirements in terraform.of("required_providers")):
-        required = Body(scope, block, NO_NAMES).get(provider)
-        version = required.data.get("version") if isinstance(required.data, dict) else required
-        if version is not None and (match := _LOWER_BOUND.search(version.text or "")):
-            return int(match[1])
+    for terraform in settings:
+        for block in terraform.of("required_providers"):
+            required = Body(scope, block, NO_NAMES).get(provider)
+            # Either `aws = { version = "~> 5.0" }`, or the legacy `aws = "~> 5.0"`.
+            version = required.data.get("version") if isinstance(required.data, dict) else required
+            if version is None:
+                continue
+            if match := _LOWER_BOUND.search(version.text or ""):
+                return int(match[1])
     return 0
 
 

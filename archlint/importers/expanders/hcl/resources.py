@@ -126,7 +126,7 @@ def evaluated(
         root=root,
         address=address_of(instance, folder),
         steps=tuple((copy.label, copy.key) for copy in (*instance.scope.calls, instance.copy)),
-        # What a remote module deploys stands at its call already.
+        # A remote module's resources are already located at its call.
         calls=tuple(call for call in instance.scope.call_origins if call != instance.origin),
         folders=tuple(instance.scope.folders),
         region=region,
@@ -214,7 +214,7 @@ def _ignore_changes(instance: Instance) -> list[Expression]:
 
 def _becomes_resource(instance: Evaluated) -> bool:
     """Return whether an instance is added to the cloud. Most data sources only refer to a resource, and are not."""
-    # The public parameters of AWS name images.
+    # AWS's public SSM parameters identify machine images.
     is_public = instance.type == "aws_ssm_parameter" and (instance.body["name"].text() or "").startswith(
         "/aws/service/"
     )
@@ -241,7 +241,9 @@ def _guess(instance: Instance) -> Guess | None:
     """Return in which way the instance is only a guess, or None if it is certain and was really read."""
     if not instance.is_certain:
         return Guess.UNDECIDED
-    return Guess.UNREAD if instance.scope.is_guess else Guess.STAND_IN if instance.scope.is_stand_in else None
+    if instance.scope.is_guess:
+        return Guess.UNREAD
+    return Guess.STAND_IN if instance.scope.is_stand_in else None
 
 
 def _add_resource(group: Sequence[Evaluated], cloud: Cloud) -> Resource:

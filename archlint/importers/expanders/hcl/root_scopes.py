@@ -196,7 +196,10 @@ class RootScopes:
 
 
 def _call_of_unit(file: SourceFile) -> tuple[Origin, ...]:
-    """Return the place at which a unit calls its module, with the other lines that do so as aliases; or no place."""
+    """Return where a Terragrunt unit calls its module, as a tuple of at most one origin.
+
+    The origin is the most relevant key, such as `inputs`. The other keys of the call are its aliases.
+    """
     keys = [(key[1] or key[2], key.end()) for key in _KEY_OF_CALL.finditer(file.text)]
     keys.sort(key=lambda key: _KEYS_OF_CALL.index(key[0]))
     places = [Origin(file, end - len(name), end) for name, end in keys]

@@ -55,11 +55,11 @@ class Roots:
             for folder in self._folders
             if self._is_real(folder)
             for callee in self._scopes.callees(folder)
-            if callee and not self._only_tries_out(folder, callee)
+            if callee and not self._is_test_or_copy_of(folder, callee)
         )
         called |= {self.repository.real(folder) for folder in called if folder}
         uncalled_folders = [folder for folder in self._folders if folder not in called and folder not in units]
-        applied = {*units, *filter(self._looks_applied, uncalled_folders)}
+        applied = {*units, *filter(self._seems_applied, uncalled_folders)}
         callees = set(filter(None, called))
         uncalled = (
             UncalledModule(folder, "Terraform module", callees, applied)
@@ -87,7 +87,7 @@ class Roots:
         return self.modules.module(folder).addresses
 
     def _plain_words(self, folder: str) -> dict[str, str]:
-        """Return the names to which a root module or unit gives a plain word, each with that word."""
+        """Return the variables that a root module or unit sets to a single word, with that word."""
         if folder in self._units:
             return plain_words_in(self.repository, [self._units[folder]])
         automatic = self._scopes.variable_files.automatic(folder)
@@ -99,15 +99,15 @@ class Roots:
         # A module that only an example calls may still be the root of its repository.
         return self.repository.purpose_of(folder) is None
 
-    def _only_tries_out(self, caller: str, callee: str) -> bool:
+    def _is_test_or_copy_of(self, caller: str, callee: str) -> bool:
         """Return whether the caller only tests or copies a production root, as `infra-dev` does next to `infra`."""
         label = read_path(self.repository.name_of(caller)).label
         if label is None or self.repository.is_wanted(caller):
             return False
         is_copy = bool(self.repository.stage_of(caller)) and caller.startswith(callee)
-        return is_copy or (label.kind == "test" and self._looks_applied(callee))
+        return is_copy or (label.kind == "test" and self._seems_applied(callee))
 
-    def _looks_applied(self, folder: str) -> bool:
+    def _seems_applied(self, folder: str) -> bool:
         """Return whether a module has a sign of being a root: a backend, a provider, or automatic variable files."""
         module = self.modules.module(folder)
         has_provider = _LIBRARIES.isdisjoint(folder.split("/")) and module.of("provider")
@@ -126,5 +126,8 @@ class Roots:
 
     def _state_keys(self, folders: Iterable[str]) -> Iterator[tuple[str, str]]:
         """Yield each state key or prefix in the backends of these folders, with its folder."""
-        backends = ((folder, block) for folder in folders for block in self.modules.module(folder).backends)
-        return ((key, folder) for folder, block in backends for name in _STATE_KEYS if (key := block.text(name)))
+        for folder in folders:
+            for block in self.modules.module(folder).backends:
+                for name in _STATE_KEYS:
+                    if key := block.text(name):
+                        yield key, folder

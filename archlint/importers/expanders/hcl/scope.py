@@ -160,7 +160,7 @@ class Scope(ModuleEvaluator):
     def _variable(self, name: str) -> Value:
         """Return the cached value of a variable, converted to its type. It is unknown if it is sensitive."""
         if name not in self._variables:
-            self._variables[name] = NOT_KNOWN
+            self._variables[name] = NOT_KNOWN  # ends the recursion if it refers to itself
             block = self.module.variables.get(name, Block())
             value = self._input_or_default(name, block)
             if not self.calls:
@@ -187,12 +187,13 @@ class Scope(ModuleEvaluator):
         default = block.attributes.get("default")
         if name in self.inputs.values:
             value = self.inputs.values[name]()
-            refuses_null = "nullable" in block.attributes and self.once(block.attributes["nullable"]).data is False
-            return self.once(default) if value.data is None and refuses_null and default else value
+            rejects_null = "nullable" in block.attributes and self.once(block.attributes["nullable"]).data is False
+            return self.once(default) if value.data is None and rejects_null and default else value
         is_environment = not self.calls and self.module.folder is not None and names_environment(name)
         if default is None and is_environment:
             return self.deployment.environment.name
         if self.inputs.is_open or default is None:
+            # A stand-in module may use a variable without declaring it. If the caller omits it, it is null.
             is_left_out = self.module.folder is None and not self.inputs.is_open and not block.labels
             return NULL if is_left_out else self._unknown_input(name, default).at(block.origin)
         return self.deployment.environment.instead_of(self.once(default)) if is_environment else self.once(default)
@@ -213,7 +214,7 @@ class Scope(ModuleEvaluator):
     def _block(self, *key: str) -> Value:
         """Return the cached value of a resource, data source or module call, as expressions see it."""
         if key not in self._values:
-            self._values[key] = NOT_KNOWN
+            self._values[key] = NOT_KNOWN  # ends the recursion if it refers to itself
             block = self.module.blocks.get(key)
             try:
                 if block is not None:

@@ -37,6 +37,7 @@ def _as_object(attributes: dict[str, syntax.Attribute]) -> syntax.ObjectOf:
 
 
 def _selected(expression: syntax.Expression, origin: Origin | None, lookup: Lookup) -> Iterator[_Entry]:
+    """Yield the nested entries of an object that a lookup may select. A computed key may match anything."""
     if not lookup or not isinstance(expression, syntax.ObjectOf):
         yield expression, origin
         return

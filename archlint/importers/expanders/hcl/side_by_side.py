@@ -28,7 +28,8 @@ def _members(scope: Scope, parent: Member | None) -> Iterator[tuple[Member, Inst
     for source in scope.members():
         path = scope.repository.path_of(source.origin.file)
         if scope.repository.allows(path):
-            yield (member := _member(source, path, parent)), source
+            member = _member(source, path, parent)
+            yield member, source
             if isinstance(source, Call) and source.child is not None:
                 yield from _members(source.child, member)
 
@@ -51,5 +52,8 @@ def _member(source: Instance | Call, path: str, parent: Member | None) -> Member
 
 def _tags(body: Body) -> Iterator[tuple[str, str]]:
     """Yield the key and the text of each of a block's `tags` and `labels`."""
-    for tags in (body.get(name).data for name in ("tags", "labels")):
-        yield from ((key, value.text or "") for key, value in tags.items()) if isinstance(tags, dict) else ()
+    for name in ("tags", "labels"):
+        tags = body.get(name).data
+        if isinstance(tags, dict):
+            for key, value in tags.items():
+                yield key, value.text or ""

@@ -78,9 +78,9 @@ class ModuleSources:
     def folder(self, folder: str, source: Value) -> str | None:
         """Return the repository folder that a source names, or None. Of several possible sources, the first wins."""
         for text in _possible_sources(source):
-            is_local = is_local_source(text)
-            path = path_from(self._repository, folder, text) if is_local else self._folder_of_own_git_source(text)
-            path = path if path is not None or is_local else path_from(self._repository, folder, text)
+            path = None if is_local_source(text) else self._folder_of_own_git_source(text)
+            if path is None:
+                path = path_from(self._repository, folder, text)
             if path is not None and self._modules.paths_in(path):
                 return path
         return None
@@ -119,9 +119,13 @@ def likely_module(source: Value) -> Module | None:
 
     For example, `ecs//service`.
     """
-    words = [word for word, _ in groupby(filterfalse(_FILLER.fullmatch, chain(*_words_of_source_parts(source))))]
-    endings = (" ".join(words[start:]) for start in range(len(words)))
-    return next(filter(None, map(our_modules("likely").get, endings)), None)
+    significant_words = filterfalse(_FILLER.fullmatch, chain(*_words_of_source_parts(source)))
+    words = [word for word, _ in groupby(significant_words)]  # without consecutive repeats
+    stand_ins = our_modules("likely")
+    for start in range(len(words)):  # the longest ending wins
+        if module := stand_ins.get(" ".join(words[start:])):
+            return module
+    return None
 
 
 def _words_of_source_parts(source: Value) -> list[tuple[str, ...]]:

@@ -65,8 +65,10 @@ class Configuration(FileReader):
     @property
     def source(self) -> Value:
         """Return `terraform.source`, from this file or else from an included one, or null."""
-        settings = [(file, block) for file, block in self._blocks("terraform") if "source" in block.attributes]
-        return settings[-1][0]._attribute(settings[-1][1], "source") if settings else NULL
+        for file, block in reversed(self._blocks("terraform")):
+            if "source" in block.attributes:
+                return file._attribute(block, "source")
+        return NULL
 
     @property
     def is_skipped(self) -> bool:
@@ -117,12 +119,11 @@ class Configuration(FileReader):
         for file, block in self._blocks("generate"):
             contents = file._attribute(block, "contents")
             if contents.text and (file._attribute(block, "path").text or "").endswith(".tf"):
-                is_file = contents.origin is not None and contents.origin.file.text == contents.text
-                yield (
-                    self._unit.modules.parsed(contents.origin.file)[0]
-                    if is_file and contents.origin
-                    else parse(contents.text)[0]
-                )
+                if contents.origin is not None and contents.origin.file.text == contents.text:
+                    body, _ = self._unit.modules.parsed(contents.origin.file)  # a whole file, so its values get origins
+                else:
+                    body, _ = parse(contents.text)
+                yield body
 
     def name(self, name: str) -> Value:
         """Return the value of `local`, `dependency`, `feature` or `include`. Any other name is unknown."""

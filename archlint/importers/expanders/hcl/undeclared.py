@@ -1,4 +1,4 @@
-"""Finds what Terraform refuses in a module before it plans: undeclared names, and inputs that do not fit."""
+"""Finds what Terraform rejects in a module before it plans: undeclared names, and inputs that do not fit."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def report_undeclared(scope: Scope, *, is_unit: bool = False) -> None:
 
 def _report_faults(module: Module, calls: list[Call], repository: Repository) -> None:
     """Record the first undeclared name of a module, and the first wrong input of each of its calls."""
-    # One entry for the folder. Where a script writes a file of it, the next use of such a name is then nothing new.
+    # Record one gap per folder. If a script generates one of its files, a further undeclared name then isn't new.
     if first := next(_undeclared_names(module), None):
         origin, name = first
         reason = f"`{name}` is used in {posixpath.basename(origin.file.name)} but not declared"
@@ -84,10 +84,13 @@ def _undeclared_names(module: Module) -> Iterator[tuple[Origin, str]]:
     files = {block.origin.file for block in blocks if block.origin}
     # Search the text first, because it takes long to build each expression.
     suspects = {match[0] for file in files for match in _REFERENCE.finditer(file.text)} - declared
-    for attribute, bound in (pair for block in blocks if suspects for pair in _attributes(block, frozenset())):
-        for name in _references(attribute.expression, bound):
-            if name in suspects and attribute.origin:
-                yield attribute.origin, name
+    if not suspects:
+        return
+    for block in blocks:
+        for attribute, bound_names in _attributes(block, frozenset()):
+            for name in _references(attribute.expression, bound_names):
+                if name in suspects and attribute.origin:
+                    yield attribute.origin, name
 
 
 def _attributes(block: Block, bound: frozenset[str]) -> Iterator[tuple[Attribute, frozenset[str]]]:

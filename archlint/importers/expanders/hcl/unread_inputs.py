@@ -101,7 +101,7 @@ def _skip_unknown_sections(instance: Instance) -> None:
     hidden: list[Value] = []
     for document in documents:
         for keys, value in _unknown_parts(document, (instance.type,)):
-            # Outside a text, an unknown safeguard has its provenance.
+            # In a structured manifest, `provenance_of` already traces the unknown safeguards.
             if keys[-1] in sections or (is_text and is_safeguard(keys)):
                 hidden.append(value)
     lines = _extent_of_inputs(hidden, instance)
@@ -109,6 +109,7 @@ def _skip_unknown_sections(instance: Instance) -> None:
 
 
 def inputs_of_manifest(instance: Instance) -> ManifestInputs:
+    """Return the lines that a Kubernetes manifest is computed from, and fingerprints of its unknown values' inputs."""
     manifest = instance.body.get(MANIFEST_ATTRIBUTES[instance.type])
     unknown = (value for _, value in _unknown_parts(manifest, (instance.type,)))
     steps = (step for step in trace(unknown, instance.origin) if step.content and not _is_whole_file(step.value))
@@ -186,26 +187,35 @@ class _UnknownFiles:
 
     def _candidates(self, path: Value, endings: tuple[str, ...], lookup: Lookup) -> list[str]:
         """Return the files that an unknown path may name. Without a hint, they have one of the `endings`."""
-        named = self._named_by(path)
-        if named or not endings:  # without any hint, a text file is mostly a key or a certificate
+        if named := self._named_by(path):
             return named
+        if not endings:  # a text file with no hint at its name is usually a key or a certificate
+            return []
         patterns = [pattern for pattern in _globs_of(path, self.reader) if pattern.endswith("*")]
         nearby = [file for file in _matching_files(patterns, self.reader) if _may_have_settings(file, endings)]
         # Outside the module, only the keys that are looked up show that a file is meant.
         keys = {key for key in lookup if key and key.replace("-", "_").isidentifier()} - word_set("key of any file")
-        if not keys or not any(pattern.startswith("*") for pattern in patterns):
+        may_be_anywhere = any(pattern.startswith("*") for pattern in patterns)
+        if not keys or not may_be_anywhere:
             return nearby
-        return nearby + [file for file, text in self._elsewhere(endings) if all(key in text for key in keys)]
+        with_all_keys = [file for file, text in self._elsewhere(endings) if all(key in text for key in keys)]
+        return nearby + with_all_keys
 
 
 def _settings_files(repository: Repository, endings: tuple[str, ...]) -> list[tuple[str, str]]:
     """Return the path and text of each file in the repository that may hold settings, and belongs to no other tool."""
-    charts = tuple(path.removesuffix("Chart.yaml") for path in repository.named("Chart.yaml"))
-    paths = (path for path in possible_files(repository, "*") if _may_have_settings(path, endings))
+    chart_folders = tuple(path.removesuffix("Chart.yaml") for path in repository.named("Chart.yaml"))
+    paths = possible_files(repository, "*")
+    other_tools_keys = word_list("key of another tool's file")
+    settings_files = []
     with repository.opening_inputs(False):
-        files = [(path, repository.file(path)) for path in paths if not path.startswith(charts)]
-    signs = word_list("key of another tool's file")
-    return [(path, file.text) for path, file in files if file and not any(sign in file.text for sign in signs)]
+        for path in paths:
+            if not _may_have_settings(path, endings) or path.startswith(chart_folders):
+                continue
+            file = repository.file(path)
+            if file and not any(key in file.text for key in other_tools_keys):
+                settings_files.append((path, file.text))
+    return settings_files
 
 
 def _may_have_settings(path: str, endings: tuple[str, ...]) -> bool:
@@ -227,8 +237,11 @@ def _files_named_by(path: Value, origin: Origin, reader: FileReader) -> list[str
         texts = [_as_glob(step.value) for step in trace([path], origin) if step.value.text or step.value.is_filled]
         patterns = [pattern[:-1] + text for pattern in patterns for text in texts if not text.endswith("*")]
     # An unknown folder may be anywhere.
-    names = [pattern[2:] for pattern in patterns if pattern.startswith("*/") and not pattern.startswith("*/*")]
-    anywhere = [absolute(f"{folder}{name}") for name in names for folder in ("", "**/*/")]
+    anywhere = []
+    for pattern in patterns:
+        if pattern.startswith("*/") and not pattern.startswith("*/*"):
+            name = pattern.removeprefix("*/")
+            anywhere += [absolute(name), absolute(f"**/*/{name}")]
     return _matching_files([*patterns, *anywhere], reader)
 
 
@@ -267,8 +280,10 @@ def _extent_in_file(path: str, lookup: Lookup, repository: Repository) -> Extent
         documents = repository.documents(path) if file else ()
     if documents and all(document.is_mapping or document.is_list for document in documents):
         return _extent_of_entries(documents, lookup)
-    if file and any(key and key.isidentifier() and key not in file.text for key in lookup):
-        return frozenset()
+    if file:
+        for key in lookup:
+            if key and key.isidentifier() and key not in file.text:
+                return frozenset()  # the lookup can't succeed in this file
     return extent_of_files([repository.location(path)])
 
 

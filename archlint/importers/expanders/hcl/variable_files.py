@@ -89,18 +89,19 @@ class VariableFiles:
             fitting = [path for path in paths if self._is_for(path, folder, module, is_own=paths is own_files)]
             shared.update((path, None) for path in fitting if _is_shared(path))
             specific = [path for path in fitting if path not in shared and self._may_be_for_production(path)]
-            if (best := self._repository.choose(specific, or_any=paths is own_files and not automatic)) is not None:
+            best = self._repository.choose(specific, or_any=paths is own_files and not automatic)
+            if best is not None:
                 return [*reversed(shared), *_with_companions(best, specific)]
         return list(reversed(shared))
 
     def below_given(self, given: Sequence[SourceFile], folder: str, module: Module) -> list[str]:
-        """Return the `chosen` files that still apply with those of `--var-file`, which stand in for unreadable ones."""
+        """Return the readable `chosen` files, unless the files of `--var-file` replace them."""
         owners = (None, folder, *_parent_folders(folder))
         automatic = self.automatic(folder)
         paths = (path for path, owner in self._owners.items() if owner in owners and path not in automatic)
-        found = {path: self.values_of(path).keys() & module.variables for path in paths}
-        keys = {self._repository.path_of(file): self.values_in(file).keys() for file in given}
-        if replaces_search(keys, found, self._repository):
+        found_keys = {path: self.values_of(path).keys() & module.variables for path in paths}
+        given_keys = {self._repository.path_of(file): self.values_in(file).keys() for file in given}
+        if replaces_search(given_keys, found_keys, self._repository):
             return []
         return [path for path in self.chosen(folder, module) if not self._modules.read(path)[1]]
 
@@ -108,8 +109,8 @@ class VariableFiles:
         """Return False for a file whose name shows no environment, and that sets another one than production."""
         if read_path(self._repository.name_of(path)).label is not None:
             return True
-        stated = [value.text or "" for name, value in self.values_of(path).items() if names_environment(name)]
-        return self._repository.keeps(Restricted(path, "Terraform variable file", stated))
+        environments = [value.text or "" for name, value in self.values_of(path).items() if names_environment(name)]
+        return self._repository.keeps(Restricted(path, "Terraform variable file", environments))
 
     def _is_for(self, path: str, folder: str, module: Module, *, is_own: bool) -> bool:
         """Return whether a variable file may be meant for the root module in a folder. `is_own`: it lies below it."""

@@ -6,7 +6,6 @@ import re
 from collections.abc import Callable, Mapping
 from functools import lru_cache
 from hashlib import sha256
-from math import prod
 from typing import Any
 
 STEPS_OF_TEMPLATE = 1_000_000
@@ -57,7 +56,7 @@ class Budget:
         self._templates += 1
         earned = min(STEPS_EARNED, STEPS_OF_REPOSITORY - self._earned)
         self._earned += earned
-        spent = self._granted - self.left if self.left >= 0 else 2 * self._granted  # a loop seldom comes alone
+        spent = self._granted - self.left if self.left >= 0 else 2 * self._granted  # an overrun costs double
         self._total = max(self._total - spent, 0) + earned
         self.left = self._granted = min(STEPS_OF_TEMPLATE, self._total)
 
@@ -70,11 +69,12 @@ class Budget:
             raise LimitError(f"it takes more than {STEPS_OF_TEMPLATE:,} steps to render")
 
     def stop_hopeless_loop(self, start: int, done: int, turns: int) -> None:
-        """Raise LimitError early if a loop would take far too long, judged by `done` of its `turns`.
+        """Raise LimitError early if a loop would take far too long, extrapolating from `done` of its `turns`.
 
         `start` is the steps that were left when the loop began.
         """
         spent = start - self.left
+        # Once the loop has used 5% of a template's limit, give up if it is on course for 10 times that limit.
         if spent > STEPS_OF_TEMPLATE // 20 and spent * turns > 10 * STEPS_OF_TEMPLATE * done:
             self.spend(self.left + 1)
 
@@ -97,7 +97,8 @@ class Budget:
 
         No limit may have been reached meanwhile.
         """
-        return self._templates - since[0], self._spent - since[1], self._asked
+        templates_before, spent_before = since
+        return self._templates - templates_before, self._spent - spent_before, self._asked
 
     def repeat(self, templates: int, steps: int, parsed: dict[str, int]) -> bool:
         """Count the work of a cached result as if it were done again. Return False if it may not fit the budget.
@@ -162,14 +163,16 @@ def _count_of_values(value: object) -> int:
 def _search_cost(pattern: str, text: str, *_: object) -> int:
     """Return the steps that one search of a regular expression in a text may take."""
     # The engine follows all states of a pattern at once, and writes out counted repeats.
-    repeats = [
-        (pattern[repeat.start() - 1] in ")}?*+", max(1, *map(int, _DIGITS.findall(repeat[0]))))
-        for repeat in _REPEAT.finditer(pattern[:_MAX_PATTERN])
-    ]
-    states = len(pattern) ** (1 if len(pattern) <= _MAX_PATTERN else 2) + sum(
-        count for is_group, count in repeats if not is_group
-    )
-    return states * prod(count for is_group, count in repeats if is_group) * (len(text) + 16) // 16
+    states = len(pattern) if len(pattern) <= _MAX_PATTERN else len(pattern) ** 2
+    group_repeats = 1
+    for repeat in _REPEAT.finditer(pattern[:_MAX_PATTERN]):
+        count = max(1, *map(int, _DIGITS.findall(repeat[0])))
+        repeats_group = pattern[repeat.start() - 1] in ")}?*+"
+        if repeats_group:
+            group_repeats *= count
+        else:
+            states += count
+    return states * group_repeats * (len(text) + 16) // 16
 
 
 def _repeated_search_cost(pattern: str, text: str, replacement: object = "") -> int:

@@ -84,7 +84,9 @@ def merge(*sources: Value) -> Value:
     """Return the maps merged, as HCL's `merge` does. An unknown map makes all earlier values unknown."""
     merged: dict[str, Value] = {}
     for source in sources:
-        entries = OpenMap() if source.is_unknown else {} if source.data is None else as_map(source)
+        if source.data is None:
+            continue
+        entries = OpenMap() if source.is_unknown else as_map(source)
         if isinstance(entries, OpenMap):
             merged = OpenMap((key, _overridable(key, value, source)) for key, value in merged.items())
         merged.update(entries)
@@ -167,7 +169,9 @@ def _distinct(source: Value) -> Value:
 def _contains(source: Value, value: Value) -> Value:
     """Return whether a list has the value, or an unknown value if that depends on unknown items."""
     answers = {equal(item, value) for item in as_list(source)}
-    return Value(True) if True in answers else NOT_KNOWN if None in answers else Value(False)
+    if True in answers:
+        return Value(True)
+    return NOT_KNOWN if None in answers else Value(False)
 
 
 def _keys_or_values(part: int) -> Function:
@@ -187,7 +191,9 @@ def _anytrue_or_alltrue(flag: bool) -> Function:
     def function(source: Value) -> Value:
         """Return `flag` if an item has that value, else an unknown value if an item is unknown, else the opposite."""
         flags = {None if item.is_unknown else item.data is not None and as_flag(item) for item in as_list(source)}
-        return Value(flag) if flag in flags else NOT_KNOWN if None in flags else Value(not flag)
+        if flag in flags:
+            return Value(flag)
+        return NOT_KNOWN if None in flags else Value(not flag)
 
     return function
 

@@ -83,7 +83,8 @@ def _range(*arguments: Value) -> Value:
     """Return a list of numbers from an optional start, an end and an optional step, as HCL's `range` does."""
     numbers = [as_number(argument) for argument in arguments]
     start, end = (0, numbers[0]) if len(numbers) == 1 else numbers[:2]
-    step = numbers[2] if len(numbers) > 2 else 1 if start <= end else -1
+    default_step = 1 if start <= end else -1
+    step = numbers[2] if len(numbers) > 2 else default_step
     length = math.ceil((end - start) / step)
     if length > MAX_RANGE:
         raise EvaluationError

@@ -31,7 +31,8 @@ class Budget:
     """Counts steps. `exceeded` has the message of each limit that was reached and is not yet reported."""
 
     def __init__(self, share: Share | None = None) -> None:
-        self.depth = self.spent = 0
+        self.depth = 0
+        self.spent = 0
         self._end, self._reported_limit = share or (MAX_ROOT_STEPS, MAX_ROOT_STEPS)
         self._granted = MAX_ROOT_STEPS
         self.exceeded: dict[str, None] = {}
@@ -59,6 +60,7 @@ class Budget:
         `start` is what was spent when the loop began. `done` of its `turns` are finished.
         """
         used = self.spent - start
+        # Once the loop has used 5% of a root's limit, give up if it is on course for 10 times that limit.
         is_hopeless = used > MAX_ROOT_STEPS // 20 and used * turns > 10 * MAX_ROOT_STEPS * done
         self.spend(MAX_STEPS if is_hopeless else 1)
 

@@ -41,4 +41,7 @@ def _parse_binary(tokens: deque[Token], min_precedence: int) -> Expression:
 def _parse_unary(tokens: deque[Token]) -> Expression:
     """Consume and return one operand, with any `-` or `!` before it."""
     token = tokens.popleft() if tokens else Broken()
-    return Call(NEGATION if token == "-" else token, (_parse_unary(tokens),)) if isinstance(token, str) else token
+    if not isinstance(token, str):
+        return token
+    operator = NEGATION if token == "-" else token
+    return Call(operator, (_parse_unary(tokens),))

@@ -260,8 +260,11 @@ class _Reader:
         end = node.end_byte - 1
         is_heredoc = node.type == "heredoc_template"
         if is_heredoc:
-            start, end = self._text.find("\n", start) + 1, self._text.rfind("\n", start, end) + 1
-            end -= self._text_of(node.children[-1]).strip() == _END
+            # The body is the lines between the opening and closing markers.
+            end = self._text.rfind("\n", start, end) + 1
+            start = self._text.find("\n", start) + 1
+            if self._text_of(node.children[-1]).strip() == _END:
+                end -= 1  # `parse_template` added this line break
         elif "{" not in self._text[start:end]:  # most strings have no interpolation
             return Literal(unescaped(self._text[start:end], is_heredoc))
         # The grammar drops white space next to interpolations, so the text is taken from between them.

@@ -11,7 +11,7 @@ from archlint.importers.expanders.hcl.language.limits import Budget, LimitError,
 
 MAX_PATTERN = 1_000
 MAX_TRIES = 50_000_000
-_TRIES_IN_A_STEP = 200
+_ATTEMPTS_PER_STEP = 200
 _CLASSES = {
     "[:alnum:]": "A-Za-z0-9", "[:alpha:]": "A-Za-z", "[:digit:]": "0-9", "[:lower:]": "a-z", "[:upper:]": "A-Z",
     "[:space:]": r"\s", "[:word:]": r"\w", "(?<": "(?P<", r"\z": r"\Z",
@@ -55,10 +55,10 @@ def _compile_within_budget(pattern: str, text: str, budget: Budget) -> re.Patter
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")  # they would quote the pattern
         starts = 1 if pattern.startswith("^") and "|" not in pattern else len(text) + 1
-        tries = _max_paths(import_module("re._parser").parse(pattern), len(text)) * starts
-        if tries > MAX_TRIES:
+        attempts = _max_paths(import_module("re._parser").parse(pattern), len(text)) * starts
+        if attempts > MAX_TRIES:
             raise LimitError(_TOO_SLOW)
-        budget.spend(tries // _TRIES_IN_A_STEP)
+        budget.spend(attempts // _ATTEMPTS_PER_STEP)
         return re.compile(pattern, re.ASCII)
 
 
@@ -71,11 +71,8 @@ def _max_paths(parsed: Any, length: int) -> int:
             least, most, repeated = argument
             inner_paths = _max_paths(repeated, length)
             most = min(most, max(length, least))
-            paths *= (
-                (most + 1) * inner_paths ** min(most, 64)
-                if least != most or most > length
-                else inner_paths ** min(most, 64)
-            )
+            repeat_counts = most + 1 if least != most or most > length else 1
+            paths *= repeat_counts * inner_paths ** min(most, 64)
         elif kind == "BRANCH":
             paths *= sum(_max_paths(branch, length) for branch in argument[1])
         elif kind == "SUBPATTERN":

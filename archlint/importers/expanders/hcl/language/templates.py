@@ -53,8 +53,10 @@ def template_of(pieces: list[str | Marker], is_indented: bool) -> Expression:
     texts = [piece for piece in pieces if isinstance(piece, str)]
     markers = [piece for piece in pieces if isinstance(piece, Marker)]
     for index, marker in enumerate(markers):
-        texts[index] = _stripped_end(texts[index]) if marker.strips_before else texts[index]
-        texts[index + 1] = _stripped_start(texts[index + 1]) if marker.strips_after else texts[index + 1]
+        if marker.strips_before:
+            texts[index] = _stripped_end(texts[index])
+        if marker.strips_after:
+            texts[index + 1] = _stripped_start(texts[index + 1])
     pieces[::2] = _dedented(texts) if is_indented else texts
     if not markers:
         return Literal(str(pieces[0]))
@@ -77,7 +79,9 @@ def _stripped_end(text: str) -> str:
 
 def _dedented(texts: list[str]) -> list[str]:
     """Return the texts of a `<<-` heredoc without the indentation that all its lines share."""
+    # Add temporary line breaks at both ends, so that `_INDENT` treats the first and last line like the rest.
     texts = [f"\n{texts[0]}", *texts[1:-1], f"{texts[-1]}\n"] if len(texts) > 1 else [f"\n{texts[0]}\n"]
+    # An "x" stands for each interpolation between the texts.
     joined = "x".join(texts)[:-1]
     indent = min((len(match[1]) for match in _INDENT.finditer(joined) if match.end() < len(joined)), default=0)
     texts = [_INDENT.sub(lambda match: "\n" + match[1][indent:], text) for text in texts]

@@ -116,6 +116,7 @@ def format_text(pattern: Value, *arguments: Value) -> Value:
         return Value(Unknown(), None, links_of(arguments))
     parts, argument_number = [], 0
     for index, piece in enumerate(_VERB.split(as_text(pattern))):
+        # The pieces alternate between literal text and verbs such as `%s`.
         if index % 2 == 0 or piece == "%%":
             parts.append(Value("%" if index % 2 else piece))
             continue
@@ -140,9 +141,16 @@ def format_list(pattern: Value, *arguments: Value) -> Value:
     """Return the list that HCL's `formatlist` makes: one formatted text for each item of the list arguments."""
     if any(argument.is_unknown and not argument.is_filled for argument in arguments):
         return Value(Unknown(), None, links_of(arguments))
-    length = max((len(argument.data) for argument in arguments if isinstance(argument.data, list)), default=1)
-    check_size(length * (pattern.size + sum(argument.size for argument in arguments if argument.text)))
-    columns = [as_list(argument) if isinstance(argument.data, list) else [argument] * length for argument in arguments]
+    list_lengths = [len(argument.data) for argument in arguments if isinstance(argument.data, list)]
+    length = max(list_lengths, default=1)
+    row_size = pattern.size + sum(argument.size for argument in arguments if argument.text)
+    check_size(length * row_size)
+    columns = []
+    for argument in arguments:
+        if isinstance(argument.data, list):
+            columns.append(as_list(argument))
+        else:  # a scalar is repeated in every row
+            columns.append([argument] * length)
     return Value([format_text(pattern, *row) for row in zip(*columns, strict=True)])
 
 

@@ -35,9 +35,11 @@ def primitive(type: str, value: Value) -> Value:
     """Return a value converted to `string`, `number` or `bool`. Null, unknown values and other types stay."""
     if value.data is None or value.is_unknown or value.encodes or type not in ("string", "number", "bool"):
         return value
-    return value.holding(
-        as_text(value) if type == "string" else as_number(value) if type == "number" else as_flag(value)
-    )
+    if type == "string":
+        return value.holding(as_text(value))
+    if type == "number":
+        return value.holding(as_number(value))
+    return value.holding(as_flag(value))
 
 
 def converted(type: Expression, value: Value, evaluate: Evaluate) -> Value:

@@ -347,9 +347,10 @@ def set_of(items: Iterable[Value]) -> SetOf:
 def equal(left: Value, right: Value) -> bool | None:
     """Return whether two values are equal, or None if that is not known."""
     if is_known(left, right):
-        return isinstance(left.data, bool) == isinstance(right.data, bool) and as_plain_data(left) == as_plain_data(
-            right
-        )
+        if isinstance(left.data, bool) != isinstance(right.data, bool):  # Python would find `True == 1`
+            return False
+        return as_plain_data(left) == as_plain_data(right)
+    # A partly unknown value may still be known to differ from null and "".
     for known, other in ((left, right), (right, left)):
         if known.data in (None, "") and (other.is_filled or not other.is_unknown):
             return False
