@@ -32,7 +32,7 @@ def image_expressions(value: Value, origin: Origin, depth: int = 0) -> Iterator[
 
 
 def _with_fingerprints(value: Value, origin: Origin, depth: int = 0) -> str:
-    """Return a value as text, with each unknown part replaced by a fingerprint of its inputs, or `GAP` if untraceable."""
+    """Return a value as text. Each unknown part becomes a fingerprint of its inputs, or `GAP` if it has none."""
     data = value.data
     if not isinstance(data, Unknown):
         return str(data)

@@ -89,16 +89,16 @@ class ChartLoader:
         """Record a values file as unread: one for which `values` returned None, or that SOPS has encrypted."""
         file = self.repository.file(path)
         error = self.errors.get(path)
-        is_refused = isinstance(error, SyntaxFault) and file is not None and not has_placeholders(file.text)
-        advice = "" if is_refused else "replace it with plain YAML before the check"
-        is_secret = not is_refused and is_auxiliary("file", posixpath.basename(path))
+        is_invalid = isinstance(error, SyntaxFault) and file is not None and not has_placeholders(file.text)
+        advice = "" if is_invalid else "replace it with plain YAML before the check"
+        is_secret = not is_invalid and is_auxiliary("file", posixpath.basename(path))
         self.repository.skip(
             Gap(
                 path,
                 form,
                 error.cause if error else "it is encrypted",
                 advice,
-                is_refused=is_refused,
+                is_refused=is_invalid,
                 is_secret=is_secret,
             )
         )
@@ -168,12 +168,12 @@ class Chart:
     """
 
     def __init__(
-        self, shelf: ChartLoader, path: str, packed: Mapping[str, bytes] | None = None, anchor: Origin | None = None
+        self, loader: ChartLoader, path: str, packed: Mapping[str, bytes] | None = None, anchor: Origin | None = None
     ) -> None:
         self.path = path
         self.anchor = anchor
-        self._shelf = shelf
-        self._repository = shelf.repository
+        self._loader = loader
+        self._repository = loader.repository
         self._packed = packed
         self._files: dict[str, SourceFile | None] = {}
         self._depth = 0
@@ -199,9 +199,12 @@ class Chart:
         """Return whether `.helmignore` excludes a file of the chart."""
         steps = name.split("/")
         # A pattern without a slash matches any part of a path. One that ends in a slash matches only folders.
-        for pattern in (line for line in self._helmignore_lines if line and not line.startswith(("#", "!"))):
+        for pattern in self._helmignore_lines:
+            if not pattern or pattern.startswith(("#", "!")):
+                continue
             pattern_steps = pattern.strip("/").split("/")
-            for end in range(1, len(steps) + (not pattern.endswith("/"))):
+            max_depth = len(steps) - 1 if pattern.endswith("/") else len(steps)
+            for end in range(1, max_depth + 1):
                 path_steps = steps[:end] if "/" in pattern.rstrip("/") else steps[end - 1 : end]
                 if len(path_steps) == len(pattern_steps) and all(map(fnmatchcase, path_steps, pattern_steps)):
                     return True
@@ -261,7 +264,7 @@ class Chart:
     def hides_values(self) -> bool:
         """Return whether the chart has a `values.yaml` that cannot be read."""
         has_file = self._packed is None and self.has("values.yaml")
-        return has_file and self._shelf.values(self.path_of("values.yaml")) is None
+        return has_file and self._loader.values(self.path_of("values.yaml")) is None
 
     @property
     def name(self) -> str:
@@ -280,7 +283,8 @@ class Chart:
     @cached_property
     def templates(self) -> tuple[str, ...]:
         """Return the paths of the files in `templates/` that are not hidden or ignored."""
-        if self.has("templates") and self.file("templates") is None and "templates" not in self.unfollowed:
+        is_unreadable_file = self.has("templates") and self.file("templates") is None
+        if is_unreadable_file and "templates" not in self.unfollowed:
             self._repository.skip(Gap(self.path_of("templates"), CHART, "it isn't a folder"))
         names = [name for name in self.names if name.startswith("templates/") and "/." not in name]
         # A link that may hide templates counts as a template that cannot be read.
@@ -317,11 +321,13 @@ class Chart:
         file = self.file(name)
         path = self.path_of(name)
         part = None
-        if self._packed is None and self.has(name) and (part := self._shelf.values(path)) is None:
-            self._shelf.report_unread(path, form)
-        elif part is None and file is not None:
+        if self._packed is None and self.has(name):
+            part = self._loader.values(path)
+            if part is None:
+                self._loader.report_unread(path, form)
+        elif file is not None:
             try:
-                part = self._shelf.mapping(file)
+                part = self._loader.mapping(file)
             except SourceError as error:
                 self._repository.skip(Gap(path, form, f"{name}, {error.cause}"))
         if self.anchor is not None:
@@ -336,15 +342,19 @@ class Chart:
         source = entry["repository"].text() or ""
         if self._packed is not None:
             return vendored
-        folder = self._repository.resolve(self.path, source[7:]) if source.startswith("file://") else None
-        chart = (None if folder is None else self._shelf.chart(folder)) or vendored
+        folder = (
+            self._repository.resolve(self.path, source.removeprefix("file://"))
+            if source.startswith("file://")
+            else None
+        )
+        chart = (None if folder is None else self._loader.chart(folder)) or vendored
         name = entry["name"].text() or ""
         version = entry["version"].text() or ""
         if chart is not None and chart is vendored and source:
             self._record_other_version(entry, chart)
         locked = self._locked_version(name)
-        chart = chart or self._shelf.pulled_chart(name, locked.text() or version, entry["name"].origin)
-        chart = chart or self._shelf.published(name, version, source)
+        chart = chart or self._loader.pulled_chart(name, locked.text() or version, entry["name"].origin)
+        chart = chart or self._loader.published(name, version, source)
         if chart is None:
             reason = f"chart '{name}' is not in the repository"
             gap = Gap(
@@ -372,7 +382,7 @@ class Chart:
 
     def _locked_version(self, name: str) -> Part:
         """Return a dependency's version in `Chart.lock`, which `helm dependency build` fetches, or an empty part."""
-        lock = self._shelf.values(self.path_of("Chart.lock")) if self.has("Chart.lock") else None
+        lock = self._loader.values(self.path_of("Chart.lock")) if self.has("Chart.lock") else None
         entries = lock["dependencies"].each() if lock else ()
         return next(
             (entry["version"] for entry in entries if entry["name"].text() == name), self.metadata.with_value(None)
@@ -397,7 +407,7 @@ class Chart:
     def _subchart_in_folder(self, folder: str, anchor: Origin) -> Chart | None:
         if self._packed is None:
             path = self._repository.resolve(self.path, folder)
-            return None if path is None else self._shelf.chart(path)
+            return None if path is None else self._loader.chart(path)
         inside = {name[len(folder) + 1 :]: self._packed[name] for name in self.names if name.startswith(f"{folder}/")}
         return self._packed_subchart(self.path, inside, anchor)
 
@@ -406,7 +416,7 @@ class Chart:
         path = self.path_of(name)
         packed = self._repository.content(path) if self._packed is None else self._packed[name]
         try:
-            return self._packed_subchart(path, self._shelf.unpacker.unpack(packed), anchor)
+            return self._packed_subchart(path, self._loader.unpacker.unpack(packed), anchor)
         except ArchiveError as error:
             self._repository.skip(Gap(path, CHART, str(error)))
             return None
@@ -418,6 +428,6 @@ class Chart:
                 Gap(path, CHART, f"its subcharts are nested more than {_MAX_PACKED_DEPTH} levels deep")
             )
             return None
-        chart = Chart(self._shelf, path, files, anchor)
+        chart = Chart(self._loader, path, files, anchor)
         chart._depth = self._depth + 1
         return chart

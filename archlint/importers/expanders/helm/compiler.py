@@ -154,11 +154,16 @@ class Compiler:
         def run(frame: Frame, dot: object) -> str | None:
             """Run the branch that the condition selects, or both branches if it cannot be decided."""
             value = condition(frame, dot)
+            body_dot = value if sets_dot else dot
             if is_undecided(value):
-                branches = partial(body, frame, value if sets_dot else dot), partial(otherwise, frame, dot)
-                _run_both(frame, *branches if value else branches[::-1])
+                run_body = partial(body, frame, body_dot)
+                run_otherwise = partial(otherwise, frame, dot)
+                if value:  # the truth of an undecided value is the best guess
+                    _run_both(frame, likely=run_body, other=run_otherwise)
+                else:
+                    _run_both(frame, likely=run_otherwise, other=run_body)
                 return None
-            return body(frame, value if sets_dot else dot) if value else otherwise(frame, dot)
+            return body(frame, body_dot) if value else otherwise(frame, dot)
 
         return run
 
@@ -203,12 +208,14 @@ class Compiler:
 
         def run(frame: Frame, dot: object) -> object:
             """Evaluate the pipeline, store its value in the variable, and return it."""
-            value = frame.variables[variables[0]] = expression(frame, dot)
+            value = expression(frame, dot)
+            frame.variables[variables[0]] = value
             return value
 
         return run
 
     def _compile_pipeline(self, pipeline: nodes.PipeNode) -> Expression:
+        """Compile `a | b | c` into one expression. Each command's result is the last argument of the next."""
         piped: list[Expression] = []
         for command in pipeline.commands:
             first, *rest = command.arguments
@@ -229,8 +236,8 @@ class Compiler:
                 lambda _, dot: dot, node.fields if isinstance(node, nodes.FieldNode) else (), arguments
             )
         if isinstance(node, nodes.VariableNode):
-            slot = self._scope.get(node.name, -1)
-            return _field_expression(lambda frame, _: frame.variables.get(slot), node.fields, arguments)
+            variable_number = self._scope.get(node.name, -1)
+            return _field_expression(lambda frame, _: frame.variables.get(variable_number), node.fields, arguments)
         if isinstance(node, nodes.ParenthesizedNode):
             return _field_expression(self._compile_assigning_pipeline(node.pipeline), node.fields, arguments)
         if isinstance(node, nodes.NumberNode):
@@ -248,7 +255,8 @@ def _run_both(frame: Frame, likely: Callable[[], object], other: Callable[[], ob
     results = []
     host.guesses += 1
     try:
-        for branch in (likely, other)[: 2 if host.guesses <= _MAX_GUESSES else 1]:
+        branches = (likely, other) if host.guesses <= _MAX_GUESSES else (likely,)
+        for branch in branches:
             frame.output = []
             frame.variables = dict(old_variables)
             branch()
@@ -257,16 +265,21 @@ def _run_both(frame: Frame, likely: Callable[[], object], other: Callable[[], ob
         host.guesses -= 1
         frame.output = output
         frame.variables = old_variables
-    (pieces, variables), (other_pieces, other_variables), *_ = *results, (list[str](), old_variables)
+    if len(results) == 1:  # a skipped branch counts as printing and assigning nothing
+        results.append(([], old_variables))
+    pieces, variables = results[0]
+    other_pieces, other_variables = results[1]
     texts = "".join(pieces), "".join(other_pieces)
     host.budget.spend(len(old_variables) + sum(map(len, texts)) // CHARACTERS_IN_STEP)
     host.guessed += filter(has_objects, texts)
-    kept = output_of(pieces, other_pieces)
-    output += kept
-    for dropped in (pieces, other_pieces):
-        if dropped is not kept and texts[0] != texts[1]:
-            host.hidden += hidden_safeguards(dropped)
-    old_variables.update({slot: either(variables[slot], other_variables[slot]) for slot in old_variables})
+    chosen_pieces = output_of(pieces, other_pieces)
+    output += chosen_pieces
+    for branch_pieces in (pieces, other_pieces):
+        if branch_pieces is not chosen_pieces and texts[0] != texts[1]:
+            host.hidden += hidden_safeguards(branch_pieces)
+    old_variables.update(
+        {variable: either(variables[variable], other_variables[variable]) for variable in old_variables}
+    )
 
 
 def _checked_as_required(message: Expression, value: Expression, node: nodes.TermNode) -> Expression:
@@ -318,13 +331,21 @@ def _call_expression(name: str, arguments: Sequence[Expression]) -> Expression:
     def and_or(frame: Frame, dot: object) -> object:
         """Return the result of `and` or `or`, which is undecided if only undecided arguments could decide it."""
         frame.host.budget.spend(len(arguments))
-        value, guesses = None, []
+        is_or = name == "or"
+        value = None
+        guesses = []
         for argument in arguments:
-            if is_undecided(value := argument(frame, dot)):
+            value = argument(frame, dot)
+            if is_undecided(value):
                 guesses.append(value)
-            elif bool(value) is (name == "or"):
-                return UNKNOWN_TEXT if guesses and value and not isinstance(value, bool | dict | list) else value
-        return undecided(any(guesses) if name == "or" else all(guesses)) if guesses else value
+            elif bool(value) is is_or:
+                # An earlier undecided argument may have been the result instead of this text or number.
+                if guesses and value and not isinstance(value, bool | dict | list):
+                    return UNKNOWN_TEXT
+                return value
+        if not guesses:
+            return value
+        return undecided(any(guesses) if is_or else all(guesses))
 
     return and_or if name in ("and", "or") else call
 
@@ -346,7 +367,8 @@ def _field_expression(start: Expression, fields: Sequence[str], arguments: Seque
         is_from_values = False
         for position, field in numbered:
             if isinstance(value, dict) and field in value and field != "AsMap" and not getattr(value, "methods", None):
-                value, is_from_values = value[field], place_of(value) is not None
+                is_from_values = place_of(value) is not None
+                value = value[field]
                 continue
             if value is None and is_from_values and fields[position - 2] != "global":
                 reason = f"reads a field of `.{'.'.join(fields[: position - 1])}`, which has no value"

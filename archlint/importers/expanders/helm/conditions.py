@@ -33,8 +33,10 @@ def output_of(likely: Sequence[str], other: Sequence[str]) -> Sequence[str]:
     if has_objects(other_text):
         return other if not text.strip() else likely
     if all(_API_VERSION.fullmatch(branch.strip()) for branch in (text, other_text)):
+        # Both branches print an API version, so prefer the stable one.
         return other if "alpha" in text or "beta" in text else likely
     if indents := [entry[1] for entry in _ENTRY.finditer(f"{text}\n{other_text}")]:
+        # The branches print keys or items, which become one unknown line at their outermost level.
         return [f"\n{min(indents, key=len)}{UNKNOWN_TEXT}\n"]
     # A piece of a name follows the guess, because it only tells objects apart.
     if is_unknown(text) or all(_NAME_PIECE.fullmatch(branch) or not branch.strip() for branch in (text, other_text)):
@@ -59,4 +61,6 @@ def either(likely: object, other: object) -> object:
     """
     if likely is other or isinstance(likely, dict | list) or (likely == other and not is_undecided(likely)):
         return likely
-    return likely if likely and is_unknown(likely) else UNKNOWN_TEXT if likely else MISSING
+    if not likely:
+        return MISSING
+    return likely if is_unknown(likely) else UNKNOWN_TEXT

@@ -1,6 +1,6 @@
 """Guesses the objects of a release whose chart is not in the repository, from the values that most charts share.
 
-The chart has its own defaults, so every mapping here is open: what the values do not state is unknown.
+The chart has its own defaults, so every mapping here is open: what the values do not set is unknown.
 """
 
 from __future__ import annotations
@@ -59,6 +59,7 @@ def workload_sections(values: Part) -> dict[str, Part]:
     if controllers := controllers_of(values):
         return controllers
     if (counts := stated(values, *COUNTS)).is_mapping and all(count.integer() is not None for count in counts.values()):
+        # The replica counts are keyed by workload, as in `replicas: {web: 2, worker: 1}`.
         image = stated(values, "image")
         return {key: placed({"replicaCount": count, "image": image}, count.origin) for key, count in counts.items()}
     candidates = dict(_candidate_sections(values))
@@ -76,11 +77,16 @@ def workload_sections(values: Part) -> dict[str, Part]:
 def _candidate_sections(values: Part) -> Iterator[tuple[str, Part]]:
     """Yield the key and mapping of each enabled section of the values that may describe a workload."""
     for key, section in values.items():
-        if is_off(section) or _NO_WORKLOAD.fullmatch(key) or key in (*_SIGNS, *_VARIABLES) or key in CHARTS:
+        if is_off(section) or _NO_WORKLOAD.fullmatch(key):
+            continue
+        is_workload_setting = key in _SIGNS or key in _VARIABLES
+        if is_workload_setting or key in CHARTS:  # well-known subcharts are guessed separately
             continue
         if key.lower() in _COLLECTIONS and not stated(section, *_SIGNS):
             list_items = [(stated(item, "name").text() or "", item) for item in section.each()]
-            yield from ((name, item) for name, item in (*section.items(), *list_items) if name and not is_off(item))
+            for name, item in (*section.items(), *list_items):
+                if name and not is_off(item):
+                    yield name, item
         elif section.is_mapping:
             yield key, section
 
@@ -106,7 +112,7 @@ def _workload_objects(name: str, key: str, section: Part, values: Part, origin: 
     """Yield the objects of one section of values: a CronJob, a Job, or a workload with its Service and routes."""
     name = stated(section, "fullnameOverride").text() or name
     image = image_of(stated(section, "image", "imageName", "imagePackage") or stated(values, "image"))
-    # The workload that the values as a whole describe starts as its image does, unless they say otherwise.
+    # The top-level workload uses its image's command and arguments, unless the values override them.
     start: dict[str, object] = {} if key else {word: stated(section, *_START[word]) or [] for word in _START}
     template = pod_template(name, section, image, origin, start)
     kind = _KINDS.get((stated(section, "kind").text() or "").lower(), "Deployment")
@@ -182,7 +188,7 @@ def workload_with_scaling(
     min_replicas = stated(scaler, "minReplicas", "min")
     max_replicas = stated(scaler, "maxReplicas", "max")
     is_scaled = not is_off(scaler) and bool(min_replicas or max_replicas or flag_of(stated(scaler, "enabled")))
-    # If no minimum is stated, scaling starts at the workload's count.
+    # If no minimum is set, scaling starts at the workload's count.
     min_replicas = min_replicas or stated(section, *COUNTS)
     spec = {**spec, "selector": selector, "strategy": deeply_open(stated(section, "strategy", "updateStrategy"))}
     yield new_object("apps/v1", kind, name, {**spec, "replicas": None} if is_scaled else spec, origin)
@@ -220,11 +226,16 @@ def _env_sections(section: Part) -> Iterator[Part]:
     These are under the usual keys, or are any other mapping, such as `vars` or `config.data`, with keys in capitals.
     """
     other_parts = [part for key, part in section.items() if key not in _VARIABLES and "secret" not in key.lower()]
-    nested = (stated(part, "data", "env") for part in other_parts if not stated(part, *_SIGNS) and not is_off(part))
+    nested = []
+    for part in other_parts:
+        is_workload = bool(stated(part, *_SIGNS))
+        if not is_workload and not is_off(part):
+            nested.append(stated(part, "data", "env"))
     for part in (*other_parts, *nested):
         if part.is_mapping and part.value and all(map(_VARIABLE.fullmatch, part.value)):
             yield part
-    yield from (stated(section, key) for key in _VARIABLES)
+    for key in _VARIABLES:
+        yield stated(section, key)
 
 
 def _env_entries(variables: Part) -> Iterator[Part]:
@@ -242,7 +253,9 @@ def _ingress_and_routes(name: str, section: Part) -> Iterator[Part]:
     """Yield the Ingress and the HTTPRoutes that a section of values gives to the named Service."""
     yield from _ingress(name, section)
     holder = stated(section, *_ROUTES)
-    for key, route in (("", holder), *holder.items()) if not is_off(holder) else ():
+    if is_off(holder):
+        return
+    for key, route in (("", holder), *holder.items()):  # one route, or several by name
         hosts = stated(route, "hostnames")
         parents = stated(route, "parentRefs")
         if (hosts.is_list or parents.is_list) and not is_off(route):

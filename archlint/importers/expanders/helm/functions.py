@@ -81,7 +81,7 @@ def _print(*values: object) -> str:
 def _printf(layout: str, *values: object) -> str:
     """Return the values formatted as Go's `printf` does, but with missing values unknown."""
     if layout.count("%") == layout.count("%s") == len(values) and all(isinstance(value, str) for value in values):
-        return layout % values  # as most are; Go's way takes ten times as long
+        return layout % values  # the common case, ten times faster than `sprintf`
     # Go would write `%!s(<nil>)` into a name or an image.
     if any(value is None or is_unknown(value) for value in values):
         layout = layout.replace("%d", "%v")
@@ -92,7 +92,7 @@ def _printf(layout: str, *values: object) -> str:
 def _quote(*values: object) -> object:
     """Return the values in double quotes, as Sprig's `quote` does."""
     if len(values) == 1 and isinstance(text := values[0], str) and _NEEDS_NO_ESCAPE.fullmatch(text):
-        return f'"{text}"'  # as most are; Go's way looks at each character
+        return f'"{text}"'  # the common case, without Sprig's loop over the characters
     return PURE["quote"](*values)
 
 
@@ -104,8 +104,10 @@ def entry_of(mapping: dict[str, object], key: str) -> object:
 def _index(value: Any, *keys: Any) -> object:
     """Return the value at these keys or positions, as `index` does. It is unknown if something on the way is."""
     for key in keys:
-        if value is None or is_unknown(value) or is_unknown(key):
-            return value or MISSING if is_unknown(value) else MISSING
+        if is_unknown(value):
+            return value or MISSING
+        if value is None or is_unknown(key):
+            return MISSING
         value = entry_of(value, key) if isinstance(value, dict) else value[key]
     return value
 
@@ -162,21 +164,21 @@ def _merge_function(name: str) -> Callable[..., object]:
         if not any(is_undecided(value) or getattr(value, "is_open", False) for value in maps):
             return result
         # An unknown map may add any key and, where it wins, replace any number.
-        return _as_open_table(result, hides_figures=is_undecided(maps[0 if name == "merge" else -1]))
+        return _as_open_table(result, hides_numbers=is_undecided(maps[0 if name == "merge" else -1]))
 
     return merge
 
 
-def _as_open_table(value: object, *, hides_figures: bool) -> object:
-    """Return a map marked as open. With `hides_figures`, all numbers in it become undecided, at any depth."""
+def _as_open_table(value: object, *, hides_numbers: bool) -> object:
+    """Return a map marked as open. With `hides_numbers`, all numbers in it become undecided, at any depth."""
     if not isinstance(value, dict):
-        return undecided(value) if hides_figures and isinstance(value, int | float) else value
+        return undecided(value) if hides_numbers and isinstance(value, int | float) else value
     table = value if isinstance(value, Table) else Table(value)
     table.is_open = True
-    if hides_figures:
+    if hides_numbers:
         table.update(
             {
-                key: _as_open_table(Table(child) if isinstance(child, dict) else child, hides_figures=True)
+                key: _as_open_table(Table(child) if isinstance(child, dict) else child, hides_numbers=True)
                 for key, child in table.items()
             }
         )
@@ -222,18 +224,16 @@ def _coalesce(*values: object) -> object:
     """Return the first value that is not empty, or an undecided value that comes before it."""
     first_set = next(filter(None, values), None)
     first_possible = next((value for value in values if value or is_undecided(value)), None)
-    # After a value that may be set, a name or a collection is still the likeliest. A number is not known.
+    # After an undecided value, a fallback text or collection is still a good guess, but a fallback number isn't.
     return first_set if first_set and isinstance(first_set, str | dict | list) else first_possible
 
 
 def _has_key(mapping: object, key: object) -> object:
     """Return whether a map has the key, or an undecided value if an open or unknown map may have it."""
-    is_present = isinstance(mapping, dict) and key in mapping
-    return (
-        undecided(False)
-        if not is_present and (is_undecided(mapping) or getattr(mapping, "is_open", False))
-        else is_present
-    )
+    if isinstance(mapping, dict) and key in mapping:
+        return True
+    may_have_more_keys = is_undecided(mapping) or getattr(mapping, "is_open", False)
+    return undecided(False) if may_have_more_keys else False
 
 
 _CHOOSING: Mapping[str, Any] = {
@@ -328,7 +328,7 @@ def call(name: str, arguments: list[Any], budget: Budget) -> object:
         result = result_of(compute(*arguments))
     except (LimitError, RecursionError):
         raise
-    except Exception:  # the functions of a library, on any data
+    except Exception:  # gotpl's functions may raise anything on unexpected arguments
         return MISSING
     if isinstance(result, str):
         budget.spend(len(result) // CHARACTERS_IN_STEP)
@@ -336,7 +336,7 @@ def call(name: str, arguments: list[Any], budget: Budget) -> object:
 
 
 def matches(pattern: str, text: str) -> bool:
-    """Return whether a Go regular expression matches the text. False if Go refuses it or it takes too long."""
+    """Return whether a Go regular expression matches the text. False if Go rejects it or it takes too long."""
     return call("regexMatch", [pattern, text], Budget()) is True
 
 

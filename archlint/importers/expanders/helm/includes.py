@@ -44,9 +44,10 @@ class Includes:
         """Drop the cached texts if a function that is about to run will change a map inside the context."""
         # A merge may also change the maps inside each of its arguments but the last.
         changed = set(map(id, arguments[:1])) if function in ("set", "unset") else _ids_in(arguments[:-1])
-        if is_inner := not changed.isdisjoint(self._ids_in_context):
+        changes_nested_value = not changed.isdisjoint(self._ids_in_context)
+        if changes_nested_value:
             self.forget()
-        if is_inner or id(self.context) in changed:
+        if changes_nested_value or id(self.context) in changed:
             self._ids_in_context.update(_ids_in(arguments[1:]))
 
     @cached_property

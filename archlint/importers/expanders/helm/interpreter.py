@@ -164,16 +164,17 @@ class Interpreter:
     def _include(self, name: object, dot: object) -> str:
         """Return the output of `include`, from the cache if the chart's context has not changed."""
         includes = self._includes
-        is_plain = (
+        is_cacheable = (
             dot is includes.context and len(includes.context) < MAX_CONTEXT_ENTRIES and len(self._definitions) == 1
         )
-        if not is_plain or not isinstance(name, str) or self.guesses:
+        if not is_cacheable or not isinstance(name, str) or self.guesses:
             return self._included(name, dot)
         texts = includes.texts
         state = includes.state
         if (cached := texts.get((name, state))) is not None:
-            self.budget.spend(cached[1])
-            return cached[0]
+            text, steps = cached
+            self.budget.spend(steps)
+            return text
         steps_before = self.budget.left
         guess_count = len(self.guessed)
         text = self._included(name, dot)

@@ -96,31 +96,33 @@ class _Installation:
     def objects(self) -> Iterator[Part]:
         """Yield the release's workload and Services, and its ConfigMap, autoscaler and budget if it has them."""
         layout = self._facts.layout_for({route: self._value(route).text() for route in self._facts.defaults})
-        section = self._stated(layout.section) or self._values
+        section = self._set_value(layout.section) or self._values
         name = self._workload_name()
-        file = self._configuration(section)
+        config_file = self._configuration(section)
         flags = stated(section, "extraFlags")
-        volumes = [*self._volumes(section), *([{"name": "config", "configMap": {"name": name}}] if file else [])]
-        start: dict[str, object] | None
-        start = {"args": flags if flags.is_list else [flags]} if self._is_published and flags.value else None
+        volumes = [*self._volumes(section), *([{"name": "config", "configMap": {"name": name}}] if config_file else [])]
+        container_fields: dict[str, object] | None = None
+        if self._is_published and flags.value:
+            container_fields = {"args": flags if flags.is_list else [flags]}
         pod_fields = {"volumes": volumes} if volumes else {}
         if variables := self._variables(layout):
-            start = {**(start or {}), "env": variables}
-        template = pod_template(name, section, self._image(), self._origin, start, **pod_fields)
-        if file:
+            container_fields = {**(container_fields or {}), "env": variables}
+        template = pod_template(name, section, self._image(), self._origin, container_fields, **pod_fields)
+        if config_file:
             config_map = {
                 "apiVersion": "v1",
                 "kind": "ConfigMap",
                 "metadata": {"name": name},
-                "data": {"chart.conf": file},
+                "data": {"chart.conf": config_file},
             }
-            yield placed(config_map, file.origin)
+            yield placed(config_map, config_file.origin)
         spec = {
             "replicas": self._replica_count(layout),
             "template": template,
             "volumeClaimTemplates": self._volume_claims(section),
         }
-        is_one_set = not layout.section or len(layout.counts) + layout.fixed <= 1  # else a budget is for some pods
+        # If the chart has several sets of pods, its disruption budget covers only one, so it is left out.
+        is_one_set = not layout.section or len(layout.counts) + layout.fixed <= 1
         objects = list(workload_with_scaling(name, layout.kind, section, spec, self._origin))
         mark_workloads(objects, self._facts, self._values, self._prefix, has_keys=self._has_defaults)
         yield from (part for part in objects if is_one_set or part["kind"].text() != "PodDisruptionBudget")
@@ -129,23 +131,23 @@ class _Installation:
 
     def _variables(self, layout: ChartLayout) -> list[dict[str, object]]:
         """Return the `env` entries that the chart derives from its values."""
-        values = {name: value for name, route in self._facts.variables if (value := self._stated(route))}
+        values = {name: value for name, route in self._facts.variables if (value := self._set_value(route))}
         if layout.counts and not layout.fails_over and self._has_defaults:
-            role = self._stated(layout.counts[0]) or self._values
+            role = self._set_value(layout.counts[0]) or self._values
             values["REPLICATION_MODE"] = role.with_value("master")
         return [{"name": name, "value": value} for name, value in values.items()]
 
-    def _stated(self, route: str) -> Part:
+    def _set_value(self, route: str) -> Part:
         """Return the value that the release's values have at a dotted path, or an empty part."""
         return stated_at(self._values, route)
 
     def _value(self, route: str) -> Part:
         """Return the value at a dotted path: as the release states it, or else the chart's default."""
-        return self._stated(route) or placed(self._facts.defaults.get(route), self._origin)
+        return self._set_value(route) or placed(self._facts.defaults.get(route), self._origin)
 
     def _workload_name(self) -> str:
         pattern = self._facts.named
-        if not self._is_published or ("{fullname}" not in pattern and self._stated("fullnameOverride").text()):
+        if not self._is_published or ("{fullname}" not in pattern and self._set_value("fullnameOverride").text()):
             return self._fullname
         return _KEY.sub(lambda key: self._value(key[1]).text() or self._fullname, pattern)
 
@@ -155,22 +157,27 @@ class _Installation:
             return stated(self._values, *COUNTS)
         counts = [self._value(route).integer() for route in layout.counts]
         choosing = (route for other in self._facts.layouts for route in other.when)
-        if None in counts or layout.kind == "DaemonSet" or any(self._stated(route).is_unknown for route in choosing):
+        if None in counts or layout.kind == "DaemonSet" or any(self._set_value(route).is_unknown for route in choosing):
             return placed(UNKNOWN, self._origin)
         total = layout.fixed + sum(count or 0 for count in counts)
-        places = [part for route in (*layout.when, *layout.counts) if (part := self._stated(route))]
+        places = [part for route in (*layout.when, *layout.counts) if (part := self._set_value(route))]
         # It is located at the last count that the values state, else at the key that chose the layout, else at the
         # values.
         return (places[-1] if places else self._values).with_value(total)
 
     def _image(self) -> Part:
         """Return the chart's image, which shows the technology, with another registry if the values may name one."""
-        tag = self._stated("image.tag") or self._stated("imageTag")
+        tag = self._set_value("image.tag") or self._set_value("imageTag")
         version = tag.text() or ("*" if self._has_versioned_image and not tag else UNKNOWN_TEXT)
-        registry = (self._stated("global.imageRegistry") or self._stated("image.registry")).text()
-        path = self._stated("image.repository")
-        is_copy = registry not in (None, "", "docker.io") and (not path or path.text() == self._facts.image)
-        prefix = "" if self._pulls_its_own_image() else f"{registry}/" if is_copy else "elsewhere/"
+        registry = (self._set_value("global.imageRegistry") or self._set_value("image.registry")).text()
+        path = self._set_value("image.repository")
+        is_mirrored = registry not in (None, "", "docker.io") and (not path or path.text() == self._facts.image)
+        if self._pulls_its_own_image():
+            prefix = ""
+        elif is_mirrored:
+            prefix = f"{registry}/"
+        else:
+            prefix = "elsewhere/"
         text = f"{prefix}{self._facts.image}:{version}"
         return tag.with_value(text) if tag else placed(text, self._origin)
 
@@ -178,12 +185,12 @@ class _Installation:
         """Return whether the release certainly pulls the chart's default image from its default registry."""
         sections = (self._values, *self._values.values())
         paths = [path for section in sections if (path := stated(stated(section, "image"), "repository"))]
-        registries = (self._stated("image.registry"), self._stated("global.imageRegistry"))
+        registries = (self._set_value("image.registry"), self._set_value("global.imageRegistry"))
         if self._hides_values or any(registry and registry.text() not in ("", "docker.io") for registry in registries):
             return False
-        if repository := self._stated("image.repository"):
-            return repository.text() == self._facts.image and not self._stated("image.digest")
-        return self._is_from_publisher and not paths and not self._stated("image.digest")
+        if repository := self._set_value("image.repository"):
+            return repository.text() == self._facts.image and not self._set_value("image.digest")
+        return self._is_from_publisher and not paths and not self._set_value("image.digest")
 
     def _persistence(self, section: Part) -> Part:
         """Return the `persistence` values of a section, or else those at the top level."""
@@ -201,7 +208,7 @@ class _Installation:
         return texts[-1].with_value("\n".join(part.text() or "" for part in texts)) if texts else None
 
     def _volume_claims(self, section: Part) -> object:
-        """Return the volume claim with the stated size: None without persistence, and unknown without a size."""
+        """Return the volume claim with the configured size: None without persistence, and unknown without a size."""
         persistence = self._persistence(section)
         if is_off(persistence):
             return None

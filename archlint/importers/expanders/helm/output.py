@@ -199,6 +199,7 @@ class Output:
             self._budget.spend(1 + ((len(piece) + len(text)) >> 10))
             if text and piece.place is not None and (text in piece or piece.strip() in text):
                 return piece.place
+        # `_places` starts with the fallback, so its indexes are one above the line numbers.
         return self._places[key_line + 1]
 
 

@@ -93,8 +93,10 @@ class PulledCharts:
         waiting = [place]
         size = 0
         while waiting:
-            if self._tree.is_file(path := waiting.pop()):
-                content = files[relative_path(path, place)] = self._tree.content(path, MAX_UNPACKED)
+            path = waiting.pop()
+            if self._tree.is_file(path):
+                content = self._tree.content(path, MAX_UNPACKED)
+                files[relative_path(path, place)] = content
                 size += len(content)
             elif not self._tree.is_link(path):
                 waiting += self._children(path)

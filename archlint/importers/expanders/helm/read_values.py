@@ -18,12 +18,18 @@ _READ = re.compile(r"(\{\{-? *if +(?:not +)?)?\$?\w{0,40}\.Values\b((?:\.\w+)*)(
 
 def paths_read(chart: Chart, layers: Iterable[Part]) -> set[Path]:
     """Return the paths below `.Values` that a chart's templates, its libraries and these values files use."""
-    libraries = (dependency.chart for dependency in chart.dependencies if dependency.chart)
-    charts = (chart, *(library for library in libraries if library.is_library))
-    names = ((owner, name) for owner in charts for name in owner.names if name.startswith(("templates/", "files/")))
-    files = (owner.file(name) for owner, name in names if not owner.is_helmignored(name))
-    # Values may be templates too.
-    return {path for file in (*files, *(layer.file for layer in layers)) if file for path in _paths_in(file.text)}
+    subcharts = [dependency.chart for dependency in chart.dependencies if dependency.chart]
+    libraries = [subchart for subchart in subcharts if subchart.is_library]
+    files = []
+    for owner in (chart, *libraries):
+        names = [name for name in owner.names if name.startswith(("templates/", "files/"))]
+        files += [owner.file(name) for name in names if not owner.is_helmignored(name)]
+    files += [layer.file for layer in layers]  # values may be templates too
+    paths: set[Path] = set()
+    for file in files:
+        if file:
+            paths |= _paths_in(file.text)
+    return paths
 
 
 def paths_passed_on(chart: Chart, layers: Sequence[Part], ancestors: tuple[Chart, ...] = ()) -> Iterator[Path]:
@@ -53,4 +59,9 @@ def _paths_in(text: str) -> frozenset[Path]:
     A path reads everything below it, unless it is only a condition: such a path ends in an empty step.
     """
     uses = _READ.findall(text) if ".Values" in text else ()
-    return frozenset((*path.split(".")[1:], *[""] * bool(condition and end)) for condition, path, end in uses)
+    paths = []
+    for if_keyword, dotted, closing_braces in uses:
+        steps = tuple(dotted.split(".")[1:])
+        is_only_condition = if_keyword and closing_braces
+        paths.append((*steps, "") if is_only_condition else steps)
+    return frozenset(paths)

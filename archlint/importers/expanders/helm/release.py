@@ -14,7 +14,7 @@ _PACKED = re.compile(r"([\w-]{1,100})-v?(\d+\.\d+\.\d+)\.tgz")
 class Release:
     name: str
     namespace: str
-    """Empty where none is stated."""
+    """Empty if it is not set."""
     chart: str | None
     """The folder of the chart in the repository; None for a chart that is elsewhere."""
     chart_name: str

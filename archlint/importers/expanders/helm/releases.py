@@ -44,7 +44,7 @@ _RUN_ONCE = ("Job", "Pod")
 _GUARDS_WORKLOAD = re.compile(r"(?i)pdb|disruption|hpa|autoscal|scaled-?object|\A.*\n\Z")
 """Matches the name and text of a template that may hold a budget or an autoscaler, or a name without any text."""
 _SCALES = re.compile(r"HorizontalPodAutoscaler|ScaledObject")
-_JUDGED = re.compile(
+_CHECKED_KEYS = re.compile(
     r"(?i)replica|resources|probe|pdb|disruption|hpa|autoscal|strategy|affinity|spread|cpu|memory|"
     r"(?:enabled|count|size|nodes|seconds|timeout)$"
 )
@@ -170,9 +170,8 @@ class Charts:
         """Return the charts that can be installed alone: no libraries, dependencies, tests or examples."""
         real_charts = [chart for chart in self._charts if not chart.is_aside]
         subcharts = {dependency.chart for chart in real_charts for dependency in chart.dependencies}
-        return [
-            chart for chart in real_charts if chart not in subcharts and chart.metadata.value and not chart.is_library
-        ]
+        top_charts = [chart for chart in real_charts if chart not in subcharts]
+        return [chart for chart in top_charts if chart.metadata.value and not chart.is_library]
 
     @cached_property
     def _values_files(self) -> ValuesFiles:
@@ -245,7 +244,7 @@ class Charts:
                 layer = placed(
                     _parse_set_value(literal), repository.pipelines.place_of_setting(key, literal) or current.origin
                 )
-            elif _JUDGED.search(key) or not (isinstance(current.value, str) and current.text()):
+            elif _CHECKED_KEYS.search(key) or not (isinstance(current.value, str) and current.text()):
                 layer = current.with_value(UNKNOWN)
             else:
                 continue
@@ -267,7 +266,8 @@ class Charts:
             )
             values = layered(values, given) if given else values
         image = values.at("image", "repository")
-        if image.text() == "nginx" and self._repository.pipelines.mention("image.repository="):  # of `helm create`
+        if image.text() == "nginx" and self._repository.pipelines.mention("image.repository="):
+            # `nginx` is the placeholder that `helm create` writes, and the pipeline replaces it.
             values = layered(values, [placed({"image": {"repository": UNKNOWN_TEXT}}, image.origin)])
         if chart.hides_values:  # its templates would take every value for absent
             inputs.append(_inputs(release, values))
@@ -349,17 +349,16 @@ class Charts:
         is_helper = is_auxiliary("chart", release.chart_name)
         gap = Gap(path, CHART, reason, advice, name=alias or name, is_auxiliary=is_helper)
         if (known_objects := objects_of_known(release, alias or release.chart_name, values)) is not None:
-            for workload in (
-                document for document in known_objects if release is not packed and document["kind"].text() in _SERVING
-            ):
-                former = (
-                    document
-                    for document in objects_from(name, values, release.origin)
-                    if document["kind"].text() in _SERVING
-                )
-                workload.value.put(
-                    FORMER_NAMES, placed([document["metadata"]["name"] for document in former], release.origin)
-                )
+            if release is not packed:
+                for workload in known_objects:
+                    if workload["kind"].text() not in _SERVING:
+                        continue
+                    # These are the names that the workloads get if the archive's name isn't recognised.
+                    guessed = objects_from(name, values, release.origin)
+                    names = [
+                        document["metadata"]["name"] for document in guessed if document["kind"].text() in _SERVING
+                    ]
+                    workload.value.put(FORMER_NAMES, placed(names, release.origin))
             unread = extent - (value_lines & extent_of_values(known_objects))  # the usual values are understood
             self._repository.skip(gap.also_fed_by(unread))
             return list(map(as_guessed, known_objects))

@@ -32,7 +32,7 @@ class Outcome:
     undecided: list[str] = field(default_factory=list)
     """The texts of autoscalers, budgets and routes that may or may not be there."""
     unread: list[tuple[str, str, str, str, bool]] = field(default_factory=list)
-    """For the inventory: path, form, reason, advice, and whether Helm refuses it too."""
+    """For the inventory: path, form, reason, advice, and whether Helm rejects it too."""
     secrets: list[tuple[str, str]] = field(default_factory=list)
     """The name and the reason of each required value that only the pipeline has."""
     files: dict[tuple[Chart, str], str] = field(default_factory=dict)
@@ -70,17 +70,19 @@ def cached_rendering(
         yield from (file.text for _, file in files if file)
         yield from read
 
-    # The first entry names what `.Files` was asked for. The contents of those files find the second.
+    # A lookup takes two steps: one entry lists the files that `.Files` read, and their contents key the result.
     if (requested_files := memory.get(key, texts(()))) is not None:
         read = [text_of(charts[index], name) for index, name in requested_files]
         entry = memory.get(memory.key((key, requested_files, read)), texts(read))
-        if entry is not None and budget.repeat(*entry[0]):
-            debug("cache: hit for a release of %s", charts[-1].path or ".")
-            return Outcome(packer.unpacked(entry[1]), packer.unpacked(entry[2]), *entry[3:])
+        if entry is not None:
+            work, documents, hidden, *other_fields = entry
+            if budget.repeat(*work):
+                debug("cache: hit for a release of %s", charts[-1].path or ".")
+                return Outcome(packer.unpacked(documents), packer.unpacked(hidden), *other_fields)
     debug("cache: miss for a release of %s", charts[-1].path or ".")
     since = budget.mark()
     outcome = render()
-    with suppress(LookupError, ValueError):  # a place that cannot be told, or a number too long for JSON
+    with suppress(LookupError, ValueError):  # an origin that can't be packed, or a number too long for JSON
         if not outcome.is_cut_short:
             requested_files = [[charts.index(chart), name] for chart, name in outcome.files]
             read = list(outcome.files.values())

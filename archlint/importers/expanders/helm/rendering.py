@@ -157,6 +157,7 @@ class Rendering:
             self._outcome.unread.append((self._root.chart.path, CHART, faults[0], advice, True))
 
     def _is_for_secret(self, stop: Stop) -> bool:
+        """Return whether Helm would stop only for a value that the pipeline supplies, such as a secret."""
         if stop in self._stops_in_secrets:
             return bool(stop.key or stop.message)
         return is_secret_or_release(stop.key) if stop.key else is_auxiliary("message", stop.message)
@@ -225,7 +226,11 @@ class Rendering:
                 return flag
         tags = [self._tags[tag.text() or ""] for tag in declared["tags"].each()]
         flags = list(map(flag_of, tags))
-        return True in flags or (None if any(map(_is_unknown_switch, tags)) else False not in flags)
+        if True in flags:
+            return True
+        if any(map(_is_unknown_switch, tags)):
+            return None
+        return False not in flags
 
     def _contexts(self, instance: Instance, values: dict[str, Any]) -> Iterator[tuple[Instance, dict[str, object]]]:
         """Yield each subchart and then the chart itself, with its templates' context: `.Values` and so on."""
@@ -280,7 +285,8 @@ class Rendering:
                     return template
                 fault = template.fault
             except LimitError as error:
-                fault, self._outcome.is_cut_short = Fault(str(error), is_refused=False), True
+                fault = Fault(str(error), is_refused=False)
+                self._outcome.is_cut_short = True
         self._record_unread_template(chart, name, fault.reason, "", is_refused=fault.is_refused)
         return None
 
@@ -375,7 +381,10 @@ def _with_certainty(document: Part, guessed: list[str]) -> Part | None:
 
 def _is_unknown_switch(part: Part) -> bool:
     """Return whether it is unknown if a condition or tag is true."""
-    return is_undecided(traced(part)) if not part.is_mapping or len(part.value) == 1 else False
+    # YAML reads an unquoted `{{ NAME }}` placeholder as a mapping with one key.
+    if part.is_mapping and len(part.value) != 1:
+        return False
+    return is_undecided(traced(part))
 
 
 def _prefix_of_values(path: str) -> str:

@@ -41,6 +41,6 @@ def _with_dependencies(chart: Chart) -> list[Chart]:
     """Return the chart and all that it depends on, each once, also those that values switch off."""
     charts = [chart]
     for member in charts:
-        found = dict.fromkeys(dependency.chart for dependency in member.dependencies)
-        charts += [other for other in found if other is not None and other not in charts]
+        subcharts = dict.fromkeys(dependency.chart for dependency in member.dependencies)
+        charts += [other for other in subcharts if other is not None and other not in charts]
     return charts

@@ -103,10 +103,11 @@ class ValuesFiles:
                 groups.setdefault(file.subject, []).append(file)
         for subject, files in groups.items():
             main_files = [file for file in files if not (file.is_shared or file.is_added)]
-            if any(_describes_workload(file.values) for file in files) and (
-                main := self._choose(main_files, or_any=len(main_files) == 1)
-            ):
-                yield self._layers(main, [*files, *(groups.get((), []) if subject else [])])
+            if not any(_describes_workload(file.values) for file in files):
+                continue
+            if main := self._choose(main_files, or_any=len(main_files) == 1):
+                general_files = groups.get((), []) if subject else []
+                yield self._layers(main, [*files, *general_files])
 
     def fit(self, chart: Chart, values: Part) -> float:
         """Return the share of a values file's top-level keys that the chart knows."""
@@ -123,9 +124,9 @@ class ValuesFiles:
 
     def are_replaced(self, chart: Chart, given: Sequence[Part]) -> bool:
         """Return whether the `--values` files are read instead of the chart's own, rather than on top of them."""
-        keys = {self._repository.path_of(values.file): set(_keys_with_values(values)) for values in given}
-        found = {file.path: set(_keys_with_values(file.values)) for file in self.files_of(chart)}
-        return replaces_search(keys, found, self._repository)
+        given_keys = {self._repository.path_of(values.file): set(_keys_with_values(values)) for values in given}
+        chart_keys = {file.path: set(_keys_with_values(file.values)) for file in self.files_of(chart)}
+        return replaces_search(given_keys, chart_keys, self._repository)
 
     def _report_defaults(self, chart: Chart, unchosen: Sequence[ValuesFile]) -> None:
         """Report to selection that a chart has only its defaults, with the values files that were not chosen."""
@@ -146,13 +147,16 @@ class ValuesFiles:
         """
         parent = posixpath.dirname(chart.path)
         chart_files = (chart.path_of(name) for name in chart.names if name.partition("/")[0] not in _CHART_FOLDERS)
-        paths = [
-            path
-            for path in dict.fromkeys((*chart_files, *self._repository.files_in(parent)))
-            if path.endswith((".yaml", ".yml"))
-            if "values" in (words := _words_of_path(path[len(parent) :])) and _ADDED.isdisjoint(words)
-            if (values := self._loader.values(path)) is None or values["sops"]
-        ]
+        paths = []
+        for candidate in dict.fromkeys((*chart_files, *self._repository.files_in(parent))):
+            if not candidate.endswith((".yaml", ".yml")):
+                continue
+            words = _words_of_path(candidate[len(parent) :])
+            if "values" not in words or not _ADDED.isdisjoint(words):
+                continue
+            values = self._loader.values(candidate)
+            if values is None or values["sops"]:
+                paths.append(candidate)
         if (path := self._repository.choose(paths)) is None:
             return None
         self._loader.report_unread(path)
@@ -168,8 +172,8 @@ class ValuesFiles:
         if read_path(self._repository.name_of(file.path)).label is not None:
             return True
         keys = (*file.values.items(), *file.values["global"].items())
-        stated = [text for key, value in keys if names_environment(key) and (text := value.text())]
-        return self._repository.keeps(Restricted(file.path, VALUES, stated))
+        environments = [text for key, value in keys if names_environment(key) and (text := value.text())]
+        return self._repository.keeps(Restricted(file.path, VALUES, environments))
 
     def _layers(self, main: ValuesFile | None, files: Sequence[ValuesFile]) -> list[ValuesFile]:
         """Return the files that apply with a main file, lowest priority first.
@@ -177,7 +181,8 @@ class ValuesFiles:
         The order is: shared by all environments, shared by this one's regions, the main file, and additions to it.
         """
         label = read_path(main.path).label if main else None
-        ranked: list[tuple[bool, bool, ValuesFile]] = []
+        for_all_environments = []
+        for_this_environment = []
         for file in files:
             file_label = read_path(file.path).label
             is_wanted = self._repository.wanted.matches(file.path)
@@ -186,11 +191,15 @@ class ValuesFiles:
             if file_label is None and (
                 file.is_shared or (main and "values" in words_of(posixpath.basename(file.path)))
             ):
-                ranked.append((False, not file.is_shared, file))
+                for_all_environments.append(file)
             elif file_label and is_wanted and (label is None or label.name.startswith(file_label.name)):
-                ranked.append((True, not file.is_shared, file))
-        layers = [row[2] for row in sorted(ranked, key=lambda row: (*row[:2], bool(row[2].subject), row[2].path))]
-        return sorted([*layers, *([main] if main else [])], key=lambda file: file.is_added)
+                for_this_environment.append(file)
+        layers = []
+        for group in (for_all_environments, for_this_environment):
+            layers += sorted(group, key=lambda file: (not file.is_shared, bool(file.subject), file.path))
+        if main:
+            layers.append(main)
+        return sorted(layers, key=lambda file: file.is_added)
 
     def files_of(self, chart: Chart) -> Iterator[ValuesFile]:
         """Yield the values files that belong to a chart, in all environments."""
@@ -231,11 +240,11 @@ class ValuesFiles:
         if chart_folder is not None and (relative == "values.yaml" or relative.partition("/")[0] in _CHART_FOLDERS):
             return None
         has_other_purpose = purpose_of(relative) and not self._repository.lies_in_stated(path)
-        if (
-            (not self._is_free(path) and chart_folder is None)
-            or has_other_purpose
-            or (values := self._values(path)) is None
-        ):
+        is_taken = not self._is_free(path) and chart_folder is None
+        if is_taken or has_other_purpose:
+            return None
+        values = self._values(path)
+        if values is None:
             return None
         if chart_folder or (chart_folder == "" and "values" in words):
             chart = self._loader.chart(chart_folder)
@@ -304,7 +313,8 @@ def _known_keys(chart: Chart, ancestors: tuple[Chart, ...]) -> Iterator[str]:
     yield "global"
     yield from chart.values.value
     for name in chart.templates:
-        yield from _USED_KEY.findall(file.text) if (file := chart.file(name)) else ()
+        if file := chart.file(name):
+            yield from _USED_KEY.findall(file.text)
     for dependency in chart.dependencies:
         yield dependency.key
         if dependency.chart and dependency.chart.is_library and not ancestors:

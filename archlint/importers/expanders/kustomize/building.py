@@ -72,7 +72,7 @@ class Builder:
 
     def apply(self, build: Build, spec: Part, folder: str, path: str) -> None:
         """Apply a kustomization, or the same fields of another tool's object, to a build. `path` is its file."""
-        build.is_exact = False  # each tool has its own mind about a patch that finds nothing
+        build.is_exact = False  # tools differ in how they treat a patch without a target
         Layer(self, build, folder, path).apply(spec)
         _finish(build)
 

@@ -88,7 +88,10 @@ def copy_unless_large(part: Part) -> Part:
         if not waiting:
             return part
         value = waiting.pop()
-        waiting += value.values() if isinstance(value, dict) else value if isinstance(value, list) else ()
+        if isinstance(value, dict):
+            waiting += value.values()
+        elif isinstance(value, list):
+            waiting += value
     return part.with_value(UNKNOWN)
 
 

@@ -85,7 +85,7 @@ class Layer:
         """Check the keys of a real kustomization file and apply it. Other tools' similar fields use `apply`."""
         unknown_keys: list[tuple[str, Part]] = []
         spec = with_canonical_keys(kustomization, unknown_keys)
-        for holder, part in unknown_keys:  # the options of a patch are free for Kustomize
+        for holder, part in unknown_keys:  # Kustomize accepts any key in a patch's `options`
             self._add_gap(
                 f"line {part.origin.place.line} has an unknown key{_name_suffix(part)}", is_refused=holder != "options"
             )
@@ -95,7 +95,7 @@ class Layer:
         if unknown_keys:
             self._build.doubt(replicas=True)
         if self._build.is_exact and (duplicate := self._build.twin()):
-            self._refuse(
+            self._report_build_failure(
                 f"it has a duplicate {duplicate.kind}{_name_suffix(duplicate.part['metadata']['name'], is_key=False)}"
             )
 
@@ -160,10 +160,10 @@ class Layer:
             replacements.declare(build, entry)
 
     def _add_gap(self, reason: str, advice: str = "", *, is_refused: bool = False) -> None:
-        """Record a gap: something in this kustomization that was not read, or that Kustomize refuses."""
+        """Record a gap: something in this kustomization that was not read, or that Kustomize rejects."""
         self._build.gaps[Gap(self._path, "kustomization", reason, advice, is_refused)] = None
 
-    def _refuse(self, reason: str) -> None:
+    def _report_build_failure(self, reason: str) -> None:
         """Record that Kustomize fails here, but only if the build is known to have the same objects as Kustomize."""
         if self._build.is_exact and not self._build.gaps:
             self._add_gap(reason, is_refused=True)
@@ -175,7 +175,7 @@ class Layer:
         if any(_has_variable(part.at(*keys) if part.is_mapping else part) for part in parts for keys in _IDENTITY):
             self._build.doubt(replicas=True)
         else:
-            self._refuse(reason)
+            self._report_build_failure(reason)
 
     def _load_configurations(self, spec: Part) -> None:
         """Add the kustomization's `configurations` files and `openapi` schema to the build."""
@@ -254,9 +254,10 @@ class Layer:
                 )
         elif (path := self._repository.resolve(self._folder, name.text() or "")) and self._repository.is_file(path):
             self._build.paths[path] = None
-            if (
-                file_documents := self._builder.manifests.documents(path) if self._repository.allows(path) else ()
-            ) is not None:
+            if not self._repository.allows(path):
+                return ()
+            file_documents = self._builder.manifests.documents(path)
+            if file_documents is not None:
                 return file_documents
             gap = self._builder.manifests.gap(path, "patch")
         else:
@@ -286,7 +287,8 @@ class Layer:
 
     def _apply_labels_and_annotations(self, spec: Part) -> None:
         for entry in self._list_entries(spec, "labels"):
-            selectors, templates = (bool(entry[key].flag()) for key in ("includeSelectors", "includeTemplates"))
+            selectors = bool(entry["includeSelectors"].flag())
+            templates = bool(entry["includeTemplates"].flag())
             transformers.add_labels(self._build, entry["pairs"], selectors=selectors, templates=templates)
             transformers.add_at(self._build, entry["pairs"], entry["fields"].each())
         transformers.add_labels(self._build, spec["commonLabels"], selectors=True, templates=True)
@@ -297,7 +299,7 @@ class Layer:
             for document in self._inline_or_file_documents(entry["path"] or entry):
                 for replacement in list(document.each()) or [document]:
                     if not replacements.replace(self._build, with_canonical_keys(replacement, [], "replacements")):
-                        self._refuse(
+                        self._report_build_failure(
                             f"the replacement on line {entry.origin.place.line} uses a source that doesn't exist"
                         )
 
@@ -318,10 +320,13 @@ class Layer:
         if kind in _BUILT_IN:
             field, keys = _BUILT_IN[kind]
             settings = with_entry(part, "kind", part.with_value(None))
-            for name_key in ("name", "namespace") if kind.endswith(("MapGenerator", "SecretGenerator")) else ():
-                settings = with_entry(settings, name_key, part[name_key] or part["metadata"][name_key])
-            for entry in filter(None, map(part.__getitem__, keys.split()) if keys else [settings]):
-                self.apply(placed({field: entry if entry.is_list else [entry]}, part.origin))
+            if kind.endswith(("MapGenerator", "SecretGenerator")):
+                for name_key in ("name", "namespace"):
+                    settings = with_entry(settings, name_key, part[name_key] or part["metadata"][name_key])
+            entries = [part[entry_key] for entry_key in keys.split()] if keys else [settings]
+            for entry in entries:
+                if entry:
+                    self.apply(placed({field: entry if entry.is_list else [entry]}, part.origin))
         elif not (transformers.run(self._build, part) or any(word in kind.lower() for word in _HARMLESS)):
             # Any field of the kustomization may change the objects that a generator makes.
             kustomization = [self._repository.location(self._path)] if key == "generators" else []
@@ -355,8 +360,10 @@ class Layer:
             path = resolve(file_name.text() or "")
             return (None if path is None else charts.values(path)) or file_name.with_value(UNKNOWN)
 
-        values = [*map(values_file, filter(None, [entry["valuesFile"]])), entry["valuesInline"]]
+        values = [values_file(entry["valuesFile"])] if entry["valuesFile"] else []
+        values.append(entry["valuesInline"])
         if entry["valuesInline"] and (merge_mode := entry["valuesMerge"].text()) in ("merge", "replace"):
+            # With `merge`, the values file overrides the inline values. With `replace`, only the inline values count.
             chart_values = [] if chart is None or len(values) > 1 else [charts.values(f"{chart}/values.yaml")]
             values = [*values[::-1], *filter(None, chart_values)] if merge_mode == "merge" else values[-1:]
         if entry["nameTemplate"]:

@@ -57,9 +57,11 @@ def _merged_list(base: Part, patch: Part, keys: tuple[str, ...]) -> Part:
     As in Kustomize, the items of the patch come first.
     """
     items = [item for item in patch.each() if not (item.is_mapping and list(item.value) == [_DIRECTIVE])]
-    if not keys or len(items) < len(patch.value):
+    has_directive = len(items) < len(patch.value)  # such as `- $patch: replace`
+    if not keys or has_directive:
         return with_items(patch, items)
     unmatched = [base] if base.is_unknown else list(base.each())
+    # A patch item without a match may be meant for an unknown item, so its other fields are unknown too.
     no_match = base.with_value(UNKNOWN if any(item.is_unknown for item in unmatched) else None)
     merged = []
     for item in items:
@@ -118,11 +120,15 @@ def _apply_operation(document: Part, name: str, steps: list[str], value: Part) -
 
     def change(holder: Part) -> Part:
         """Return the mapping or list with the operation applied to its entry at the last step."""
-        if holder.is_mapping or not (last == "-" or last.isdecimal()):
+        is_list_position = last == "-" or last.isdecimal()  # "-" is the end of the list
+        if holder.is_mapping or not is_list_position:
             return with_entry(holder, last, value.with_value(None) if name == "remove" else value)
         items = [holder] if holder.is_unknown else list(holder.each())
         index = len(items) if last == "-" or holder.is_unknown else int(last[:9])
-        items[index : index + (name in ("replace", "remove"))] = [] if name == "remove" else [value]
+        if name in ("replace", "remove"):
+            del items[index : index + 1]
+        if name != "remove":
+            items.insert(index, value)
         return with_items(holder, items)
 
     return changed(document, steps[:-1], change, create=name != "remove")

@@ -44,9 +44,13 @@ class _Names:
         """Return a name that `holder` refers to, replaced by the current name if that object was renamed."""
         if name.is_list:
             return with_items(name, [self.followed(item, kinds, holder) for item in name.each()])
-        candidates = [other for kind in kinds for other in self._named.get((kind, name.text()), ())]
-        reachable = [other for other in candidates if other.can_refer_by_name(holder)]
-        is_current = not reachable or any(other.name == name.text() for other in reachable)
+        reachable = []
+        for kind in kinds:
+            candidates = self._named.get((kind, name.text()), ())
+            reachable += [candidate for candidate in candidates if candidate.can_refer_by_name(holder)]
+        if not reachable:
+            return name
+        is_current = any(target.name == name.text() for target in reachable)
         return name if is_current else name.with_value(reachable[0].name)
 
     def moved(self, reference: Part, kind: str) -> Part:
@@ -72,10 +76,12 @@ def follow_names(build: Build) -> None:
     def update_field(parent: str, part: Part, holder: Resource) -> Part:
         """Return the field with its reference updated, or unchanged if it is not a reference."""
         key = parent if isinstance(part.name, int) else part.name
-        if part.is_mapping and key in _WITH_NAMESPACE and holder.kind != "Ingress" and holder.is_built_in:
+        can_cross_namespaces = part.is_mapping and key in _WITH_NAMESPACE and holder.kind != "Ingress"
+        if can_cross_namespaces and holder.is_built_in:
             return names.moved(part, _WITH_NAMESPACE[key])
         if key == "roleRef":
-            return _follow_name_field(partial(names.followed, kinds=[part["kind"].text() or ""], holder=holder), part)
+            follow_role = partial(names.followed, kinds=[part["kind"].text() or ""], holder=holder)
+            return _follow_name_field(follow_role, part)
         kinds = REFERENCES.get((parent, str(part.name)))
         return names.followed(part, kinds, holder) if kinds and part.text() else part
 

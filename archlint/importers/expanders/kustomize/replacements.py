@@ -94,6 +94,7 @@ def _new_target_value(old: Part, value: Part, options: Part) -> Part:
     if delimiter is None or old.is_unknown:
         return value
     pieces = (old.text() or "").split(delimiter)
+    # A negative index prepends the value, and one past the end appends it.
     pieces[max(index, 0) : max(index + 1, 0)] = [value.text() or UNKNOWN_TEXT]
     text = delimiter.join(pieces)
     return value.with_value(text if len(text) <= _MAX_TEXT_LENGTH else UNKNOWN)

@@ -99,8 +99,10 @@ class Resource:
 
 def _changed_in_all(part: Part, steps: list[str], change: Change, *, create: bool) -> Part:
     """Return `part` with `change` applied at the path `steps`, in every item of each list on the way."""
-    if not steps or len(steps) > _MAX_STEPS:
-        return part if steps else change(part)
+    if not steps:
+        return change(part)
+    if len(steps) > _MAX_STEPS:
+        return part
     is_list = steps[0].endswith("[]")
     step, rest = ("*", steps) if part.is_list else (steps[0].removesuffix("[]"), steps[1:])
     return changed(
@@ -114,11 +116,17 @@ def named_like(part: Part, resources: list[Resource]) -> Resource | None:
     candidates = [
         other for other in resources if wanted.kind in (other.kind, other.first.kind) and other.was_named(wanted.name)
     ]
-    candidates = [other for other in candidates if other.group == wanted.group] or candidates
-    exact = (other for other in candidates if wanted.names[0] in other.names)
-    return next(exact, None) or next(
-        (other for other in candidates if not (wanted.namespace and other.namespace)), None
-    )
+    same_group = [candidate for candidate in candidates if candidate.group == wanted.group]
+    candidates = same_group or candidates
+    namespace_and_name = wanted.names[0]
+    for candidate in candidates:
+        if namespace_and_name in candidate.names:
+            return candidate
+    # Without an exact match, a missing namespace on either side matches any.
+    for candidate in candidates:
+        if not wanted.namespace or not candidate.namespace:
+            return candidate
+    return None
 
 
 def matches_pattern(pattern: str | None, text: str) -> bool:

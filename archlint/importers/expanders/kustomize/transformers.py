@@ -109,29 +109,35 @@ def _add_affixes(build: Build, fields: Sequence[Part], prefix: str, suffix: str)
 
 def add_labels(build: Build, labels: Part, *, selectors: bool, templates: bool) -> None:
     """Add labels to all objects of the build, and optionally to their selectors and pod templates."""
-    for index, resource in enumerate(build.resources if labels.is_mapping else ()):
+    if not labels.is_mapping:
+        return
+    for index, resource in enumerate(build.resources):
         template = _TEMPLATES.get(resource.kind)
         paths_to_create = ["metadata/labels"]
         existing_paths = []
         if template and (templates or selectors):
             paths_to_create.append(f"{template}/metadata/labels")
-            paths_to_create += ["spec/jobTemplate/metadata/labels"] * (resource.kind == "CronJob")
+            if resource.kind == "CronJob":
+                paths_to_create.append("spec/jobTemplate/metadata/labels")
         if selectors:
-            paths_to_create += ["spec/selector/matchLabels"] * (resource.kind in _SELECTING)
-            paths_to_create += ["spec/selector"] * (
-                resource.kind in ("Service", "ReplicationController") and not resource.group
-            )
-            existing_paths += ["spec/selector/matchLabels"] * (resource.kind == "PodDisruptionBudget")
-            existing_paths += [
-                f"{template}/spec/{path}/labelSelector/matchLabels" for path in _POD_SELECTORS if template
-            ]
-        part = _add_entries_at(
-            _add_entries_at(resource.part, paths_to_create, labels, create=True), existing_paths, labels, create=False
-        )
+            if resource.kind in _SELECTING:
+                paths_to_create.append("spec/selector/matchLabels")
+            elif resource.kind in ("Service", "ReplicationController") and not resource.group:
+                paths_to_create.append("spec/selector")
+            elif resource.kind == "PodDisruptionBudget":
+                existing_paths.append("spec/selector/matchLabels")
+            if template:
+                existing_paths += [f"{template}/spec/{path}/labelSelector/matchLabels" for path in _POD_SELECTORS]
+        part = _add_entries_at(resource.part, paths_to_create, labels, create=True)
+        part = _add_entries_at(part, existing_paths, labels, create=False)
         build.resources[index] = resource.with_part(part)
-    add_at(
-        build, labels, build.configured("commonLabels" if selectors else "templateLabels" if templates else "labels")
-    )
+    if selectors:
+        transformer = "commonLabels"
+    elif templates:
+        transformer = "templateLabels"
+    else:
+        transformer = "labels"
+    add_at(build, labels, build.configured(transformer))
 
 
 def add_at(build: Build, entries: Part, fields: Iterable[Part]) -> None:
@@ -215,9 +221,10 @@ def _apply_image_entry(image: Part, entry: Part) -> Part:
     """Return an image with the new name, tag or digest of an `images` entry, or unchanged if it does not match."""
     text = image.text() or ""
     name, old_version = split_image(text)
-    if not (
-        text and entry["name"].text() and (matches_pattern(entry["name"].text(), name) or entry["name"].text() == text)
-    ):
+    pattern = entry["name"].text()
+    if not text or not pattern:
+        return image
+    if not matches_pattern(pattern, name) and pattern != text:
         return image
     new_name, tag, digest = (
         UNKNOWN_TEXT if entry[key].is_unknown else entry[key].text() for key in ("newName", "newTag", "digest")

@@ -80,7 +80,7 @@ class Plan:
         for address, resource in self._configuration.resources.items():
             type = resource["type"].text() or ""
             is_used = type in _USED_DATA_SOURCES or (type == TASK_DEFINITION and resource["mode"].text() == "data")
-            if is_used and address not in listed_addresses:  # one that is read once what it names is there
+            if is_used and address not in listed_addresses:  # Terraform only reads it during the apply
                 modules = tuple(address.split(".")[1 : 2 * address.count("module.") : 2])
                 keys = ("",) * len(modules)
                 no_values = resource["none"]
@@ -236,6 +236,7 @@ class Plan:
 
     def _placeholder_for_unknown(self, expression: Part, instance: Instance, depth: int) -> Any:
         """Return the links or constants that replace a value which is not known before apply, or None without any."""
+        # No mapping has the key "\0", so looking it up gives an empty part.
         if expression.is_list:
             items = Items()
             for block in expression.each():
@@ -267,11 +268,11 @@ class Plan:
         for_each = self._configuration.resources[instance.configured]["for_each_expression"]
         references = self._configuration.references(for_each, instance.modules)
         is_whole = len(references) == 1 and not references[0].attribute
-        return (
-            references
-            if is_whole and any(other.key == instance.key for other, _ in self._ids.get(references[0].address, ()))
-            else []
-        )
+        if not is_whole:
+            return []
+        instances = self._ids.get(references[0].address, ())
+        has_same_key = any(other.key == instance.key for other, _ in instances)
+        return references if has_same_key else []
 
     def _referenced_ids(self, reference: Reference, source: Instance, is_paired: bool) -> list[str]:
         """Return the ids of the instances that a reference from the instance `source` means.
@@ -295,7 +296,7 @@ class Plan:
 
 def _preferred(candidates: list[tuple[Instance, str]], fits: Any) -> list[tuple[Instance, str]]:
     """Return the candidates whose instance fits, or all of them if none does."""
-    return [pair for pair in candidates if fits(pair[0])] or candidates
+    return [(instance, id) for instance, id in candidates if fits(instance)] or candidates
 
 
 def _spans(part: Part) -> tuple[tuple[int, int], tuple[int, int]]:

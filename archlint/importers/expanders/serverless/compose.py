@@ -33,8 +33,8 @@ def composed_services(repository: Repository, path: str, project: Service) -> It
         raise SourceError(project.file.name, "its `services` can't be resolved")
     prefix = as_name(path)
     for alias, entry in project.document["services"].items():
-        stated = entry["path"].text()
-        folder = repository.resolve(posixpath.dirname(path), stated) if stated else None
+        relative_path = entry["path"].text()
+        folder = repository.resolve(posixpath.dirname(path), relative_path) if relative_path else None
         candidates = _possible_files(repository, folder, entry["config"].text())
         if any(_is_excluded(repository, candidate) for candidate in candidates):
             continue

@@ -36,8 +36,8 @@ def expand_services(repository: Repository, paths: Sequence[str], projects: Sequ
     groups += (list(_open_service(repository, path)) for path in standalone)
     neighbours = [found.signs for group in groups for found in group]
     for group in groups:
-        own = [found.signs for found in group]
-        stage = choose_stage(repository.wanted, own, neighbours, repository.pipelines.stages)
+        group_signs = [found.signs for found in group]
+        stage = choose_stage(repository.wanted, group_signs, neighbours, repository.pipelines.stages)
         for found in group:
             with _skipping_on_error(repository, found.path, FORM):
                 yield _expand_service(repository, found, stage)

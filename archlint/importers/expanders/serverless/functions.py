@@ -44,7 +44,7 @@ def without_empty(**entries: object) -> dict[str, object]:
 
 
 def _wrap_in(key: str, value: Part) -> Part | None:
-    """Return the mapping `{key: value}`, or None if the value is not stated."""
+    """Return the mapping `{key: value}`, or None if the value is not set."""
     return placed({key: value}, value.origin) if value else None
 
 
@@ -120,18 +120,24 @@ class Functions:
         )
 
     def _role(self, function: Part) -> object:
-        """Return a function's IAM role: a `Ref` for a text that is not an ARN, else the value as it is stated."""
+        """Return a function's IAM role: a `Ref` for a logical id, or else the ARN or expression unchanged."""
         shared = self._provider.at("iam", "role")
+        # `iam.role` either refers to a role, or has settings for the one that the framework generates.
         is_generated = shared.is_mapping and not any(key.startswith(("Fn::", "!", "Ref")) for key in shared.value)
-        role = function["role"] or (None if is_generated else shared) or self._provider["role"]
+        role = function["role"]
+        if not role and not is_generated:
+            role = shared
+        role = role or self._provider["role"]
         text = role.text() if role else ROLE
-        return {"Ref": text} if text and not text.startswith("arn:") else role
+        if text and not text.startswith("arn:"):
+            return {"Ref": text}
+        return role
 
-    def _target(self, stated: Part) -> Part:
+    def _target(self, target: Part) -> Part:
         """Return a `Ref` if the value is the key of one of the service's functions, else the ARN that it states."""
-        if (key := stated.text()) in self.stated:
-            return placed({"Ref": function_id(key or "")}, stated.origin)
-        return stated["arn"] or stated
+        if (key := target.text()) in self.stated:
+            return placed({"Ref": function_id(key or "")}, target.origin)
+        return target["arn"] or target
 
     def events(self, function: Part) -> dict[str, Part]:
         """Return the events of a function or state machine as SAM events by name, and add the resources they need."""
@@ -154,7 +160,8 @@ class Functions:
             return [("SNS", self._subscription(event))]
         if kind == "s3":
             return [("S3", {"Bucket": self._bucket(event)})]
-        if rate := (event["rate"] or event) if kind == "schedule" else event["schedule"]:
+        rate = (event["rate"] or event) if kind == "schedule" else event["schedule"]
+        if rate:
             return [
                 ("Schedule", without_empty(Schedule=schedule, Enabled=enabled))
                 for schedule in list(rate.each()) or [rate]
@@ -167,10 +174,10 @@ class Functions:
     def _gateway_event(self, kind: str, event: Part) -> tuple[str, dict[str, object]]:
         """Return the SAM type and properties of an HTTP or WebSocket event, and add its gateway."""
         type, property, id, resource_type, name = _GATEWAYS[kind]
-        stated = event["authorizer"] if event.is_mapping else event.with_value(None)
-        authorizer_name = stated["name"] or stated
+        declared = event["authorizer"] if event.is_mapping else event.with_value(None)
+        authorizer_name = declared["name"] or declared
         shared = self._provider.at("httpApi", "authorizers", authorizer_name.text() or "")
-        authorizer = self._target(shared["functionName"] or shared["functionArn"] or stated["arn"] or authorizer_name)
+        authorizer = self._target(shared["functionName"] or shared["functionArn"] or declared["arn"] or authorizer_name)
         gateway = self._add_resource(id, resource_type, f"{self._service}-{name}", event, {"Auth": []})
         if kind == "http":
             self._add_usage_plan(gateway)
@@ -196,16 +203,18 @@ class Functions:
                 f"ApiGatewayUsagePlanKey{number}", "AWS::ApiGateway::UsagePlanKey", "key", key, {"UsagePlanId": plan}
             )
 
-    def _implicit_resource(self, stated: Part, id_format: str, type: str, property: str) -> Part:
+    def _implicit_resource(self, name_or_arn: Part, id_format: str, type: str, property: str) -> Part:
         """Add the resource that the framework creates for a plain name and return a `Ref`. Return an ARN unchanged.
 
         `id_format` is the format of its logical id.
         """
-        name = stated.text()
+        name = name_or_arn.text()
         if name is None or name.startswith("arn:") or not name.replace(UNKNOWN_TEXT, "").strip("-_."):
-            return stated
+            return name_or_arn
         id = re.sub(r"[^0-9A-Za-z]", "", name)
-        return self._add_resource(id_format.format(id[:1].upper() + id[1:]), type, name, stated, {property: stated})
+        return self._add_resource(
+            id_format.format(id[:1].upper() + id[1:]), type, name, name_or_arn, {property: name_or_arn}
+        )
 
     def _subscription(self, event: Part) -> dict[str, object]:
         """Return the SAM properties of an SNS event."""

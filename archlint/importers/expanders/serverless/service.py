@@ -38,11 +38,11 @@ def template_of(source: Service, stage: str) -> tuple[SourceFile, list[Gap]]:
     if provider["name"].text() != "aws" and provider.text() != "aws":
         raise SourceError(file.name, "its provider is not AWS")
     name = (service["name"] or service).text() or "service"
-    lists = {key: section(key) for key in ("functions", "resources", "stepFunctions")}
-    user_resources = _as_one_mapping(lists["resources"])
+    sections = {key: section(key) for key in ("functions", "resources", "stepFunctions")}
+    user_resources = _as_one_mapping(sections["resources"])
     version = section("frameworkVersion").text() or ""
-    functions = Functions(name, stage, provider, dict(_as_one_mapping(lists["functions"]).items()), version)
-    workflows = dict(_state_machines(lists["stepFunctions"], functions))
+    functions = Functions(name, stage, provider, dict(_as_one_mapping(sections["functions"]).items()), version)
+    workflows = dict(_state_machines(sections["stepFunctions"], functions))
     generated = {**functions.resources(), **_shared_role(provider), **workflows}
     resources = placed(generated, service.origin)
     for part in (user_resources["Resources"], user_resources["extensions"]):
@@ -62,8 +62,8 @@ def template_of(source: Service, stage: str) -> tuple[SourceFile, list[Gap]]:
     }
     tracer = Tracer(source, stage)
     deployed = Deployed(ExpandedFile(file, [placed(template, service.origin)]), {})
-    deployed.variable_inputs = tracer.unresolved_in([provider, *lists.values()])
-    return deployed, list(_gaps(source.document, lists, tracer))
+    deployed.variable_inputs = tracer.unresolved_in([provider, *sections.values()])
+    return deployed, list(_gaps(source.document, sections, tracer))
 
 
 def _gaps(document: Part, sections: Mapping[str, Part], tracer: Tracer) -> Iterator[Gap]:
@@ -116,9 +116,9 @@ def _outputs(outputs: Part, stack: str) -> Iterator[tuple[str, Part]]:
         )
 
 
-def _state_machines(stated: Part, functions: Functions) -> Iterator[tuple[str, Part]]:
+def _state_machines(step_functions: Part, functions: Functions) -> Iterator[tuple[str, Part]]:
     """Yield the logical id and SAM resource of each state machine of the plug-in serverless-step-functions."""
-    for key, machine in stated["stateMachines"].items():
+    for key, machine in step_functions["stateMachines"].items():
         properties = without_empty(
             Name=machine["name"],
             Type=machine["type"],

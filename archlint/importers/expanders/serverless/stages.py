@@ -47,22 +47,25 @@ def stage_signs(service: Service, wanted: Wanted, paths: Sequence[str] = ()) -> 
 
 
 def choose_stage(
-    wanted: Wanted, own: Sequence[StageSigns], neighbours: Collection[StageSigns] = (), deployed: Collection[str] = ()
+    wanted: Wanted,
+    services: Sequence[StageSigns],
+    neighbours: Collection[StageSigns] = (),
+    deployed: Collection[str] = (),
 ) -> str:
     """Return the stage of services that are deployed together. `deployed` are the stages that pipelines pass."""
     if wanted.is_named_by(wanted.name):
         return wanted.name
-    selecting = Counter(name for signs in own for name in signs.selecting)
+    selecting = Counter(name for signs in services for name in signs.selecting)
 
     def rank(name: str) -> tuple[int, ...]:
         return (
             selecting[name],
             # Only a tie-breaker: otherwise, adding a pipeline would seem to rename resources.
             name in deployed and name in selecting,
-            any(name in signs.declared for signs in own),
+            any(name in signs.declared for signs in services),
             # Services refer to each other by names that contain the stage.
             any(name in signs.selecting or name in signs.declared for signs in neighbours),
-            any(name in signs.mentioned for signs in (*own, *neighbours)),
+            any(name in signs.mentioned for signs in (*services, *neighbours)),
         )
 
     return max(wanted.spellings, key=rank)

@@ -172,17 +172,17 @@ class Variables:
     def _parameter(self, name: str, place: Part, depth: int) -> Part:
         """Return the value of `${param:name}` from the service or its Compose file. It may be absent."""
         values = (self.at(self._service, f"{table}.{name}", depth) for table in self._parameter_tables)
-        own = next(filter(None, values), place.with_value(None))
+        in_service = next(filter(None, values), place.with_value(None))
         if self._composed is None or self._project is None:
-            return own
+            return in_service
         passed = self._project.filled(self._composed.parameters[name], depth)
-        if not own or not passed:
-            return own or passed or self._project.filled(self._project._parameter(name, place, depth), depth)
+        if not in_service or not passed:
+            return in_service or passed or self._project.filled(self._project._parameter(name, place, depth), depth)
         # Version 3 passes `--param`, which overrides the service's value. In version 4, the service's value wins.
         version = self.at(self._service, "frameworkVersion", depth).text() or ""
         major = version.lstrip("^~= ").partition(".")[0]
-        if major == "4" or own.value == passed.value:
-            return own
+        if major == "4" or in_service.value == passed.value:
+            return in_service
         return passed if major == "3" else passed.with_value(UNKNOWN)
 
     def _in_file(self, name: str, path: str, place: Part, depth: int) -> Part:
@@ -230,13 +230,18 @@ def _source_ends(text: str, start: int) -> Iterator[int]:
     level, quote = 0, ""
     for match in _SIGNS.finditer(text, start):
         sign = match[0]
-        if quote or sign in "'\"":
-            quote = "" if sign == quote else quote or sign
+        if quote:
+            if sign == quote:
+                quote = ""
+        elif sign in "'\"":
+            quote = sign
         elif sign == "}" and level == 0:
             yield match.start()
             return
         elif sign == "," and level == 0:
             yield match.start()
-        else:
-            level += (sign in "{(") - (sign in "})")
+        elif sign in "{(":
+            level += 1
+        elif sign in "})":
+            level -= 1
     yield len(text)

@@ -199,10 +199,9 @@ class Evaluator(ABC):
             return _unknown_collection(
                 source, self._evaluate_or_none(expression.each, {**names, syntax.SPLAT_ITEM: item})
             )
-        if isinstance(source.data, list):
-            items = as_list(source)
-        else:  # a splat treats null as an empty list, and any other value as a list of one
-            items = [] if source.data is None else [source]
+        if source.data is None:
+            return Value([])
+        items = as_list(source) if isinstance(source.data, list) else [source]
         return Value([self.evaluate(expression.each, {**names, syntax.SPLAT_ITEM: item}) for item in items])
 
     def _loop(self, loop: syntax.For, names: Names) -> Value:
