@@ -17,7 +17,7 @@ from archlint.files.tree import DISK, Tree
 class GitExclusion(Exclusion):
     """Leaves out what `rules` match, and the untracked files that git ignores.
 
-    If git is not installed or refuses the repository, the `.gitignore` files decide. `tree` is the searched one.
+    If git is not installed or rejects the repository, the `.gitignore` files decide. `tree` is the searched one.
     """
 
     def __init__(self, rules: Sequence[Rules] = (), tree: Tree = DISK) -> None:

@@ -30,12 +30,14 @@ def root_of(folder: str, searched: str | None = None, tree: Tree = DISK) -> str:
 
 def repository_of(folder: str, tree: Tree = DISK) -> str | None:
     """Return the nearest folder with a `.git`, else the current folder if `folder` is below it, else None."""
-    real = ancestor = tree.real(folder)
+    real = tree.real(folder)
+    ancestor = real
     while not os.path.exists(os.path.join(ancestor, GIT)):
-        ancestor, child = os.path.dirname(ancestor), ancestor
-        if ancestor == child:
+        parent = os.path.dirname(ancestor)
+        if parent == ancestor:
             current_folder = os.path.realpath(os.getcwd())
             return current_folder if contains(current_folder, real) and not _contains_home(current_folder) else None
+        ancestor = parent
     return ancestor
 
 
@@ -44,7 +46,7 @@ def is_second_worktree(folder: str) -> bool:
 
     It holds another revision, so it is no part of the repository around it, even if git does not ignore it.
     """
-    # A submodule has a folder of git elsewhere too, in `modules`.
+    # A submodule's git folder is elsewhere too, but in `modules` instead of `worktrees`.
     state = git_folder(folder)
     is_linked = os.path.basename(os.path.dirname(state)) == "worktrees" and os.path.basename(state) != GIT
     return is_linked and os.path.exists(os.path.join(root_of(os.path.dirname(folder)), GIT))

@@ -66,11 +66,11 @@ class Checkout:
 
         Raises UsageError if there is no merge base, or no such revision.
         """
-        older = self.resolve(revision)
-        newer = [commit] if commit else [self.resolve(HEAD), *self.merge_heads]
-        if newer == [older]:
-            return older
-        if base := self.repository.merge_base(older, *newer):
+        target = self.resolve(revision)
+        heads = [commit] if commit else [self.resolve(HEAD), *self.merge_heads]
+        if heads == [target]:
+            return target
+        if base := self.repository.merge_base(target, *heads):
             return base
         if self.repository.is_shallow():
             raise UsageError(f"`{revision}` and {commit or HEAD} have no merge base in this shallow clone; {FETCH_ALL}")

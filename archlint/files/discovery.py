@@ -34,7 +34,7 @@ class Source:
     name: str
     content: bytes
     is_other: bool = False
-    """Whether it is another team's: it is read, and not judged."""
+    """Whether it is another team's: it is read, but not checked."""
 
 
 def may_cite_code(source: Source) -> bool:
@@ -119,7 +119,8 @@ def folders_below(folder: str, tree: Tree = DISK) -> Iterator[str]:
     """Yield a folder, and each folder below it that a search enters."""
     waiting = [folder]
     while waiting:
-        yield (current := waiting.pop())
+        current = waiting.pop()
+        yield current
         names = (name for name, is_folder in _entries(current, tree).items() if is_folder)
         waiting += (os.path.join(current, name) for name in names if not _is_skipped_folder(name))
 
@@ -140,7 +141,8 @@ def _manifests_below(folder: Path, exclusion: Exclusion | None, note: NoteCallba
             continue
         subfolders = []
         for name, is_folder in entries.items():
-            if _is_skipped_folder(name) if is_folder else not is_manifest(name):
+            is_skipped = _is_skipped_folder(name) if is_folder else not is_manifest(name)
+            if is_skipped:
                 continue
             path = os.path.join(spelled, name)
             location = os.path.join(absolute, name)

@@ -17,7 +17,7 @@ class UsageError(Exception):
 
 
 class NoManifestError(UsageError):
-    """A run found nothing to judge in any of `places`."""
+    """A run found nothing to check in any of `places`."""
 
     def __init__(self, message: str, places: tuple[str, ...]) -> None:
         super().__init__(message)

@@ -1,4 +1,4 @@
-"""The interface for reading the files that configure a run, from the disk or from an older revision."""
+"""The interface for reading the files that configure a run, from the disk or from the base revision."""
 
 from __future__ import annotations
 

@@ -214,14 +214,23 @@ class Repository:
 
     def files_in_commits(self, names: Sequence[tuple[str, str]], at_most: int) -> list[bytes | None]:
         """Return the first `at_most` bytes of each file, given as a commit and a path. None means no such file."""
+        if not names:
+            return []
         request = b"".join(os.fsencode(f"{commit}:{path}") + b"\n" for commit, path in names)
-        lines = self._git_output("cat-file", "--batch-check", stdin=request).splitlines() if names else []
-        headers = [_FILE_HEADER.fullmatch(line) for line in lines]
-        sizes = {Blob("", "", _decode_line(header[1])): int(header[2]) for header in headers if header}
+        object_ids: list[str | None] = []
+        sizes = {}
+        for line in self._git_output("cat-file", "--batch-check", stdin=request).splitlines():
+            if header := _FILE_HEADER.fullmatch(line):
+                blob = Blob("", "", _decode_line(header[1]))
+                sizes[blob] = int(header[2])
+                object_ids.append(blob.id)
+            else:
+                object_ids.append(None)
+        # Small files are read in one batch. Large ones are read one by one, so that they can be truncated.
         small = [blob for blob, size in sizes.items() if size <= at_most]
         contents = {blob.id: content for blob, content in zip(small, self.contents(small), strict=True)}
         contents |= {blob.id: self.first_bytes(blob, at_most) for blob in sizes if blob.id not in contents}
-        return [contents[_decode_line(header[1])] if header else None for header in headers]
+        return [contents[object_id] if object_id else None for object_id in object_ids]
 
     def file_history(self, commit: str, path: str) -> dict[str, list[str]]:
         """Return the commits that changed a file since it was added, newest first, each with its parents among them."""
@@ -274,7 +283,7 @@ class Repository:
             return f"this is a shallow clone, so {FETCH_ALL}"
         return "run `git fetch` to get remote branches, or `git branch --all` to list branches"
 
-    def _refuse_old_git(self) -> None:
+    def _require_supported_git(self) -> None:
         """Raise UsageError if git is too old."""
         version = re.search(r"(\d{1,4})\.(\d{1,4})", os.fsdecode(self._git("version").stdout))
         if version and (int(version[1]), int(version[2])) < _OLDEST_GIT:
@@ -294,7 +303,7 @@ class Repository:
         """Run git in this repository and return its standard output. Raises _GitError if git fails."""
         process = self._git(*arguments, stdin=stdin)
         if process.returncode == _WRONG_USAGE:
-            self._refuse_old_git()
+            self._require_supported_git()
         return _stdout_or_raise(process)
 
 

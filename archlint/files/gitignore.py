@@ -107,15 +107,18 @@ class Exclusion:
 
     def _gitignore_rules(self, folder: str) -> tuple[Rules, ...] | None:
         """Return the `.gitignore` rules that apply in a folder, nearest first, or None outside of a repository."""
-        if folder not in self._rules_by_folder:
-            parent = os.path.dirname(folder)
-            is_root = os.path.exists(os.path.join(folder, ".git"))
-            parent_rules = () if is_root else None if parent == folder else self._gitignore_rules(parent)
-            patterns = () if parent_rules is None else parse(self._read_lines(os.path.join(folder, FILE)))
-            self._rules_by_folder[folder] = (
-                (Rules(folder, patterns), *(parent_rules or ())) if patterns else parent_rules
-            )
-        return self._rules_by_folder[folder]
+        if folder in self._rules_by_folder:
+            return self._rules_by_folder[folder]
+        parent = os.path.dirname(folder)
+        rules: tuple[Rules, ...] | None = None
+        if os.path.exists(os.path.join(folder, ".git")):
+            rules = ()  # the root of a repository inherits nothing
+        elif parent != folder:
+            rules = self._gitignore_rules(parent)
+        if rules is not None and (patterns := parse(self._read_lines(os.path.join(folder, FILE)))):
+            rules = (Rules(folder, patterns), *rules)
+        self._rules_by_folder[folder] = rules
+        return rules
 
     def _read_lines(self, path: str) -> list[str]:
         """Return the lines of a `.gitignore`, or none if it is missing, unreadable or a link."""
@@ -149,7 +152,7 @@ def _parse_pattern(line: str) -> Pattern | None:
     if not text or text.startswith("#"):
         return None
     negated = text.startswith("!")
-    text = text[negated:]
+    text = text.removeprefix("!")
     folders_only = text.endswith("/") and text != "/"
     text = text.removesuffix("/") if folders_only else text
     glob = text.removeprefix("/") if "/" in text else f"**/{text}"
@@ -192,6 +195,7 @@ def _name_regex(tokens: list[str]) -> str:
     first, *others = ["".join(texts) for texts in _split_tokens(tokens, _STAR)]
     if not others:
         return first
+    # Atomic groups keep a pattern with many stars from backtracking exponentially.
     return first + "".join(f"(?>[^/]*?{text})" for text in others[:-1] if text) + f"[^/]*{others[-1]}"
 
 
@@ -227,7 +231,8 @@ def _glob_tokens(glob: str) -> Iterator[str]:
             text, index = _bracket_regex(glob, index + 1)
             yield text
         else:
-            index += glob[index] == "\\"
+            if glob[index] == "\\":
+                index += 1
             if index == len(glob):
                 raise ValueError("ends with a backslash")
             yield re.escape(glob[index])
@@ -240,7 +245,8 @@ def _bracket_regex(glob: str, index: int) -> tuple[str, int]:
     Raises ValueError if the class is not closed.
     """
     negated = glob[index : index + 1] in ("!", "^")
-    index += negated
+    if negated:
+        index += 1
     members: list[str] = []
     is_first = True
     while is_first or glob[index] != "]":
@@ -267,7 +273,8 @@ def _bracket_regex(glob: str, index: int) -> tuple[str, int]:
 
 def _class_character(glob: str, index: int) -> tuple[str, int]:
     """Return the character at `index` of a `[...]` class, without its backslash, and the index after it."""
-    index += glob[index : index + 1] == "\\"
+    if glob.startswith("\\", index):
+        index += 1
     if index >= len(glob):
         raise ValueError("is not closed")
     return glob[index], index + 1

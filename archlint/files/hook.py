@@ -52,7 +52,7 @@ def commit_of_hook(repository: Repository, environment: Mapping[str, str]) -> st
 
 
 def _is_checkout(environment: Mapping[str, str]) -> bool:
-    """Return whether git has switched branches. The range is then from the branch that was left, and no change."""
+    """Return whether the hook runs after a branch switch, where the range of commits isn't a change."""
     return "PRE_COMMIT_CHECKOUT_TYPE" in environment
 
 

@@ -45,7 +45,8 @@ class Memory:
 
     def put(self, key: str, value: object, texts: Iterable[str] | None = None) -> None:
         """Cache a value for this run and in the store. On disk, the words of `texts` are blanked."""
-        entry = self._entries[key] = json.dumps(value, separators=(",", ":"), ensure_ascii=False)
+        entry = json.dumps(value, separators=(",", ":"), ensure_ascii=False)
+        self._entries[key] = entry
         if self.store is None:
             return
         if not self._is_trimmed:
@@ -83,6 +84,7 @@ class Memory:
 
         It is also None if the value was made from one of the `changed` files.
         """
+        # Follow the three entries that `put_with_reads` wrote: the file names, the other reads, and the value.
         names = self.get(self.key(question))
         if names is None or any(path in changed or tree.real(path) != path for path, _ in names):
             return None

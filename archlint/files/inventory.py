@@ -205,27 +205,31 @@ class Contents:
 
     def read_share(self, components: int) -> float:
         """Return the share of the system that was read, from 0 to 1. Each missing part counts as one component."""
+        if self.is_unread:
+            return 0.0
         unread = len(self.missing)
-        return 0.0 if self.is_unread else components / (components + unread) if unread else 1.0
+        return components / (components + unread) if unread else 1.0
 
 
 def merge_searches(searches: Sequence[Contents]) -> Contents | None:
     """Return the searches of several live manifests merged into one, or None if there are none."""
     if len(searches) < 2:
         return searches[0] if searches else None
-    read = dict.fromkeys(name for search in searches for name in search.environments)
-    others = dict.fromkeys(name for search in searches for name in search.other_environments if name not in read)
+    read_environments = dict.fromkeys(name for search in searches for name in search.environments)
+    other_environments = dict.fromkeys(
+        name for search in searches for name in search.other_environments if name not in read_environments
+    )
     return Contents(
-        tuple(dict.fromkeys(entry for search in searches for entry in search.entries)),
-        tuple(read),
-        tuple(others),
-        all(search.is_production for search in searches),
-        any(search.has_deployment for search in searches),
-        tuple(dict.fromkeys(entry for search in searches for entry in search.alternatives)),
-        tuple(dict.fromkeys(path for search in searches for path in search.inputs)),
-        tuple(dict.fromkeys(unread for search in searches for unread in search.unread_inputs)),
-        tuple(dict.fromkeys(folder for search in searches for folder in search.searched)),
-        any(search.is_chosen for search in searches),
-        tuple(productions for search in searches for productions in search.productions),
-        tuple(dict.fromkeys(entry for search in searches for entry in search.missing)),
+        entries=tuple(dict.fromkeys(entry for search in searches for entry in search.entries)),
+        environments=tuple(read_environments),
+        other_environments=tuple(other_environments),
+        is_production=all(search.is_production for search in searches),
+        has_deployment=any(search.has_deployment for search in searches),
+        alternatives=tuple(dict.fromkeys(entry for search in searches for entry in search.alternatives)),
+        inputs=tuple(dict.fromkeys(path for search in searches for path in search.inputs)),
+        unread_inputs=tuple(dict.fromkeys(unread for search in searches for unread in search.unread_inputs)),
+        searched=tuple(dict.fromkeys(folder for search in searches for folder in search.searched)),
+        is_chosen=any(search.is_chosen for search in searches),
+        productions=tuple(productions for search in searches for productions in search.productions),
+        missing=tuple(dict.fromkeys(entry for search in searches for entry in search.missing)),
     )

@@ -36,7 +36,7 @@ def _wheel_contents() -> list[bytes]:
     record = os.path.join(os.path.dirname(archlint.__path__[0]), f"archlint-{VERSION}.dist-info", "RECORD")
     if not os.path.isfile(record):
         return []
-    _refuse_if_newer(os.stat(record).st_ctime_ns)
+    _require_unchanged_since_start(os.stat(record).st_ctime_ns)
     with open(record, "rb") as lines:
         return sorted(line.strip() for line in lines if line.startswith(b"archlint/") and b"__pycache__" not in line)
 
@@ -47,11 +47,11 @@ def _source_files() -> list[tuple[str, int, int, int]]:
     Raises OSError if one changed since the start.
     """
     files = [file for folder in archlint.__path__ for file in _file_stats(folder)]
-    _refuse_if_newer(max((changed_ns for *_, changed_ns in files), default=0))
+    _require_unchanged_since_start(max((changed_ns for *_, changed_ns in files), default=0))
     return files
 
 
-def _refuse_if_newer(changed_ns: int) -> None:
+def _require_unchanged_since_start(changed_ns: int) -> None:
     """Raise OSError if the time, in nanoseconds, is after the start of this process."""
     if changed_ns / 1e9 > STARTED:  # as under an editor's server that keeps running
         raise OSError("archlint has changed since this process started")

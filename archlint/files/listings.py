@@ -101,6 +101,7 @@ class Listings:
         """
         pattern, walk = self._pattern_and_walk(folder, question)
         matches = re.compile(pattern).match
+        # Entries are (folder, name, is_folder). An empty name marks an unreadable folder, which may hide a match.
         return self._digest([file for file in walk.files if matches(file[1]) or not file[1]])
 
     def paths_below(self, folder: str, question: str) -> str:
@@ -111,6 +112,7 @@ class Listings:
         pattern, walk = self._pattern_and_walk(folder, question)
         matches = re.compile(pattern).match
         files = zip(walk.files, walk.paths, strict=True)
+        # An entry with an empty name marks an unreadable folder, which may hide a match.
         return self._digest([file for file, path in files if matches(path) or not file[1]])
 
     def _pattern_and_walk(self, folder: str, question: str) -> tuple[str, _Walk]:

@@ -1,4 +1,4 @@
-"""The files that a run judges in a repository: the working tree, what is staged, or a commit that pre-commit names."""
+"""The files that a run checks in a repository: the working tree, what is staged, or a commit that pre-commit names."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 class Newer:
-    """The newer side of a comparison: `commit`, or the working tree if that is empty.
+    """The head of a comparison: `commit`, or the working tree if that is empty.
 
     With `is_hook`, untracked files and uncommitted work in submodules do not count. `base` is the commit that it is
     compared with, if any.
@@ -30,19 +30,19 @@ class Newer:
 
     @cached_property
     def tree(self) -> Tree:
-        """Return the files that are judged."""
+        """Return the files to check."""
         if not self.is_hook or not self.checkout.untracked:
             return self.with_untracked
         return Overlay(self.checkout.untracked | self._tracked_nodes)
 
     @cached_property
     def with_untracked(self) -> Tree:
-        """Return the files that are judged and the untracked ones, among which may be a personal configuration."""
+        """Return the files to check plus the untracked ones, which may include a personal configuration."""
         return Overlay(self._tracked_nodes) if self._tracked_nodes else DISK
 
     @cached_property
     def nodes(self) -> Mapping[str, Node]:
-        """Return what git has at each absolute path where the working tree may differ from what is judged."""
+        """Return what git has at each absolute path where the working tree may differ from the files to check."""
         if self.commit:
             return self.checkout.nodes_at(self.commit, with_untracked=True)
         nodes: dict[str, Node] = {}

@@ -1,4 +1,4 @@
-"""The manifests of an older revision."""
+"""The manifests of the base revision."""
 
 from __future__ import annotations
 

@@ -65,7 +65,9 @@ class Overlay(Tree):
         if self._comes_from_disk(real):
             return DISK.kind(real)
         node = self.nodes.get(real)
-        return "file" if isinstance(node, File) else "folder" if isinstance(node, Folder) else None
+        if isinstance(node, File):
+            return "file"
+        return "folder" if isinstance(node, Folder) else None
 
     def is_link(self, path: str) -> bool:
         folder, name = os.path.split(path)
@@ -113,9 +115,8 @@ class Overlay(Tree):
             if folder in self.nodes:
                 self._shows_disk_cache[folder] = isinstance(self.nodes[folder], Folder) and not DISK.is_link(folder)
             else:
-                self._shows_disk_cache[folder] = (parent := os.path.dirname(folder)) == folder or self._shows_disk(
-                    parent
-                )
+                parent = os.path.dirname(folder)
+                self._shows_disk_cache[folder] = parent == folder or self._shows_disk(parent)
         return self._shows_disk_cache[folder]
 
     def _link_target(self, location: str) -> str | None:
@@ -133,7 +134,7 @@ class Overlay(Tree):
         if path not in self._real:
             folder = self._resolve_links(folder, links_left)
             location = self._spelling_in_nodes(os.path.normpath(os.path.join(folder, name)))
-            self._real[path] = location  # where links lead in a circle, it ends here
+            self._real[path] = location  # ends the recursion if links form a cycle
             if links_left and (target := self._link_target(location)) is not None:
                 self._real[path] = self._resolve_links(os.path.join(folder, target), links_left - 1)
         return self._real[path]

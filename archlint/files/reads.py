@@ -31,7 +31,7 @@ class Recording(Tree):
         self.label = tree.label
         self.answers: dict[Read, Any] = {}
         self.listings: Listings = tree.listings if isinstance(tree, Recording) else Listings(tree)
-        """Not noted: whoever lists a folder there notes with `answer` the names that count."""
+        """Reads through this are not recorded, so callers must record the names that they use with `answer`."""
         self._real: dict[str, str] = {}
         self.is_repeatable = True
         """False once it has read a pipe or a device, or something that changed meanwhile."""
@@ -141,11 +141,19 @@ def _may_differ(trees: tuple[Tree, Tree]) -> Callable[[Read], bool]:
     """
     if not all(tree is DISK or isinstance(tree, Overlay) for tree in trees):
         return lambda _: True
-    changed = tuple(differing_paths(*(tree.nodes if isinstance(tree, Overlay) else {} for tree in trees)))
+    first, second = trees
+    first_nodes = first.nodes if isinstance(first, Overlay) else {}
+    second_nodes = second.nodes if isinstance(second, Overlay) else {}
+    changed = tuple(differing_paths(first_nodes, second_nodes))
     has_other_names = any(
-        len({tree.kind(path) for tree in trees}) > 1 or any(tree.is_link(path) for tree in trees) for path in changed
+        first.kind(path) != second.kind(path) or first.is_link(path) or second.is_link(path) for path in changed
     )
-    return lambda read: read[1].startswith(changed) if read[0] == "content" else has_other_names
+
+    def may_differ(read: Read) -> bool:
+        method, path, _ = read
+        return path.startswith(changed) if method == "content" else has_other_names
+
+    return may_differ
 
 
 def _digest_if_bytes(answer: object) -> object:

@@ -32,7 +32,7 @@ _MAX_COMPARED_BYTES = 64 * 1024 * 1024
 
 
 class Difference(Protocol):
-    """Two trees to compare: the older `tree`, and `now`. `changed` are the absolute paths of the files that differ."""
+    """Two trees to compare: the base `tree`, and the head `now`. `changed` are the absolute paths of the files that differ."""
 
     @property
     def revision(self) -> str: ...
@@ -80,21 +80,21 @@ class Revision:
 
     @property
     def now(self) -> Tree:
-        """Return the files of the newer side."""
+        """Return the files of the head."""
         return self.newer.tree
 
     @cached_property
     def tree(self) -> Overlay:
         """Return the commit as a tree, for the readers of other tools' files. It includes files that git ignores."""
-        newer_nodes = self.now.nodes if isinstance(self.now, Overlay) else {}
+        head_nodes = self.now.nodes if isinstance(self.now, Overlay) else {}
         if not self.commit:
-            return Overlay(newer_nodes, self.label)
+            return Overlay(head_nodes, self.label)
         sparse = self.newer.sparse
         nodes = {**sparse.nodes, **self._nodes} if sparse else dict(self._nodes)
         for path in filter(self.now.is_file, self.filtered):
             nodes.pop(path, None)
-            if path in newer_nodes:
-                nodes[path] = newer_nodes[path]
+            if path in head_nodes:
+                nodes[path] = head_nodes[path]
         return Overlay(nodes, self.label)
 
     @property
@@ -109,7 +109,7 @@ class Revision:
 
     @cached_property
     def filtered(self) -> dict[str, str]:
-        """Return the changed files whose older text only a git filter could give, each with the filter's name.
+        """Return the changed files whose base text only a git filter could give, each with the filter's name.
 
         A filter is a program, so archlint runs none, and `tree` has these files as they are now.
         """
@@ -158,13 +158,13 @@ class Revision:
         if old.is_file(path) and new.is_file(path) and not has_link:
             try:
                 return old.content(path, _MAX_COMPARED_BYTES) != new.content(path, _MAX_COMPARED_BYTES)
-            except (OSError, UsageError):  # whoever needs the file names it
+            except (OSError, UsageError):  # the reader that needs the file reports the error
                 return True
         return old.is_file(path) or new.is_file(path) or old.real(path) != new.real(path)
 
     @property
     def may_be_empty(self) -> bool:
-        """Return whether it is no mistake of the user if the run finds nothing to check.
+        """Return whether finding nothing to check is expected, rather than a usage error.
 
         A partial clone may not have the files. And a pushed branch that is not checked out may be `gh-pages`.
         """
@@ -290,17 +290,17 @@ def revision_of(name: str, places: Iterable[str]) -> Revision:
     if others:
         raise UsageError("--new-since requires all paths to be in the same repository")
     checkout = Checkout(repository)
-    newer_commit = commit_of_hook(repository, os.environ)
+    head_commit = commit_of_hook(repository, os.environ)
     in_hook = name == HEAD and is_hook(os.environ)
     if in_hook and is_push(os.environ):
-        return _before_push(checkout, newer_commit)
+        return _before_push(checkout, head_commit)
     if in_hook:
         name = base_of_hook(repository, os.environ)
     if name != HEAD:
         name = _local_or_remote(checkout, name)
-    base = "" if name == HEAD and not checkout.head else checkout.base(name, newer_commit)
-    is_in_merge = name == HEAD and not newer_commit
-    return Revision(name, base, Newer(checkout, newer_commit, in_hook, base), None if is_in_merge else ())
+    base = "" if name == HEAD and not checkout.head else checkout.base(name, head_commit)
+    is_in_merge = name == HEAD and not head_commit
+    return Revision(name, base, Newer(checkout, head_commit, in_hook, base), None if is_in_merge else ())
 
 
 def _local_or_remote(checkout: Checkout, name: str) -> str:
@@ -322,8 +322,8 @@ def _before_push(checkout: Checkout, pushed: str) -> Revision:
     base = repository.resolve(name) if (name := base_of_push(os.environ)) else ""
     # What a merge or a rebase has brought from any remote is not the work of this push.
     brought = repository.published_ancestors(pushed, base) if base else []
-    newer = Newer(checkout, pushed, is_hook=True, base=base)
-    return Revision(base[:_SHORT_COMMIT_LENGTH] or "the remote", base, newer, brought)
+    head = Newer(checkout, pushed, is_hook=True, base=base)
+    return Revision(base[:_SHORT_COMMIT_LENGTH] or "the remote", base, head, brought)
 
 
 def _nearest_folder(path: Path) -> Path:

@@ -30,7 +30,9 @@ class Tree:
             mode = os.stat(path).st_mode
         except (OSError, ValueError):
             return None
-        return "file" if stat.S_ISREG(mode) else "folder" if stat.S_ISDIR(mode) else "other"
+        if stat.S_ISREG(mode):
+            return "file"
+        return "folder" if stat.S_ISDIR(mode) else "other"
 
     def is_link(self, path: str) -> bool:
         return os.path.islink(path)
@@ -43,10 +45,11 @@ class Tree:
     def content(self, path: str, at_most: int = -1) -> bytes:
         """Return the first `at_most` bytes of a file, or all for -1. Raises OSError."""
         with open(path, "rb") as stream:
-            start = stream.read(min(at_most, _FIRST_READ_BYTES))  # a read allocates all that it is allowed
-            return (
-                start + stream.read(at_most - _FIRST_READ_BYTES) if len(start) == _FIRST_READ_BYTES < at_most else start
-            )
+            # `read(n)` allocates n bytes up front, so start with a small read.
+            start = stream.read(min(at_most, _FIRST_READ_BYTES))
+            if len(start) == _FIRST_READ_BYTES and at_most > _FIRST_READ_BYTES:
+                return start + stream.read(at_most - _FIRST_READ_BYTES)
+            return start
 
     def is_file(self, path: str) -> bool:
         return self.kind(path) == "file"

@@ -217,7 +217,7 @@ Behaviours = Mapping[str, Mapping[str, tuple[tuple[Any, ...], ...]]]
 
 
 def does(behaviour: BehaviourName, lineage: Iterable[str], setting: Setting, table: Behaviours) -> bool | None:
-    """Return whether a technology has a behaviour; None if an unstated mode, version or tier would decide.
+    """Return whether a technology has a behaviour; None if an unset mode, version or tier would decide.
 
     The first technology of the lineage with a statement that applies decides.
     """

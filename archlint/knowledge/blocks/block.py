@@ -26,7 +26,7 @@ class Partner:
 class Block:
     """A capability, primitive or pattern. `provided_by` and `provides` name blocks by id, other things in words.
 
-    `fields` are routes of the manifest that state the block, `checks` codes of the checks that judge it. If there is no
+    `fields` are routes of the manifest that declare the block, and `checks` the codes of its checks. If there is no
     check, `unseen` says why a manifest cannot show it.
     """
 
