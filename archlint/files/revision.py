@@ -32,7 +32,7 @@ _MAX_COMPARED_BYTES = 64 * 1024 * 1024
 
 
 class Difference(Protocol):
-    """Two trees to compare: the base `tree`, and the head `now`. `changed` are the absolute paths of the files that differ."""
+    """The base `tree` and the head, `now`. `changed` are the absolute paths of the files that differ."""
 
     @property
     def revision(self) -> str: ...

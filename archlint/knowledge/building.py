@@ -150,23 +150,26 @@ def _build_limits(record: Record, slug: str, plans: Plans) -> Iterator[Limit]:
 
 
 def _values_by_plan(limit: Record, plans: Plans) -> dict[str | None, float]:
-    """Return the figure of each plan that `by_plan` covers, by its first key that matches, and `value` for None."""
+    """Return a limit's value for each plan in `by_plan`, and its general `value` under the key None.
+
+    If several patterns match a plan, the first wins.
+    """
     table = limit.optional_record("by_plan")
     if table is None:
-        return {None: _figure(limit, "value")}
+        return {None: _limit_value(limit, "value")}
     values: dict[str | None, float] = {}
     for pattern in table.names():
         matching = [plan for plan in plans.names if fnmatchcase(plan, pattern)]
         if not matching:
             table.fail(f"`{pattern}` matches nothing in `plans.names`", pattern)
-        values = dict.fromkeys(matching, _figure(table, pattern)) | values
+        values = dict.fromkeys(matching, _limit_value(table, pattern)) | values
     if (general := limit.optional_number("value")) is not None:
         values[None] = general
     return {plan: values[plan] for plan in (None, *plans.names) if plan in values}
 
 
-def _figure(record: Record, key: str) -> float:
-    """Return the number at a key; infinity for a quota that has no public figure."""
+def _limit_value(record: Record, key: str) -> float:
+    """Return the number at a key; infinity for a quota that has no published value."""
     return math.inf if record.is_word(key, BY_ACCOUNT) else record.number(key)
 
 
@@ -189,9 +192,9 @@ def _build_limit(record: Record, slug: str, value: float) -> Limit:
         record.optional_text("error"),
         record.optional_text("note"),
         record.texts("also"),
-        None if (unit := record.choice("key_unit", UNITS, "")) == "" else unit,
+        record.choice("key_unit", UNITS, "") or None,
         record.optional_number("per_key"),
-        None if (zero := record.choice("zero", ZEROS, "")) == "" else zero,
+        record.choice("zero", ZEROS, "") or None,
         record.optional_text("lifted_by"),
         if_set=record.flag("if_set"),
         not_compared=record.optional_text("not_compared"),

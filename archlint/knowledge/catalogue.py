@@ -66,9 +66,9 @@ class Catalogue:
         for file in (file for folder in self._custom_folders for file in _yaml_files(folder)):
             self._technology(file.stem)
         if self._custom_folders:
-            self._names  # noqa: B018 - made for what it refuses
+            self._names  # noqa: B018 - loading it validates the aliases
         if self._custom_prices:
-            self._planning  # noqa: B018 - as above
+            self._planning  # noqa: B018 - loading it validates the files
 
     def technology(self, name: str) -> Technology | None:
         """Return the technology of a slug or alias, with or without `@version`; None if nothing is known of it."""
@@ -240,7 +240,7 @@ class Catalogue:
 
         names: dict[str, tuple[Any, ...]] = {**NAMES, **{slug: (slug,) for slug in self._custom_slugs}}
         for technology in self._custom_technologies():
-            self._refuse_clashes(technology, names)
+            self._reject_alias_clashes(technology, names)
             names |= names_of(technology)
         return names
 
@@ -279,7 +279,7 @@ class Catalogue:
         technologies = (self._technology(slug) for slug in sorted(self._custom_slugs))
         return (technology for technology in technologies if technology is not None)
 
-    def _refuse_clashes(self, technology: Technology, names: Names) -> None:
+    def _reject_alias_clashes(self, technology: Technology, names: Names) -> None:
         """Raise CatalogueError if an alias already names another custom technology, or is a reserved name."""
         from archlint.knowledge.parsing import rows_of
 

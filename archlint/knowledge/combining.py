@@ -64,25 +64,23 @@ _CLIENT_SCOPES = frozenset({"consumer", "producer"})
 
 
 def as_variant(variant: Technology, engine: Technology) -> Technology:
-    """Return the variant with what it inherits from its engine, such as hard limits and the makers' advice.
+    """Return the variant with what it inherits from its engine, such as hard limits and vendor recommendations.
 
-    A limit that a setting decides holds only if a manifest states the setting, because the provider has its own
-    defaults. Advice on what the variant limits itself is left out. The defaults of producers and consumers hold
-    everywhere: their team runs them.
+    A configurable limit only applies if the manifest sets it, because the provider has its own defaults.
+    Recommendations are dropped for measures that the variant limits itself. Producer and consumer defaults always
+    apply, because the team runs those clients.
     """
     usual_limits = [limit for limit in variant.limits if variant.is_usual(limit.condition.mode)]
     variant_ids = {limit.id for limit in usual_limits}
     limited_measures = {limit.measure for limit in usual_limits if limit.measure is not None}
-    inherited = [
-        limit
-        for limit in engine.limits
-        if (limit.key is None or limit.scope in _CLIENT_SCOPES)
-        and limit.provenance == "source"
-        and limit.id not in variant_ids
-        if limit.kind == "hard"
-        or limit.scope in _CLIENT_SCOPES
-        or (limit.kind == "recommended" and limit.measure not in limited_measures)
-    ]
+    inherited = []
+    for limit in engine.limits:
+        if limit.provenance != "source" or limit.id in variant_ids:
+            continue
+        is_recommendation = limit.kind == "recommended" and limit.measure not in limited_measures
+        is_fixed = limit.key is None and (limit.kind == "hard" or is_recommendation)
+        if is_fixed or limit.scope in _CLIENT_SCOPES:
+            inherited.append(limit)
     keys = {default.key for default in variant.defaults}
     consumer_defaults = [default for default in engine.defaults if default.of == "consume" and default.key not in keys]
     inherited += [
@@ -98,7 +96,7 @@ def as_variant(variant: Technology, engine: Technology) -> Technology:
         variables=tuple(dict.fromkeys((*variant.variables, *engine.variables))),
         signals=variant.signals or engine.signals,
         actions=(*engine.actions, *variant.actions),
-        # Who runs the engine also decides how it fails over, and how it is restored.
+        # The provider decides how the engine fails over and is restored, so only `role` commands carry over.
         commands=(*variant.commands, *(command for command in engine.commands if command.step == "role")),
         not_restored=variant.not_restored or engine.not_restored,
         avoid=variant.avoid or engine.avoid,

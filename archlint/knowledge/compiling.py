@@ -40,7 +40,7 @@ def _checksum_line(text: str, rest: bytes) -> bytes:
 def write_compiled(folder: Path, files: Iterable[Path]) -> None:
     """Write the JSON of each file into the folder, replacing the old files.
 
-    Files without limits or figures for planning are skipped, because they are short.
+    Files without limits or planning data are skipped, because they are short.
     """
     for old in folder.glob("*.json"):
         old.unlink()

@@ -51,7 +51,7 @@ class Setting(NamedTuple):
 
 
 class Condition(NamedTuple):
-    """When a limit holds; all that is stated must hold, an empty condition always does."""
+    """When a limit applies. Every field that is set must match, so an empty condition always holds."""
 
     mode: str | None = None
     versions: VersionRange | None = None
@@ -64,7 +64,7 @@ class Condition(NamedTuple):
         return _all_of([verdict for _, verdict in self._verdicts(setting)])
 
     def undecided(self, setting: Setting) -> tuple[str, ...]:
-        """Return which of mode, version and tier must be stated to decide the condition; empty if it is decided."""
+        """Return which of mode, version and tier must be set to decide the condition; empty if it is decided."""
         if self.holds(setting) is not None:
             return ()
         return tuple(name for name, verdict in self._verdicts(setting) if verdict is None)
@@ -72,15 +72,15 @@ class Condition(NamedTuple):
     def _verdicts(self, setting: Setting) -> list[tuple[str, bool | None]]:
         """Return for mode, version and tier whether each matches the setting; None where it is not decided."""
         return [
-            ("mode", _matches_if_stated(self.mode and plain_mode(self.mode), setting.mode)),
+            ("mode", _matches_if_set(self.mode and plain_mode(self.mode), setting.mode)),
             ("version", True if self.versions is None else self.versions.admits(setting.version)),
-            ("tier", _matches_if_stated(self.tier, setting.tier)),
+            ("tier", _matches_if_set(self.tier, setting.tier)),
         ]
 
     def __str__(self) -> str:
         versions = self.versions and f"version {self.versions.text}"
-        stated = (self.mode and f"mode {self.mode}", versions, self.tier and f"tier {self.tier}")
-        return ", ".join(part for part in stated if part)
+        parts = (self.mode and f"mode {self.mode}", versions, self.tier and f"tier {self.tier}")
+        return ", ".join(part for part in parts if part)
 
 
 def first_release(version: str) -> tuple[int, ...]:
@@ -89,11 +89,13 @@ def first_release(version: str) -> tuple[int, ...]:
     return line[0] if line is not None else ()
 
 
-def _matches_if_stated(required: str | None, stated: str | None) -> bool | None:
-    """Return True if nothing is required, None if nothing is stated, else whether they match; `*` is any text."""
+def _matches_if_set(required: str | None, actual: str | None) -> bool | None:
+    """Return whether a value matches the required pattern, if any. None means that the value is needed but unset."""
     if required is None:
         return True
-    return None if stated is None else required == stated or ("*" in required and fnmatchcase(stated, required))
+    if actual is None:
+        return None
+    return required == actual or ("*" in required and fnmatchcase(actual, required))
 
 
 def _all_of(verdicts: list[bool | None]) -> bool | None:
@@ -127,7 +129,7 @@ def _meets_bound(bound: str, line: tuple[tuple[int, ...], tuple[int, ...]]) -> b
     bound_line = _release_line(match[2])
     if bound_line is None:
         raise ValueError(f"missing version in `{bound}`")
-    low, high = bound_line  # `<=3` and `>3` speak of the whole line 3
+    low, high = bound_line  # `<=3` and `>3` refer to all 3.x releases
     at_least = {">=": low, ">": high, "==": low}.get(operator)
     below = {"<": low, "<=": high, "==": high}.get(operator)
     return _all_of(
@@ -140,4 +142,6 @@ def _meets_bound(bound: str, line: tuple[tuple[int, ...], tuple[int, ...]]) -> b
 
 def _verdict(holds: bool, fails: bool) -> bool | None:
     """Return True if it holds, False if it fails, and None if neither is certain."""
-    return True if holds else False if fails else None
+    if holds:
+        return True
+    return False if fails else None

@@ -48,7 +48,7 @@ def spelled(name: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Estimate:
-    """A figure with the range that its sources span; recovery in seconds, failures per year."""
+    """A value with the range that its sources span; recovery in seconds, failures per year."""
 
     low: float
     typical: float
@@ -71,7 +71,7 @@ class FailureRate:
 
     @property
     def unavailability(self) -> float | None:
-        """Return the expected share of time down, from the typical figures; None if the recovery time is unknown."""
+        """Return the expected share of time down, from the typical values; None if the recovery time is unknown."""
         if self.recovery is None:
             return None
         mean_between = YEAR / self.failures_per_year.typical

@@ -48,7 +48,7 @@ def build_failure_rate(record: Record) -> FailureRate:
 
 
 def _build_estimate(record: Record, dimension: Dimension | None) -> Estimate:
-    """Return a record's low, typical and high figure: in seconds for a duration, else as bare numbers."""
+    """Return a record's low, typical and high values: in seconds for a duration, else as bare numbers."""
     factor = UNITS[record.choice("unit", _units_of(dimension))].factor if dimension else 1.0
     low, typical, high = (record.number(name) * factor for name in ("low", "typical", "high"))
     if not low <= typical <= high:

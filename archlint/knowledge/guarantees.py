@@ -19,7 +19,7 @@ Trait = Literal[
 """What a manifest's fields show about a component.
 
 The first four mean several of that thing. The others mean: so many voters without data that a majority needs each copy,
-a stated lag, how others publish, and that all its writers commit in two phases.
+a declared lag, how others publish, and that all its writers commit in two phases.
 """
 
 USES: tuple[Use, ...] = get_args(Use)
@@ -38,7 +38,7 @@ class Guarantee(NamedTuple):
     time gets it in any case. With a key, `given` says that such a value is enough: with another one, the guarantees
     that follow decide.
 
-    It counts only `when` each of these settings is stated (`key=value`), and `where` the component has one of these
+    It counts only `when` each of these settings is present (`key=value`), and `where` the component has one of these
     traits. `exception`: it can take the capability away, and does not show that it is given.
     """
 
@@ -90,31 +90,30 @@ class Ruling(NamedTuple):
 def rule_on(guarantees: Iterable[Guarantee], configured: Callable[[str], Sequence[object]]) -> Ruling:
     """Return which guarantees give or take away a capability, with these configured values.
 
-    They are judged in order, up to the first that is enough. Of several values that clients state, the worst counts.
-    None is the value of a client that states none.
+    Guarantees are checked in order, until one is sufficient. If clients set different values, the worst counts. A value
+    of None stands for a client that doesn't set the key.
     """
     kept: list[Reason] = []
     lost: list[Reason] = []
     undecided: list[str] = []
     for guarantee in guarantees:
+        # A sufficient guarantee needs its preconditions on every client. Any other applies if one client meets them.
         quantifier = all if guarantee.given else any
         preconditions = (((configured(key) or [None]), pattern) for key, pattern in guarantee.needed_settings)
         if not all(
-            quantifier(stated is not None and matches(stated, pattern) for stated in stated_values)
-            for stated_values, pattern in preconditions
+            quantifier(setting is not None and matches(setting, pattern) for setting in settings)
+            for settings, pattern in preconditions
         ):
             continue
         values = (guarantee.key and configured(guarantee.key)) or [None]
         failing = [value for value in values if not guarantee.is_kept_by(guarantee.default if value is None else value)]
-        failing.sort(key=lambda value: value is None)
-        if (
-            guarantee.key is not None
-            and guarantee.default == UNKNOWN
-            and None in values
-            and failing[:1] in ([], [None])
-        ):
+        failing.sort(key=lambda value: value is None)  # explicit values before the default
+        uses_unknown_default = guarantee.default == UNKNOWN and None in values
+        fails_explicitly = bool(failing) and failing[0] is not None
+        is_given = guarantee.given if guarantee.key is None else not failing
+        if guarantee.key is not None and uses_unknown_default and not fails_explicitly:
             undecided.append(guarantee.key)
-        elif guarantee.given if guarantee.key is None else not failing:
+        elif is_given:
             kept.append(Reason(guarantee, values[0]))
             if guarantee.given:
                 break
@@ -144,4 +143,6 @@ def _comparable(value: object) -> str:
     text = str(value).strip("'\" ").lower()
     if not text.removeprefix("-").isdecimal():
         text = text.replace("-", "").replace("_", "").replace(" ", "")
-    return "true" if text in _YES else "false" if text in _NO else text
+    if text in _YES:
+        return "true"
+    return "false" if text in _NO else text

@@ -25,10 +25,10 @@ Meaning = Literal[
     "connections",  # that a store accepts
     "reserved-connections",  # of these, for administration; several keys add up
     "pooled-connections",  # that one node of a pooler opens to its store
-    "pooled-wait",  # time after which a pooler refuses a query that got no connection
+    "pooled-wait",  # time after which a pooler rejects a query that got no connection
     "memory-ceiling",  # size up to which one process grows before it frees memory
     "memory-share",  # the same, in percent of the limit of its container
-    "balancer-retries",  # of one request, in addition to the first try
+    "balancer-retries",  # of one request, in addition to the first attempt
     "disk-size",
     "disk-grows",  # switch: the provider enlarges the disk
     "disk-grows-to",  # size at which that ends

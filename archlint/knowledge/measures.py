@@ -39,7 +39,7 @@ class Unit(NamedTuple):
 class Measure(NamedTuple):
     """A quantity of one kind of subject, computed from a manifest, in the canonical unit of its dimension.
 
-    `subject` is what the figure describes. `archlint/analysis/limits/measures/` computes the figures.
+    `subject` is what the quantity describes. `archlint/analysis/limits/measures/` computes the values.
     """
 
     name: str

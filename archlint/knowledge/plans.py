@@ -30,7 +30,7 @@ class Plans(NamedTuple):
         return f"settings.{self.key}"
 
     def named(self, stated: str) -> str | None:
-        """Return the plan that a stated value means, or None.
+        """Return the plan that a setting's value means, or None.
 
         `heroku-postgresql:Standard-0` is `standard-0`, and `B1ms` is `B_Standard_B1ms`.
         """

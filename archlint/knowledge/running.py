@@ -79,18 +79,18 @@ def _engines(slug: str, variants: Variants) -> Engines:
 
 
 def _mode_and_engine(
-    meaning: Named, stated: str | None, engines: Engines, names: Names
+    meaning: Named, declared_mode: str | None, engines: Engines, names: Names
 ) -> tuple[str | None, str | None]:
     """Return the mode of a variant, and the engine that runs in that mode.
 
     A manifest may state the engine as the mode, by any of its names: `mode: postgres` of Amazon RDS.
     """
-    if stated is not None:
-        stated_meaning = named_by(stated.lower(), names)
-        stated_engine = stated_meaning.engine or stated_meaning.slug
+    if declared_mode is not None:
+        declared_meaning = named_by(declared_mode.lower(), names)
+        declared_engine = declared_meaning.engine or declared_meaning.slug
         for mode, engine in engines.others:
-            if stated == (mode and plain_mode(mode)) or engine == stated_engine:
+            if declared_mode == (mode and plain_mode(mode)) or engine == declared_engine:
                 return mode, engine
         if meaning.mode is None:
-            return stated, meaning.engine or engines.usual
+            return declared_mode, meaning.engine or engines.usual
     return meaning.mode, meaning.engine or engines.usual

@@ -64,10 +64,12 @@ def technology_schema() -> Schema:
 
 def _limit_schema() -> Schema:
     required = ("id", "unit", "scope", "kind", "breaks", "confidence", "source")
-    fits = [_measure_unit_rule(dimension) for dimension in sorted({measure.dimension for measure in MEASURES.values()})]
-    kinds = [_kind_unit_rule(kind, dimension) for kind, dimension in DIMENSION_OF_KIND.items()]
-    figure = {"anyOf": [{"required": ["value"]}, {"required": ["by_plan"]}]}
-    return {**_closed_object_schema(_LIMIT, required), "allOf": [figure, _url_rule(), *kinds, *fits]}
+    measure_rules = [
+        _measure_unit_rule(dimension) for dimension in sorted({measure.dimension for measure in MEASURES.values()})
+    ]
+    kind_rules = [_kind_unit_rule(kind, dimension) for kind, dimension in DIMENSION_OF_KIND.items()]
+    has_value = {"anyOf": [{"required": ["value"]}, {"required": ["by_plan"]}]}
+    return {**_closed_object_schema(_LIMIT, required), "allOf": [has_value, _url_rule(), *kind_rules, *measure_rules]}
 
 
 def _url_rule() -> Schema:

@@ -71,11 +71,15 @@ def usual_names(technology: Technology) -> dict[str, Row]:
     signs = technology.signs
     names = {name: _trimmed_row(technology.slug) for image in signs.images for name in _name_of_image(image)}
     providers = {type.lower().replace("::", "_").partition("_")[0] for type in signs.resources}
-    words = [word for provider in sorted(providers) for word in _PROVIDERS.get(provider, ())]
-    if signs.images or any(technology.slug.startswith(f"{word}-") for word in words):
+    prefixes = [prefix for provider in sorted(providers) for prefix in _PROVIDERS.get(provider, ())]
+    if signs.images or any(technology.slug.startswith(f"{prefix}-") for prefix in prefixes):
         return names
-    services = {name: row for name, row in names_of(technology).items() if name.partition("-")[0] not in words}
-    return names | {f"{word}-{name}": row for word in words for name, row in services.items()}
+    for prefix in prefixes:
+        for name, row in names_of(technology).items():
+            has_provider_prefix = name.partition("-")[0] in prefixes
+            if not has_provider_prefix:
+                names[f"{prefix}-{name}"] = row
+    return names
 
 
 def _name_of_image(image: str) -> Iterator[str]:

@@ -87,7 +87,7 @@ class Raising(NamedTuple):
 
 
 class Limit(NamedTuple):
-    """One documented figure. `value` is in `unit`, as its source writes it; `amount` is canonical.
+    """One documented limit. `value` is in `unit`, as its source writes it; `amount` is canonical.
 
     `key` and the keys in `also` set it in the technology's configuration. A bare number there is in `key_unit`
     (canonical where None), and the limit is `per_key` times it: 0.5 where two of what is set make one. A zero there
@@ -159,7 +159,7 @@ class Limit(NamedTuple):
 
     @property
     def is_set_by_account(self) -> bool:
-        """Return whether this is a quota without a public figure, so that a manifest must state it."""
+        """Return whether this is a quota without a published value, so the manifest must set it."""
         return self.kind == "quota" and self.value == float("inf")
 
     @property
@@ -169,7 +169,7 @@ class Limit(NamedTuple):
 
     @property
     def can_err(self) -> bool:
-        """Return whether a finding on this limit may be an error. One on an unverified figure never is."""
+        """Return whether a finding on this limit may be an error. One on an unverified value never is."""
         return self.is_verified and self.kind in ("hard", "quota", "default")
 
     def step_to_raise(self, amount: float) -> str:
@@ -263,11 +263,11 @@ class ChartFacts(NamedTuple):
 
 
 class Signal(NamedTuple):
-    """What to look at when it does not work. The query is a template, as those of metrics/names.yaml.
+    """A metric to check during an incident. The query is a template, like those in metrics/names.yaml.
 
-    It is wrong `above` or `below` a figure: a share of the manifest's field `of`, where that is given. Components of
-    the kinds in `normal_in` pass that figure while they are healthy, and get no alert. A usual setup may have no
-    data for an `optional` one.
+    It is unhealthy `above` or `below` a threshold, which is a share of the manifest field `of` if that is given.
+    Components of the kinds in `normal_in` cross the threshold while healthy, and get no alert. A typical setup may have
+    no data for an `optional` signal.
     """
 
     shows: str
@@ -395,7 +395,7 @@ class Technology(NamedTuple):
     signals: tuple[Signal, ...] = ()
     actions: tuple[Action, ...] = ()
     avoid: tuple[Warned, ...] = ()
-    usual_modes: tuple[str, ...] = ()  # it runs in one of them unless another mode is stated
+    usual_modes: tuple[str, ...] = ()  # it runs in one of them unless another mode is set
     charts: tuple[ChartFacts, ...] = ()
     commands: tuple[Command, ...] = ()
     duplicates: str | None = None  # one of DUPLICATES: how bad a second write to it is, unless a manifest says so
@@ -415,7 +415,7 @@ class Technology(NamedTuple):
 
     @property
     def has_compared_limits(self) -> bool:
-        """Return whether a figure of a manifest is compared with one of its limits, or with a default time."""
+        """Return whether a manifest value is compared with one of its limits, or with a default time."""
         return any(limit.measure is not None for limit in self.limits) or bool(self.consumer_times)
 
     @property
@@ -440,11 +440,16 @@ class Technology(NamedTuple):
         # A limit repeats its key for each plan and version.
         of_limits = [key for limit in self.limits for key in (limit.key, *limit.also) if key is not None]
         yield from map(Key, dict.fromkeys(of_limits))
-        yield from (Key(default.key) for default in self.defaults)
+        for default in self.defaults:
+            yield Key(default.key)
         if self.plans.names:
             yield Key(self.plans.key, self.plans.also)
-        yield from (Key(guarantee.key) for guarantee in self.guarantees if guarantee.key is not None)
-        yield from (Key(key) for guarantee in self.guarantees for key, _ in guarantee.needed_settings)
+        for guarantee in self.guarantees:
+            if guarantee.key is not None:
+                yield Key(guarantee.key)
+        for guarantee in self.guarantees:
+            for key, _ in guarantee.needed_settings:
+                yield Key(key)
 
     def knows_tier(self, tier: str) -> bool:
         """Return whether it is known which limits hold for this plan, size or tier."""
@@ -513,10 +518,10 @@ class Technology(NamedTuple):
         versions = _sample_versions([condition.versions for condition in conditions if condition.versions is not None])
         return tuple(
             Setting(mode, version, tier)
-            for mode in _stated_or_all(setting.mode, list(self.usual_modes or self.modes))
-            for version in _stated_or_all(setting.version, versions)
+            for mode in _declared_or_all(setting.mode, list(self.usual_modes or self.modes))
+            for version in _declared_or_all(setting.version, versions)
             if mode is None or mode not in self.modes or self.modes[mode].admits(version) is not False
-            for tier in _stated_or_all(setting.tier, tiers)
+            for tier in _declared_or_all(setting.tier, tiers)
         )
 
     def defaults_in(self, setting: Setting) -> tuple[Default, ...]:
@@ -536,15 +541,17 @@ class Technology(NamedTuple):
 
 
 def _for_plan(limits: tuple[Limit, ...], plan: str | None) -> list[Limit]:
-    """Return the limits, with one figure for each that has a general one: the plan's own, or else the general one."""
+    """Return the limits, keeping one entry for each that has a general value: the plan's, or else the general one."""
     general = {limit.id for limit in limits if not any(limit.condition)}
-    own = {limit.id: plan for limit in limits if limit.condition.tier == plan}
-    return [limit for limit in limits if limit.id not in general or limit.condition.tier == own.get(limit.id)]
+    plan_by_id = {limit.id: plan for limit in limits if limit.condition.tier == plan}
+    return [limit for limit in limits if limit.id not in general or limit.condition.tier == plan_by_id.get(limit.id)]
 
 
-def _stated_or_all(stated: str | None, known: list[str]) -> list[str | None]:
-    """Return the stated value alone, else all known values, else `[None]`."""
-    return [stated] if stated is not None else [*known] or [None]
+def _declared_or_all(declared: str | None, known: list[str]) -> list[str | None]:
+    """Return the declared value alone, else all known values, else `[None]`."""
+    if declared is not None:
+        return [declared]
+    return [*known] or [None]
 
 
 def _sample_versions(ranges: list[VersionRange]) -> list[str]:
@@ -555,7 +562,7 @@ def _sample_versions(ranges: list[VersionRange]) -> list[str]:
     bounds = sorted({bound for version_range in ranges for bound in version_range.bounds}, key=first_release)
     if not bounds:
         return []
-    needs_older = any(
+    has_earlier_group = any(
         version_range.admits("0") and version_range.admits(bounds[0]) is False for version_range in ranges
     )
-    return [*(["0"] if needs_older else []), *bounds, "999999"]
+    return [*(["0"] if has_earlier_group else []), *bounds, "999999"]

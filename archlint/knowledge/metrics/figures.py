@@ -1,4 +1,4 @@
-"""Which query gives which field of a manifest. figures.yaml says what each key means."""
+"""Which query gives which field of a manifest. `figures.yaml` says what each key means."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def figure_rules() -> FigureRules:
     """Return the rules of `figures.yaml`: which query measures which field, and the pools and exporters."""
     root = CatalogueFile(Path(__file__).with_name("figures.yaml")).root()
     return FigureRules(
-        tuple(map(_build_figure_rule, root.records("figures"))),
+        tuple(map(_build_metric_rule, root.records("figures"))),
         tuple(PoolMetrics(*map(pool.text, ("size", "hold", "label"))) for pool in root.records("pools")),
         tuple(map(_build_exporter, root.records("exporters"))),
     )
@@ -85,7 +85,7 @@ def _build_exporter(record: Record) -> Exporter:
     return exporter
 
 
-def _build_figure_rule(record: Record) -> FigureRule:
+def _build_metric_rule(record: Record) -> FigureRule:
     rule = FigureRule(
         record.choice("of", _KINDS),
         record.texts("runs"),

@@ -32,7 +32,7 @@ class Planning:
 
 def planning_data(custom_files: Iterable[Path] = ()) -> Planning:
     """Return the built-in prices, capacities and latencies, overridden by custom files. The last file wins."""
-    files = [*_built_in_figures(), *(_read_figures(file) for file in custom_files)]
+    files = [*_built_in_files(), *(_read_planning_file(file) for file in custom_files)]
     return Planning(
         PriceList(price for file in files for price in file.prices),
         tuple({capacity.key: capacity for file in files for capacity in file.capacities}.values()),
@@ -46,9 +46,7 @@ def planning_data(custom_files: Iterable[Path] = ()) -> Planning:
     )
 
 
-class _Figures(NamedTuple):
-    """What one file says."""
-
+class _PlanningFile(NamedTuple):
     prices: tuple[Price, ...]
     capacities: tuple[Capacity, ...]
     latencies: tuple[tuple[str, Latency], ...]
@@ -56,13 +54,13 @@ class _Figures(NamedTuple):
 
 
 @cache
-def _built_in_figures() -> tuple[_Figures, ...]:
-    """Return the figures of the built-in files. They are read once, because a design uses many catalogues."""
-    return tuple(_read_figures(file, built_in=True) for file in BUILT_IN)
+def _built_in_files() -> tuple[_PlanningFile, ...]:
+    """Return the contents of the built-in files. They are read once, because a design uses many catalogues."""
+    return tuple(_read_planning_file(file, built_in=True) for file in BUILT_IN)
 
 
-def _read_figures(file: Path, *, built_in: bool = False) -> _Figures:
-    """Return the figures of one file. Raises CatalogueError, with the place, if the file is invalid."""
+def _read_planning_file(file: Path, *, built_in: bool = False) -> _PlanningFile:
+    """Return the contents of one file. Raises CatalogueError, with the place, if the file is invalid."""
     root = CatalogueFile(file, compiled if built_in else None).root()
     sources = _build_sources(root.optional_record("sources"))
     prices = tuple(_build_price(record, sources, file.name, built_in) for record in root.records("prices"))
@@ -72,7 +70,7 @@ def _read_figures(file: Path, *, built_in: bool = False) -> _Figures:
     root.done()
     if not (prices or capacities or latencies or trips):
         root.fail("the file has neither `prices` nor `capacities` nor `latencies` nor `round_trips`")
-    return _Figures(prices, capacities, latencies, trips)
+    return _PlanningFile(prices, capacities, latencies, trips)
 
 
 def _build_round_trip(record: Record) -> tuple[tuple[str, str], float]:

@@ -40,5 +40,5 @@ class Capacity(NamedTuple):
 
     @property
     def key(self) -> tuple[str, str, str, float | None]:
-        """Return what identifies the figure: one in a later file with the same key replaces it."""
+        """Return what identifies the capacity: one in a later file with the same key replaces it."""
         return self.technology, self.serves, self.each, self.vcpu

@@ -22,7 +22,7 @@ class Latency(NamedTuple):
     source: str
 
     def at(self, rest: float) -> float:
-        """Return the time in seconds that a share `rest` of the answers exceeds."""
+        """Return the latency in seconds that a share `rest` of responses exceeds: 0.01 gives the p99."""
         return self.p50 + (self.p99 - self.p50) * math.log(0.5 / rest) / math.log(0.5 / 0.01)
 
     @property

@@ -46,7 +46,7 @@ _WITHOUT_A = frozenset(("us-east1", "europe-west1"))
 
 @cache
 def known_regions() -> dict[str, tuple[str, float]]:
-    """Return for each region the region whose round trip measurements are used for it, and the seconds to that."""
+    """Map each region to the nearest one with round-trip measurements, and the extra seconds to reach it."""
     regions = {city: (city, 0.0) for city in _CITIES}
     for city, others in _CITIES.items():
         same, _, near = others.partition("|")
@@ -64,7 +64,7 @@ def zones_in(region: str) -> list[str]:
     """Return the names of up to three zones of a region, as its provider writes them."""
     if provider_at(region) == "azure":
         return [f"{region}-{zone}" for zone in ("1" if region in _WITHOUT_ZONES else "123")]
-    separator = "-" * (provider_at(region) == "gcp")
+    separator = "-" if provider_at(region) == "gcp" else ""
     return [region + separator + zone for zone in ("bcd" if region in _WITHOUT_A else "abc")]
 
 

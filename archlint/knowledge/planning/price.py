@@ -105,7 +105,7 @@ class Price(NamedTuple):
         return is_met and not any(word_of(word) in words for word in self.unless)
 
     def is_assumed(self, words: Collection[str]) -> bool:
-        """Return whether the price rests on a choice that these words of a component's settings do not make."""
+        """Return whether the price assumes a choice that the component's settings, given as `words`, leave open."""
         return bool(self.assumes) and not any(word_of(word) in words for word, _ in self.factors)
 
     def under(self, values: Collection[object]) -> Price:
@@ -144,7 +144,7 @@ class PriceList:
     def __init__(self, prices: Iterable[Price]) -> None:
         by_key: dict[object, Price] = {}
         for price in prices:
-            by_key[price.key] = _inherit_unstated(price, by_key.get(price.key))
+            by_key[price.key] = _inherit_unset_fields(price, by_key.get(price.key))
         self.prices = tuple(by_key.values())
 
     @cached_property
@@ -171,12 +171,13 @@ class PriceList:
         return frozenset(price.provider for price in self.prices)
 
 
-def _inherit_unstated(price: Price, replaced: Price | None) -> Price:
+def _inherit_unset_fields(price: Price, replaced: Price | None) -> Price:
     """Return a price with the size and conditions that it leaves out taken from the price that it replaces."""
     if replaced is None:
         return price
     inherited: tuple[str, ...] = _CONDITIONS if price.vcpu is not None else (*_CONDITIONS, "vcpu", "memory", "use")
-    inherited += ("all_copies",) * bool(replaced.by or replaced.pays == "instance")
+    if replaced.by or replaced.pays == "instance":
+        inherited += ("all_copies",)
     return price._replace(**{name: getattr(replaced, name) for name in inherited if not getattr(price, name)})
 
 

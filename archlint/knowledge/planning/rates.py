@@ -1,6 +1,6 @@
 """The rates that machines serve with a technology: the capacity model of `design`, `check` and `headroom`.
 
-All figures are from capacities.yaml, for a system that is full. `end` chooses the worst, the usual or the best.
+All rates are from capacities.yaml, for a saturated system. `end` chooses the worst, typical or best case.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ STATEMENTS = 20
 WRITES = 4
 """Rows that a transaction of pgbench writes: at best, a write of a manifest is only one of them."""
 COPIES = 3
-"""The number of copies that the published figures for a vCPU of a cluster assume."""
+"""The replica count that the published per-vCPU rates of clusters assume."""
 THREADED = 8
 """Processors from which a node of Redis or Valkey may have threads for I/O."""
 
@@ -68,13 +68,16 @@ class LedRates:
 
 
 def led_rates(capacities: Sequence[Capacity], technology: str = "postgresql", end: End = "usual") -> LedRates:
-    """Return the rates of a store with a leader: PostgreSQL's published figures, overridden by the technology's."""
+    """Return a single-leader database's rates. PostgreSQL's published rates fill in for those that it lacks."""
     rows = [capacity for name in ("postgresql", technology) for capacity in capacities if capacity.technology == name]
-    points = {
-        capacity.vcpu: getattr(capacity, end) for capacity in rows if capacity.serves == "writes" and capacity.vcpu
-    }
-    reads = [getattr(capacity, end) for capacity in rows if capacity.serves == "reads" and capacity.each == "vcpu"]
-    return LedRates(tuple(sorted(points.items())), reads[-1])
+    writes_by_vcpu = {}
+    reads_per_vcpu = []
+    for capacity in rows:
+        if capacity.serves == "writes" and capacity.vcpu:
+            writes_by_vcpu[capacity.vcpu] = getattr(capacity, end)
+        elif capacity.serves == "reads" and capacity.each == "vcpu":
+            reads_per_vcpu.append(getattr(capacity, end))
+    return LedRates(tuple(sorted(writes_by_vcpu.items())), reads_per_vcpu[-1])
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,7 +92,7 @@ class Cluster:
 
 @dataclass(frozen=True, slots=True)
 class Rates:
-    """Rates per second for all nodes, each if they do nothing else. None where no figure is published."""
+    """A cluster's rates per second, each assuming no other load. None means that no rate is published."""
 
     reads: float | None = None
     writes: float | None = None
@@ -98,16 +101,16 @@ class Rates:
 
 
 def rates_of(capacities: Sequence[Capacity], lineage: Sequence[str], cluster: Cluster, end: End = "usual") -> Rates:
-    """Return the rates that a cluster serves, by the first technology of the lineage that has figures."""
+    """Return the rates that a cluster serves, by the first technology of the lineage with published rates."""
     candidates = (_rates_of_technology(capacities, technology, cluster, end) for technology in lineage)
     return next((rates for rates in candidates if rates != Rates()), Rates())
 
 
 def _rates_of_technology(capacities: Sequence[Capacity], technology: str, cluster: Cluster, end: End) -> Rates:
-    def figure(
+    def published(
         serves: str, each: str = "vcpu", source_technology: str = technology, times: float = 1.0
     ) -> float | None:
-        """Return the first published figure that matches, multiplied by `times`; None if there is none."""
+        """Return the first published rate that matches, multiplied by `times`; None if there is none."""
         rows = (
             capacity
             for capacity in capacities
@@ -126,27 +129,30 @@ def _rates_of_technology(capacities: Sequence[Capacity], technology: str, cluste
         return Rates(node_rates.reads * total, node_rates.writes(vcpu) * best * shards)
     match technology:
         case "redis" | "valkey":
-            figures_of = "valkey" if vcpu >= THREADED or end == "high" else "redis"
+            benchmarked = "valkey" if vcpu >= THREADED or end == "high" else "redis"
             return Rates(
-                figure("operations", "shard", figures_of, nodes), figure("operations", "shard", figures_of, shards)
+                published("operations", "shard", benchmarked, nodes),
+                published("operations", "shard", benchmarked, shards),
             )
         case "mongodb":
-            return Rates(figure("operations", times=total), figure("operations", times=vcpu * shards))
+            return Rates(published("operations", times=total), published("operations", times=vcpu * shards))
         case "cockroachdb":
-            operations = figure("transactions", times=STATEMENTS * total * (WRITES if end == "high" else 1))
+            operations = published("transactions", times=STATEMENTS * total * (WRITES if end == "high" else 1))
             return Rates(None, operations)
         case "elasticsearch" | "opensearch":
-            return Rates(figure("reads", "vcpu", "opensearch", total), figure("writes", "vcpu", "elasticsearch", total))
+            return Rates(
+                published("reads", "vcpu", "opensearch", total), published("writes", "vcpu", "elasticsearch", total)
+            )
         case "clickhouse":  # a stream of inserts takes 4 vCPU on each copy; the vendor's node has 16
             return Rates(
-                figure("reads", "node", times=total / 16),
-                bytes=figure("data", "stream", times=1e6 * vcpu_per_copies / 12),
+                published("reads", "node", times=total / 16),
+                bytes=published("data", "stream", times=1e6 * vcpu_per_copies / 12),
             )
         case "spanner" | "bigtable":
-            return Rates(figure("reads", "node", times=nodes), figure("writes", "node", times=nodes))
+            return Rates(published("reads", "node", times=nodes), published("writes", "node", times=nodes))
         case "kafka" | "redpanda":
-            return Rates(bytes=figure("data", "vcpu", "kafka", 1e6 * vcpu_per_copies))
+            return Rates(bytes=published("data", "vcpu", "kafka", 1e6 * vcpu_per_copies))
         case "rabbitmq":  # a third of the processors give far more than a third of the rate
-            return Rates(messages=figure("messages", "cluster", times=math.sqrt(total / (COPIES * 16))))
-    reads = figure("operations", times=total) or figure("reads", times=total)
-    return Rates(reads, figure("operations", times=vcpu_per_copies))
+            return Rates(messages=published("messages", "cluster", times=math.sqrt(total / (COPIES * 16))))
+    reads = published("operations", times=total) or published("reads", times=total)
+    return Rates(reads, published("operations", times=vcpu_per_copies))

@@ -54,13 +54,13 @@ def database_memory(prices: PriceList, name: str) -> float | None:
 def _scaled_from_family(machines: Sequence[Price], name: str) -> Iterator[Price]:
     """Yield a price for the named machine from each listed machine of its family, the nearest size first."""
     family, size = family_of(name)
-    relatives = [
-        (size / relative_size[1], machine)
-        for machine in machines
-        if (relative_size := family_of(machine.item))[0] == family
-    ]
+    relatives = []
+    for machine in machines:
+        listed_family, listed_size = family_of(machine.item)
+        if listed_family == family:
+            relatives.append((size / listed_size, machine))
     for factor, machine in sorted(relatives, key=lambda pair: max(pair[0], 1 / pair[0])):
-        vcpu, memory, disk = (figure and figure * factor for figure in (machine.vcpu, machine.memory, machine.disk))
+        vcpu, memory, disk = (amount and amount * factor for amount in (machine.vcpu, machine.memory, machine.disk))
         yield machine._replace(
             item=name, usd=machine.usd * factor, vcpu=vcpu, memory=memory, disk=disk, note=f"from {machine.item}"
         )

@@ -29,7 +29,7 @@ class CommonError:
             position = pasted.find(part, position)
             if position < 0:
                 return False
-            position += len(part) - 1
+            position += len(part) - 1  # its trailing space may start the next part
         return True
 
 
