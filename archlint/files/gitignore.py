@@ -154,7 +154,8 @@ def _parse_pattern(line: str) -> Pattern | None:
     negated = text.startswith("!")
     text = text.removeprefix("!")
     folders_only = text.endswith("/") and text != "/"
-    text = text.removesuffix("/") if folders_only else text
+    if folders_only:
+        text = text.removesuffix("/")
     glob = text.removeprefix("/") if "/" in text else f"**/{text}"
     regex = _git_glob_to_regex(glob)
     if regex is None or not text:

@@ -31,7 +31,9 @@ def is_excluded_part(part: str, exclude: Iterable[Rules]) -> bool:
     without_key = re.sub(r":[\w.-]+$", "", part)
     for rules in exclude:
         # A pattern without `#` is for files, so `*-test` matches no part.
-        for pattern in (pattern for pattern in reversed(rules.patterns) if "#" in pattern.regex.pattern):
+        for pattern in reversed(rules.patterns):
+            if "#" not in pattern.regex.pattern:
+                continue
             rule = replace(rules, patterns=(pattern,))
             if any(rule.verdict(name, False) is not None for name in (part, without_key)):
                 return not pattern.negated

@@ -46,8 +46,9 @@ class Newer:
         if self.commit:
             return self.checkout.nodes_at(self.commit, with_untracked=True)
         nodes: dict[str, Node] = {}
-        for submodule in self.checkout.index.submodules if self.is_hook else ():
-            nodes |= self.checkout.submodule_nodes(submodule)
+        if self.is_hook:
+            for submodule in self.checkout.index.submodules:
+                nodes |= self.checkout.submodule_nodes(submodule)
         return nodes
 
     @cached_property

@@ -1,4 +1,4 @@
-"""Converts paths of the operating system, and those that files state, into paths with forward slashes."""
+"""Converts paths of the operating system, and those written in files, into paths with forward slashes."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ import sys
 
 
 def with_slashes(path: str) -> str:
-    """Return a path that a file states, with forward slashes. A backslash separates folders on each system."""
+    """Return a path written in a file, with forward slashes. A backslash separates folders on each system."""
     return path.replace("\\", "/")
 
 
 def is_absolute(path: str) -> bool:
-    """Return whether a path that a file states starts at a root, a drive or a network share, on any system."""
+    """Return whether a path written in a file starts at a root, a drive or a network share, on any system."""
     path = with_slashes(path)
     return path.startswith("/") or (path[:1].isalpha() and path[1:3] == ":/")
 

@@ -66,25 +66,25 @@ def build_technology(record: Record, slug: str) -> tuple[Technology, bool]:
     variants = tuple(_build_variant(item) for item in record.records("variants"))
     plans = _build_plans(record.optional_record("plans"))
     technology = Technology(
-        slug,
-        record.text("name"),
-        record.choices("kinds", TECHNOLOGY_KINDS),
-        tuple(_build_limits(record, slug, plans)),
-        (*record.texts("aliases"), *(name for variant in variants for name in variant.names)),
-        _modes(record),
-        tuple(_build_default(item) for item in record.records("defaults")),
-        tuple(_build_key(item) for item in record.records("settings")),
-        record.texts("variables"),
-        tuple(_build_behaviour(item) for item in record.records("behaviours")),
-        record.optional_text("variant_of"),
-        variants,
-        Signs(record.texts("images"), record.texts("resources"), record.texts("schemes"), record.counts("ports")),
-        tuple(_build_guarantee(item) for item in record.records("guarantees")),
-        tuple(_build_signal(item) for item in record.records("signals")),
-        tuple(_build_action(item) for item in record.records("actions")),
-        tuple(_build_warned(item) for item in record.records("avoid")),
-        record.texts("usual_modes"),
-        tuple(_build_chart(item) for item in record.records("charts")),
+        slug=slug,
+        name=record.text("name"),
+        kinds=record.choices("kinds", TECHNOLOGY_KINDS),
+        limits=tuple(_build_limits(record, slug, plans)),
+        aliases=(*record.texts("aliases"), *(name for variant in variants for name in variant.names)),
+        modes=_modes(record),
+        defaults=tuple(_build_default(item) for item in record.records("defaults")),
+        settings=tuple(_build_key(item) for item in record.records("settings")),
+        variables=record.texts("variables"),
+        behaviours=tuple(_build_behaviour(item) for item in record.records("behaviours")),
+        variant_of=record.optional_text("variant_of"),
+        variants=variants,
+        signs=Signs(record.texts("images"), record.texts("resources"), record.texts("schemes"), record.counts("ports")),
+        guarantees=tuple(_build_guarantee(item) for item in record.records("guarantees")),
+        signals=tuple(_build_signal(item) for item in record.records("signals")),
+        actions=tuple(_build_action(item) for item in record.records("actions")),
+        avoid=tuple(_build_warned(item) for item in record.records("avoid")),
+        usual_modes=record.texts("usual_modes"),
+        charts=tuple(_build_chart(item) for item in record.records("charts")),
         commands=tuple(_build_command(item) for item in record.records("commands")),
         not_restored=tuple(_build_not_restored(item) for item in record.records("not_restored")),
         duplicates=record.choice("duplicates", DUPLICATES) if record.optional_text("duplicates") else None,
@@ -175,27 +175,27 @@ def _limit_value(record: Record, key: str) -> float:
 
 def _build_limit(record: Record, slug: str, value: float) -> Limit:
     limit = Limit(
-        slug,
-        record.text("id"),
-        value,
-        record.choice("unit", UNITS),
-        record.text("scope"),
-        record.choice("kind", LIMIT_KINDS),
-        record.text("breaks"),
-        build_source(record.record("source")),
-        record.choice("confidence", CONFIDENCES),
-        record.choice("provenance", PROVENANCES, "source"),
-        record.choice("direction", DIRECTIONS, "max"),
-        _measure_name(record),
-        record.optional_text("key"),
-        _build_condition(record.optional_record("condition")),
-        record.optional_text("error"),
-        record.optional_text("note"),
-        record.texts("also"),
-        record.choice("key_unit", UNITS, "") or None,
-        record.optional_number("per_key"),
-        record.choice("zero", ZEROS, "") or None,
-        record.optional_text("lifted_by"),
+        technology=slug,
+        id=record.text("id"),
+        value=value,
+        unit=record.choice("unit", UNITS),
+        scope=record.text("scope"),
+        kind=record.choice("kind", LIMIT_KINDS),
+        breaks=record.text("breaks"),
+        source=build_source(record.record("source")),
+        confidence=record.choice("confidence", CONFIDENCES),
+        provenance=record.choice("provenance", PROVENANCES, "source"),
+        direction=record.choice("direction", DIRECTIONS, "max"),
+        measure=_measure_name(record),
+        key=record.optional_text("key"),
+        condition=_build_condition(record.optional_record("condition")),
+        error=record.optional_text("error"),
+        note=record.optional_text("note"),
+        also=record.texts("also"),
+        key_unit=record.choice("key_unit", UNITS, "") or None,
+        per_key=record.optional_number("per_key"),
+        zero=record.choice("zero", ZEROS, "") or None,
+        lifted_by=record.optional_text("lifted_by"),
         if_set=record.flag("if_set"),
         not_compared=record.optional_text("not_compared"),
         memory_each=record.optional_number("memory_each"),
@@ -260,14 +260,14 @@ def _build_default(record: Record) -> Default:
     if unit:
         value = record.number("value") * UNITS[unit].factor
     default = Default(
-        record.text("key"),
-        record.choice("of", CARRIERS),
-        value,
-        build_source(record.record("source")),
-        record.optional_text("field"),
-        _build_condition(record.optional_record("condition")),
-        record.optional_text("note"),
-        unit or None,
+        key=record.text("key"),
+        of=record.choice("of", CARRIERS),
+        value=value,
+        source=build_source(record.record("source")),
+        field=record.optional_text("field"),
+        condition=_build_condition(record.optional_record("condition")),
+        note=record.optional_text("note"),
+        unit=unit or None,
     )
     record.done()
     return default
@@ -287,20 +287,20 @@ def _build_behaviour(record: Record) -> Behaviour:
 
 def _build_guarantee(record: Record) -> Guarantee:
     guarantee = Guarantee(
-        record.choice("gives", CAPABILITIES),
-        record.choice("to", USES),
-        record.text("otherwise"),
-        build_source(record.record("source")),
-        record.optional_text("key"),
-        record.optional_text("default"),
-        record.texts("kept_by"),
-        record.flag("given"),
-        record.flag("alone"),
-        _build_condition(record.optional_record("condition")),
-        record.texts("when"),
-        record.texts("where"),
-        record.flag("exception"),
-        record.optional_text("remedy"),
+        gives=record.choice("gives", CAPABILITIES),
+        to=record.choice("to", USES),
+        otherwise=record.text("otherwise"),
+        source=build_source(record.record("source")),
+        key=record.optional_text("key"),
+        default=record.optional_text("default"),
+        kept_by=record.texts("kept_by"),
+        given=record.flag("given"),
+        alone=record.flag("alone"),
+        condition=_build_condition(record.optional_record("condition")),
+        when=record.texts("when"),
+        where=record.texts("where"),
+        exception=record.flag("exception"),
+        remedy=record.optional_text("remedy"),
     )
     record.done()
     if not set(guarantee.where) <= set(TRAITS):
@@ -319,16 +319,16 @@ def _build_guarantee(record: Record) -> Guarantee:
 
 def _build_signal(record: Record) -> Signal:
     signal = Signal(
-        record.text("shows"),
-        record.text("query"),
-        build_source(record.record("source")),
-        record.optional_number("above"),
-        record.optional_number("below"),
-        record.optional_text("of"),
-        record.optional_text("unit") or "",
-        record.texts("normal_in"),
-        record.flag("optional"),
-        _need(record),
+        shows=record.text("shows"),
+        query=record.text("query"),
+        source=build_source(record.record("source")),
+        above=record.optional_number("above"),
+        below=record.optional_number("below"),
+        of=record.optional_text("of"),
+        unit=record.optional_text("unit") or "",
+        normal_in=record.texts("normal_in"),
+        optional=record.flag("optional"),
+        needs=_need(record),
     )
     record.done()
     return signal
@@ -336,14 +336,14 @@ def _build_signal(record: Record) -> Signal:
 
 def _build_action(record: Record) -> Action:
     action = Action(
-        record.text("do"),
-        record.text("command"),
-        record.text("cost"),
-        record.text("undo"),
-        build_source(record.record("source")),
-        record.optional_text("when") or "",
-        record.optional_text("target") or "",
-        _build_fit(record),
+        do=record.text("do"),
+        command=record.text("command"),
+        cost=record.text("cost"),
+        undo=record.text("undo"),
+        source=build_source(record.record("source")),
+        when=record.optional_text("when") or "",
+        target=record.optional_text("target") or "",
+        fit=_build_fit(record),
     )
     record.done()
     return action
@@ -352,14 +352,14 @@ def _build_action(record: Record) -> Action:
 def _build_command(record: Record) -> Command:
     nodes = record.optional_number("nodes")
     command = Command(
-        record.choice("step", STEPS),
-        record.text("command"),
-        record.text("target"),
-        build_source(record.record("source")),
-        _build_fit(record),
-        None if nodes is None else int(nodes),
-        record.optional_text("unattended") or "",
-        record.optional_text("afterwards") or "",
+        step=record.choice("step", STEPS),
+        command=record.text("command"),
+        target=record.text("target"),
+        source=build_source(record.record("source")),
+        fit=_build_fit(record),
+        nodes=None if nodes is None else int(nodes),
+        unattended=record.optional_text("unattended") or "",
+        afterwards=record.optional_text("afterwards") or "",
     )
     record.done()
     return command
@@ -396,17 +396,17 @@ def _build_warned(record: Record) -> Warned:
 
 def _build_chart(record: Record) -> ChartFacts:
     chart = ChartFacts(
-        record.texts("names"),
-        record.text("publisher"),
-        int(record.optional_number("since") or 0),
-        record.optional_text("versioned_until") or "",
-        record.optional_text("named") or "{fullname}",
-        record.text("image"),
-        int(record.number("port")),
-        _chart_values(record.optional_record("defaults")),
-        tuple(_build_layout(item) for item in record.records("layouts")),
-        build_source(record.record("source")),
-        tuple(_chart_values(record.optional_record("variables")).items()),
+        names=record.texts("names"),
+        publisher=record.text("publisher"),
+        since=int(record.optional_number("since") or 0),
+        versioned_until=record.optional_text("versioned_until") or "",
+        named=record.optional_text("named") or "{fullname}",
+        image=record.text("image"),
+        port=int(record.number("port")),
+        defaults=_chart_values(record.optional_record("defaults")),
+        layouts=tuple(_build_layout(item) for item in record.records("layouts")),
+        source=build_source(record.record("source")),
+        variables=tuple(_chart_values(record.optional_record("variables")).items()),
     )
     if not chart.layouts:
         record.fail("a chart needs at least one layout", "layouts")
@@ -416,14 +416,14 @@ def _build_chart(record: Record) -> ChartFacts:
 
 def _build_layout(record: Record) -> ChartLayout:
     layout = ChartLayout(
-        _chart_values(record.optional_record("when")),
-        record.choice("kind", get_args(WorkloadKind), "StatefulSet"),
-        int(record.optional_number("fixed") or 0),
-        record.texts("counts"),
-        record.optional_text("section") or "",
-        record.texts("services"),
-        _chart_values(record.optional_record("needs")),
-        record.flag("new_volumes"),
+        when=_chart_values(record.optional_record("when")),
+        kind=record.choice("kind", get_args(WorkloadKind), "StatefulSet"),
+        fixed=int(record.optional_number("fixed") or 0),
+        counts=record.texts("counts"),
+        section=record.optional_text("section") or "",
+        services=record.texts("services"),
+        needs=_chart_values(record.optional_record("needs")),
+        new_volumes=record.flag("new_volumes"),
     )
     record.done()
     return layout

@@ -43,7 +43,7 @@ class VersionRange(NamedTuple):
 
 
 class Setting(NamedTuple):
-    """What a manifest states about how a technology is run."""
+    """What a manifest declares about how a technology is run."""
 
     mode: str | None = None
     version: str | None = None

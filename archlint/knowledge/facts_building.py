@@ -14,19 +14,19 @@ _SELECTOR = re.compile(r"[A-Z]{3}[0-9]{2,3}")
 
 def build_law(record: Record) -> Law:
     law = Law(
-        record.text("id"),
-        record.text("name"),
-        record.text("statement"),
-        record.text("formula"),
-        record.text("example"),
-        record.text("detect"),
-        record.texts("mitigate"),
-        record.text("costs"),
-        tuple(build_source(item) for item in record.records("sources")),
-        _text_pairs(record.optional_record("symbols")),
-        record.texts("corrections"),
-        record.texts("aliases"),
-        record.texts("checks"),
+        id=record.text("id"),
+        name=record.text("name"),
+        statement=record.text("statement"),
+        formula=record.text("formula"),
+        example=record.text("example"),
+        detect=record.text("detect"),
+        mitigate=record.texts("mitigate"),
+        costs=record.text("costs"),
+        sources=tuple(build_source(item) for item in record.records("sources")),
+        symbols=_text_pairs(record.optional_record("symbols")),
+        corrections=record.texts("corrections"),
+        aliases=record.texts("aliases"),
+        checks=record.texts("checks"),
     )
     record.done()
     if not all(map(_SELECTOR.fullmatch, law.checks)):
@@ -54,13 +54,13 @@ def _build_estimate(record: Record, dimension: Dimension | None) -> Estimate:
     if not low <= typical <= high:
         record.fail("`low`, `typical` and `high` must be in ascending order", "typical")
     estimate = Estimate(
-        low,
-        typical,
-        high,
-        build_source(record.record("source")),
-        record.choice("confidence", CONFIDENCES),
-        record.choice("provenance", PROVENANCES, "source"),
-        record.optional_text("note"),
+        low=low,
+        typical=typical,
+        high=high,
+        source=build_source(record.record("source")),
+        confidence=record.choice("confidence", CONFIDENCES),
+        provenance=record.choice("provenance", PROVENANCES, "source"),
+        note=record.optional_text("note"),
     )
     record.done()
     return estimate

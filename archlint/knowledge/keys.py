@@ -1,4 +1,4 @@
-"""The keys of a technology's configuration, and the other names under which tools and manifests state them."""
+"""The keys of a technology's configuration, and the other names under which tools and manifests set them."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ class Key(NamedTuple):
     """A configuration key. `names` are what flags, variables and attributes of Terraform or CloudFormation call it.
 
     A bare number under one of the names is in `unit`, where that is not the unit of the key itself. `field` is the
-    manifest's field that states the same. A switch states `value` there `when` it is set to that word.
+    manifest's field that sets the same. A switch sets `value` there `when` it is set to that word.
     Checks find the key by what it `means`.
     """
 

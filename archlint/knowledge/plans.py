@@ -1,4 +1,4 @@
-"""The plans or sizes of a technology, and the setting that states which one a component has."""
+"""The plans or sizes of a technology, and the setting that declares which one a component has."""
 
 from __future__ import annotations
 

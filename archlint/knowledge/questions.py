@@ -1,4 +1,4 @@
-"""What archlint asks of each field that a manifest does not state, in words written for that field."""
+"""What archlint asks of each field that a manifest does not set, in words written for that field."""
 
 from __future__ import annotations
 

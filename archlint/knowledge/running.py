@@ -83,7 +83,7 @@ def _mode_and_engine(
 ) -> tuple[str | None, str | None]:
     """Return the mode of a variant, and the engine that runs in that mode.
 
-    A manifest may state the engine as the mode, by any of its names: `mode: postgres` of Amazon RDS.
+    A manifest may declare the engine as the mode, by any of its names: `mode: postgres` of Amazon RDS.
     """
     if declared_mode is not None:
         declared_meaning = named_by(declared_mode.lower(), names)

@@ -1,4 +1,4 @@
-"""The words that other tools use for what a manifest states, each with what to write in its place."""
+"""The words that other tools use for manifest fields, each with what to write in its place."""
 
 from __future__ import annotations
 

@@ -154,7 +154,7 @@ class Limit(NamedTuple):
 
     @property
     def movable(self) -> bool:
-        """Return whether what a manifest states may change the value, or take the limit away."""
+        """Return whether a manifest's settings may change the value, or take the limit away."""
         return self.raisable or self.per_key is not None or self.lifted_by is not None or bool(self.shard_counts)
 
     @property
@@ -191,7 +191,7 @@ class Default(NamedTuple):
     of: Carrier
     value: float | str | bool
     source: Source
-    field: str | None = None  # the manifest's field that states it, below the carrier
+    field: str | None = None  # the manifest's field that sets it, below the carrier
     condition: Condition = Condition()
     note: str | None = None
     unit: str | None = None
@@ -290,7 +290,7 @@ class Signal(NamedTuple):
 class Fit(NamedTuple):
     """Where a command may be printed.
 
-    The manifest must show that `condition` holds. It must state no version outside `versions`, and none of `not_for`:
+    The manifest must show that `condition` holds. It must set no version outside `versions`, and none of `not_for`:
     names of technologies, modes, tiers, `elsewhere` for a failover to another component or region, `standby` for a
     store with one, or `one-node`. The component must offer what the command `needs`.
     """
@@ -335,7 +335,7 @@ class Command(NamedTuple):
 class NotRestored(NamedTuple):
     """What a restore does not bring back, unless its command has the word `kept_by`.
 
-    Where a manifest states `setting`, `$settings` in the command has `kept_by` as an option with that value.
+    Where a manifest sets `setting`, `$settings` in the command has `kept_by` as an option with that value.
     """
 
     what: str
@@ -490,7 +490,7 @@ class Technology(NamedTuple):
         )
 
     def is_usual(self, mode: str | None) -> bool:
-        """Return whether the technology may run in this mode when a manifest states none."""
+        """Return whether the technology may run in this mode when a manifest sets none."""
         return mode is None or not self.usual_modes or mode in self.usual_modes
 
     def completed(self, setting: Setting) -> Setting:

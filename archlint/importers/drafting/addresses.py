@@ -108,7 +108,8 @@ def addresses(text: str) -> Iterator[Address]:
     if ":" not in text and "=" not in text:
         return
     rest = _URL.sub(" ", text) if "://" in text else text
-    rest = _SECRETS.sub(" ", rest) if "@" in rest or "=" in rest else rest
+    if "@" in rest or "=" in rest:
+        rest = _SECRETS.sub(" ", rest)
     for address in (*_addresses_in_urls(text), *_addresses_with_ports(rest), *_addresses_in_connection_string(rest)):
         if address not in seen and address.host.lower() not in _IGNORED_HOSTS:
             seen.add(address)

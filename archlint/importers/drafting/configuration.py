@@ -68,7 +68,7 @@ _EXTRA_KEYS: Mapping[str, tuple[str, ...]] = MappingProxyType(
         "memcached": ("-m", "-c", "-I", "-t"),
     }
 )  # fmt: skip
-"""Keys that are worth stating, in addition to those of the catalogue's limits and defaults."""
+"""Keys that are worth importing, in addition to those of the catalogue's limits and defaults."""
 
 _LONGEST_COMMAND = 20_000
 """In characters. The time that shlex takes grows with the square of a word's length."""
@@ -103,7 +103,7 @@ def _normalise_key(key: str) -> str:
 
 
 def settings_in_variable(slug: str, image: str, key: str, value: str) -> list[tuple[str, str | int]]:
-    """Return the known settings of a technology that one environment variable states."""
+    """Return the known settings of a technology that one environment variable sets."""
     keys = known_keys(slug)
     for image_word, ending in _FLAG_VARIABLES:
         if image_word in image and key.endswith(ending):
@@ -155,8 +155,9 @@ def settings_in_file(slug: str, text: str) -> Iterator[tuple[int, str, str | int
     offset = 0
     for line in text.split("\n"):
         words = words_of([line.partition("#")[0].replace("=", " ", 1)])
-        for _, key, value in settings_in_arguments(slug, [f"--{words[0]}", *words[1:]]) if words else ():
-            yield offset, key, value
+        if words:
+            for _, key, value in settings_in_arguments(slug, [f"--{words[0]}", *words[1:]]):
+                yield offset, key, value
         offset += len(line) + 1
 
 
@@ -169,7 +170,7 @@ def _setting_value(key: str, value: str) -> str | int | None:
 
 
 def settings_of_unseen_file(slug: str) -> list[tuple[str, str | int]]:
-    """Return the settings to state as unknown if the server reads a file that the sources do not show."""
+    """Return the settings to mark as unknown if the server reads a file that the sources do not show."""
     return [("max_connections", "unknown")] if "max_connections" in known_keys(slug).values() else []
 
 

@@ -14,7 +14,7 @@ from archlint.production.parts import Origin
 from archlint.records import dataclass
 
 SYSTEM_OBJECTIVE = "system.slo"
-"""A placeholder for the objective: a live manifest states one for all flows, so the draft states none."""
+"""A placeholder for the objective: a live manifest sets one for all flows, so the draft sets none."""
 _HTTP_CACHES = ("varnish", "squid")
 _DEPENDENCY_FIELDS = ("calls", "depends_on", "publishes")
 _STARTED_BY_EVENTS = frozenset({"lambda", "cloud-functions", "azure-functions"})
@@ -25,7 +25,7 @@ def state_flows(draft: Draft, objective: str | None, is_live: bool = False, give
     """Draft a flow for each entry, even if another entry calls it, with the `objective`, such as 99.9%.
 
     If no source says what is public and an objective is given, each uncalled service is an entry. With `is_live`, a
-    manifest may state the calls that no source shows. `given` are the entries that were guessed for another revision.
+    manifest may declare the calls that no source shows. `given` are the entries that were guessed for another revision.
     """
     public = _choose_entries(draft, may_guess=objective is not None)
     if given is not None:
@@ -88,7 +88,9 @@ class _Entry:
 def _public_entries(draft: Draft) -> Iterator[_Entry]:
     """Yield the components that clients call, and those that a source shows to be open to the outside."""
     for client in draft:
-        for name, call in client.items("calls") if client.section == "clients" else ():
+        if client.section != "clients":
+            continue
+        for name, call in client.items("calls"):
             if _is_at_run_time(call):
                 yield from _entries_at(draft, name, call.origin, tuple(call.stated("through") or ()))
     yield from (_Entry(name, origin) for name, origin in draft.entries.items() if _can_serve_users(draft.find(name)))

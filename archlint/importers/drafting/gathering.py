@@ -267,7 +267,9 @@ class Search:
 
     def _note_how_to_export(self, importer: Importer, paths: Sequence[str]) -> None:
         """Add a note on the first file in the folders that must be exported before it can be read."""
-        for folder in filter(self.tree.is_folder, paths) if importer.exported_by else ():
+        if not importer.exported_by:
+            return
+        for folder in filter(self.tree.is_folder, paths):
             repository = self._open_repository(folder, importer, False)
             for path in repository.files:
                 if advice := _export_advice(path, importer):

@@ -41,7 +41,9 @@ class Sources:
         """
         excluded: list[T] = []
         things = [(file, thing) for file, thing in things if file.path and file not in self.named]
-        for repository in (repository for repository in self.searched if repository.chooses):
+        for repository in self.searched:
+            if not repository.chooses:
+                continue
             paths = {file: repository.path_of(file) for file in dict(things)}
             by_member = {
                 member_of(thing, paths[file]): thing for file, thing in things if repository.holds(paths[file])

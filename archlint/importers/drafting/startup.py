@@ -99,7 +99,7 @@ def commands_of(texts: Iterable[Text]) -> list[Command]:
 
 
 def state_startup(component: Component, arguments: Iterable[Text], variables: Mapping[str, Text]) -> None:
-    """State the memory settings, shutdown time, migrations and scheduler that a container's command shows.
+    """Set the memory settings, shutdown time, migrations and scheduler that a container's command shows.
 
     `variables` are those of this container alone, because a shared file also has the options of other programs.
     """
@@ -114,7 +114,7 @@ def state_startup(component: Component, arguments: Iterable[Text], variables: Ma
 
 
 def state_scheduler(component: Component, commands: Sequence[Command], variables: Mapping[str, Text]) -> None:
-    """State `singleton` if a container runs a scheduler and names no lock."""
+    """Set `singleton` if a container runs a scheduler and names no lock."""
     texts = {name: text for name, (text, _) in variables.items()}
     scheduler = next(_signs_of_scheduler(commands, variables), None)
     if scheduler is not None and not names_a_lock(chain(*(command.words for command in commands), *texts.items())):
@@ -146,7 +146,7 @@ def _commands_in_option_variables(variables: Mapping[str, Text]) -> list[Command
 
 
 def state_memory(component: Component, commands: Sequence[Command], variables: Mapping[str, Text]) -> None:
-    """State the heap size and other memory settings from a container's commands and variables.
+    """Set the heap size and other memory settings from a container's commands and variables.
 
     The command wins. Among variables the smallest counts, because a script decides which of them applies.
     """
@@ -199,7 +199,7 @@ def last_heap(options: Iterable[Text]) -> Text | None:
 
 
 def state_heap_from_files(component: Component, files: Iterable[Text]) -> None:
-    """State the heap size in `jvm.options` files, unless a variable or an argument overrides it."""
+    """Set the heap size in `jvm.options` files, unless a variable or an argument overrides it."""
     if (heap := last_heap(files)) and component.leaf("settings.-Xmx") is None:
         component.entry("settings", "-Xmx", *heap)
 
@@ -234,7 +234,7 @@ def _heap_sizes(commands: Iterable[Command]) -> Iterator[Text]:
 
 
 def _state_shutdown(component: Component, commands: Sequence[Command], variables: Mapping[str, Text]) -> None:
-    """State the graceful shutdown time from the first option or variable that sets it."""
+    """Set the graceful shutdown time from the first option or variable that sets it."""
     candidates = []
     for command in commands:
         option_names = ("t", "timeout") if command.runs(["sidekiq"]) else _SHUTDOWN_OPTIONS
@@ -247,7 +247,7 @@ def _state_shutdown(component: Component, commands: Sequence[Command], variables
 
 
 def state_migrations(component: Component, commands: Iterable[Command], *, is_probed: bool = False) -> None:
-    """State the migrations of the first command that runs any. `is_probed`: health checks run meanwhile."""
+    """Set the migrations of the first command that runs any. `is_probed`: health checks run meanwhile."""
     for command in commands:
         if migrates(command):
             # The most specific match, which has the most words, decides.
@@ -265,7 +265,7 @@ def migrates(command: Command) -> bool:
 
 
 def state_default_grace(component: Component, seconds: int, platform: str) -> None:
-    """State the platform's default drain time, if the component has a shutdown time or stop delay to fit in it.
+    """Set the platform's default drain time, if the component has a shutdown time or stop delay to fit in it.
 
     Only call this if the source sets no drain time.
     """
@@ -293,7 +293,7 @@ def _only_prepares_stop(command: Command) -> bool:
 
 
 def state_probe_depth(probe: Statement, arguments: Iterable[Text]) -> None:
-    """State whether a probe checks dependencies (`deep`) or boots the application (`boots`).
+    """Set whether a probe checks dependencies (`deep`) or boots the application (`boots`).
 
     `arguments` are the probe's path, or the words of its command.
     """
@@ -308,13 +308,13 @@ def state_probe_depth(probe: Statement, arguments: Iterable[Text]) -> None:
 
 
 def state_withdrawn_image(component: Component, image: str | None, origin: Origin) -> None:
-    """State a workload's first withdrawn image. No check depends on other images, so a draft leaves them out."""
+    """Set a workload's first withdrawn image. No check depends on other images, so a draft leaves them out."""
     if image and withdrawal_of(image) and not component.stated("settings.image"):
         component.entry("settings", "image", image, origin)
 
 
 def state_runtime(component: Component, text: str | None, origin: Origin) -> None:
-    """State the runtime that an image, a platform or a buildpack line shows, unless it is already set.
+    """Set the runtime that an image, a platform or a buildpack line shows, unless it is already set.
 
     No check asks for a runtime whose support has no end.
     """
@@ -323,7 +323,7 @@ def state_runtime(component: Component, text: str | None, origin: Origin) -> Non
 
 
 def state_release(component: Component, language: str, version: str, origin: Origin) -> None:
-    """State the runtime from a language and version, if its end of support is known."""
+    """Set the runtime from a language and version, if its end of support is known."""
     runtime = f"{language}@{version}"
     # .NET 2 is the Framework, which Windows supports.
     if support_of_runtime("", runtime) and not runtime.startswith("dotnet@2"):
@@ -331,7 +331,7 @@ def state_release(component: Component, language: str, version: str, origin: Ori
 
 
 def state_moving_tag(component: Component, image: str | None, origin: Origin, *, pulls: bool = False) -> None:
-    """State the image's tag if it can move to another version, as `latest` does.
+    """Set the image's tag if it can move to another version, as `latest` does.
 
     `pulls`: each start pulls the image; otherwise only a new host does. A service without a tag gets one from the tool
     that deploys it.

@@ -15,7 +15,7 @@ from archlint.production.verdicts.alarms import AlarmVerdicts, BrokenAlarm
 
 
 def state_verdicts(component: Component, verdicts: Iterable[NoEffect]) -> None:
-    """State each setting that has no effect under `no_effect`. Of several with one name, the first wins."""
+    """Set a `no_effect` entry for each ineffective setting. If several share a name, the first wins."""
     for verdict in verdicts:
         # A variable that the program never reads doesn't belong in `settings`.
         if verdict.because == "not-read":
@@ -27,7 +27,7 @@ def state_verdicts(component: Component, verdicts: Iterable[NoEffect]) -> None:
 
 
 def state_alarms(draft: Draft, verdicts: AlarmVerdicts[Resource]) -> None:
-    """State the broken alarms, and the queues and disks that no alarm watches."""
+    """Record the broken alarms, and the queues and disks that no alarm watches."""
     names: dict[object, str] = {}
     for broken in verdicts.broken:
         resource = broken.resource

@@ -110,10 +110,11 @@ def _keys_to(part: Part, index: int) -> list[str]:
             if start <= index < end:
                 return _keys_to(list(part.each())[position], index)
         return []
-    for key, (start, end) in part.value.values_at.items() if part.is_mapping else ():
-        if part.value.keys_at[key][0] == index or start <= index < end:
-            # In a pair of `name` and `value`, the name is used as the key.
-            return [(key == "value" and part["name"].text()) or key, *_keys_to(part[key], index)]
+    if part.is_mapping:
+        for key, (start, end) in part.value.values_at.items():
+            if part.value.keys_at[key][0] == index or start <= index < end:
+                # In a pair of `name` and `value`, the name is used as the key.
+                return [(key == "value" and part["name"].text()) or key, *_keys_to(part[key], index)]
     return []
 
 

@@ -125,7 +125,8 @@ class _Template:
             self._close_block(*self._open_blocks.pop(), end)
             return
         is_hole = role == "prints" and self._starts_line(start) and self._ends_line(end)
-        self.holes += [start] if is_hole else []
+        if is_hole:
+            self.holes.append(start)
         self.edits.append((start, end, UNKNOWN_TEXT if role == "prints" and not is_hole else ""))
 
     def _close_block(self, start: int, branch: int | None, end: int) -> None:

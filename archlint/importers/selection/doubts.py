@@ -95,7 +95,9 @@ def deprecation_notice(layout: Layout, path: str) -> str | None:
     """Return a sentence if a README above the path opens by saying that it is deprecated, or else None."""
     folders = [posixpath.join(*step) for step in layout.named_steps(path)] if path.startswith(layout.folder) else []
     # Skip `modules`: a Terraform module is read only if something still uses it.
-    for folder in (folder for folder in reversed(folders) if "modules" not in folder.split("/")):
+    for folder in reversed(folders):
+        if "modules" in folder.split("/"):
+            continue
         for readme in layout.readmes_in(folder):
             if file := layout.file(readme):
                 lines = [line for line in file.text[:2_000].splitlines() if line.strip("> ")][:_OPENING_LINES]

@@ -60,7 +60,9 @@ def own_environments(candidates: Candidates[Member]) -> Iterator[tuple[Member, s
         # The names that other members may extend. A bare environment name, such as `dev`, is too general.
         leaders = {words_of(member.name) for member in siblings if labels.get(member) or member in excluded}
         leaders = {words for words in leaders if read_path("-".join(words)).rest}
-        for member in (member for member in siblings if excluded.isdisjoint(member.line)):
+        for member in siblings:
+            if not excluded.isdisjoint(member.line):
+                continue
             words = words_of(member.name)
             name_label = read_path(member.name).label
             is_named_after_leader = name_label and any(words[:length] in leaders for length in range(2, len(words) + 1))

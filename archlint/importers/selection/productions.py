@@ -120,11 +120,12 @@ def _has_environment_word(name: str) -> bool:
 def _is_sibling(name: str, others: Collection[str], contents: Contents) -> bool:
     """Return whether a folder of this name is next to the folder of another production."""
     holders: dict[str, set[str]] = {}
-    for entry in contents.entries if others else ():
-        steps = entry.path.split("/")
-        for index, step in enumerate(steps):
-            if step == name or step in others:
-                holders.setdefault("/".join(steps[:index]), set()).add(step)
+    if others:
+        for entry in contents.entries:
+            steps = entry.path.split("/")
+            for index, step in enumerate(steps):
+                if step == name or step in others:
+                    holders.setdefault("/".join(steps[:index]), set()).add(step)
     return any(name in folders and len(folders) > 1 for folders in holders.values())
 
 

@@ -204,7 +204,9 @@ class Repository(Layout):
         """
         options = self._ranked_alternatives(names, or_any)
         rejected = self.judge(options)
-        for option in (option for option in options if self.is_file(option.path)):
+        for option in options:
+            if not self.is_file(option.path):
+                continue
             verdict = rejected.get(option)
             shown = self.shown(option.path)
             if verdict is None and self.is_stated(option.path):

@@ -122,13 +122,14 @@ def _record_submodules(repository: Repository) -> None:
     """Record the submodules that are not checked out and are named for deployment."""
     file = repository.file(".gitmodules") if repository.is_file(".gitmodules") else None
     folders = []
-    for section in file.text.split("[submodule") if file else ():
-        entry = {key: value.strip() for key, value in _SUBMODULE.findall(section)}
-        folder = repository.resolve("", entry.get("path", ""))
-        words = words_of(f"{folder} {entry.get('url', '').rpartition('/')[2]}")
-        is_searched = folder and f"{folder}/".startswith(f"{repository.folder}/".lstrip("/"))
-        if folder and is_searched and not _DEPLOYMENT_WORDS.isdisjoint(words) and not any(repository.below(folder)):
-            folders.append(folder)
+    if file:
+        for section in file.text.split("[submodule"):
+            entry = {key: value.strip() for key, value in _SUBMODULE.findall(section)}
+            folder = repository.resolve("", entry.get("path", ""))
+            words = words_of(f"{folder} {entry.get('url', '').rpartition('/')[2]}")
+            is_searched = folder and f"{folder}/".startswith(f"{repository.folder}/".lstrip("/"))
+            if folder and is_searched and not _DEPLOYMENT_WORDS.isdisjoint(words) and not any(repository.below(folder)):
+                folders.append(folder)
     for folder in repository.select(folders, "git submodule"):
         repository.skip(Gap(folder, "git submodule", "it is not checked out", "run `git submodule update --init`"))
 
@@ -177,15 +178,19 @@ def _record_encrypted(repository: Repository) -> None:
     Most hold only secrets. A workload shows in the file's name, or in the keys that SOPS leaves readable.
     """
     paths = []
-    for path in (path for path in repository.named("*.yaml", "*.yml") if not repository.is_claimed(path)):
+    for path in repository.named("*.yaml", "*.yml"):
+        if repository.is_claimed(path):
+            continue
         file = repository.file(path)
         words = words_of(posixpath.basename(path))
         if file is not None and "ENC[" in file.text and _SOPS_OBJECT.search(file.text):
             repository.encrypted(path)
-            paths += [path] if "\nspec:" in file.text else []
+            if "\nspec:" in file.text:
+                paths.append(path)
         elif file is None and not _WORKLOAD_WORDS.isdisjoint(words) and _SECRET_WORDS.isdisjoint(words):
             is_encrypted = any(entry.path == repository.shown(path) for entry in repository.inventory.of("encrypted"))
-            paths += [path] if is_encrypted else []
+            if is_encrypted:
+                paths.append(path)
     for path in repository.select(paths, "encrypted manifest"):
         repository.skip(Gap(path, "encrypted manifest", "it is encrypted", "decrypt it, then check again"))
 

@@ -77,8 +77,9 @@ def _variables_of_neighbours(candidates: Candidates[str]) -> list[tuple[str, Val
     values: dict[tuple[str, str], dict[str, str]] = {}
     for path in paths:
         folder = posixpath.dirname(path)
-        for variable, value in variables_of(path).items() if neighbours[folder] > 1 else ():
-            values.setdefault((folder, variable), {})[path] = value
+        if neighbours[folder] > 1:
+            for variable, value in variables_of(path).items():
+                values.setdefault((folder, variable), {})[path] = value
     return [(variable, by_root) for (_, variable), by_root in values.items()]
 
 

@@ -73,13 +73,13 @@ def figure_rules() -> FigureRules:
 
 def _build_exporter(record: Record) -> Exporter:
     exporter = Exporter(
-        record.texts("runs"),
-        record.text("metric"),
-        record.choice("section", get_args(ExporterSection)),
-        record.texts("queues"),
-        record.optional_text("without_queues") or "",
-        record.texts("short"),
-        record.optional_text("databases") or "",
+        runs=record.texts("runs"),
+        metric=record.text("metric"),
+        section=record.choice("section", get_args(ExporterSection)),
+        queues=record.texts("queues"),
+        without_queues=record.optional_text("without_queues") or "",
+        short=record.texts("short"),
+        databases=record.optional_text("databases") or "",
     )
     record.done()
     return exporter

@@ -88,7 +88,7 @@ class MetricMapping:
 
 
 def unit_of(metric: str) -> str | None:
-    """Return the time unit that the name of a metric states, `s`, `ms` or `us`; None if it states none."""
+    """Return the time unit in a metric's name (`s`, `ms` or `us`), or None."""
     words = set(metric.lower().replace(".", "_").replace(":", "_").split("_"))
     return next((unit for unit, names in _UNIT_WORDS.items() if words & names), None)
 
@@ -125,24 +125,24 @@ def _build_convention(record: Record, probes: Mapping[str, str]) -> Convention:
     routes = {label: probes[kind] for kind in ("routes", "views", "spans") for label in record.texts(kind)}
     without_probes = [*(f'{label}!~"{routes[label]}"' for label in routes), record.optional_text("without_probes")]
     convention = Convention(
-        record.text("name"),
-        record.texts("used_for"),
-        record.optional_text("requests") or f"{histogram}_count",
-        histogram,
-        record.choice("unit", PER_SECOND, "s"),
-        "" if failures else record.text("failed"),
-        record.texts("service") or ("$service",),
-        record.choice("counted_by", ("server", "proxy", "gateway", "caller"), "server"),
-        record.texts("caller"),
-        failures,
-        record.flag("from_spans"),
-        record.optional_text("also_failed") or "",
-        ", ".join(filter(None, without_probes)),
-        tuple(routes),
-        record.flag("shared_name"),
-        record.optional_text("messages") or "",
-        record.optional_text("own_fault") or "",
-        record.optional_text("called_as") or "",
+        name=record.text("name"),
+        used_for=record.texts("used_for"),
+        requests=record.optional_text("requests") or f"{histogram}_count",
+        histogram=histogram,
+        unit=record.choice("unit", PER_SECOND, "s"),
+        failed="" if failures else record.text("failed"),
+        service=record.texts("service") or ("$service",),
+        counted_by=record.choice("counted_by", ("server", "proxy", "gateway", "caller"), "server"),
+        caller=record.texts("caller"),
+        failures=failures,
+        from_spans=record.flag("from_spans"),
+        also_failed=record.optional_text("also_failed") or "",
+        without_probes=", ".join(filter(None, without_probes)),
+        routes=tuple(routes),
+        shared_name=record.flag("shared_name"),
+        messages=record.optional_text("messages") or "",
+        own_fault=record.optional_text("own_fault") or "",
+        called_as=record.optional_text("called_as") or "",
     )
     record.done()
     return convention

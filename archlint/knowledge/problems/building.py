@@ -28,18 +28,18 @@ def problem(name: str) -> Problem | None:
 
 def build_problem(record: Record, kind: Kind) -> Problem:
     built = Problem(
-        kind,
-        record.text("id"),
-        record.text("name"),
-        record.text("says"),
-        record.text("figure"),
-        record.text("looks"),
-        record.texts("first"),
-        tuple(build_source(item) for item in record.records("sources")),
-        record.texts("avoid"),
-        record.texts("prevent"),
-        record.texts("aliases"),
-        record.texts("checks"),
+        kind=kind,
+        id=record.text("id"),
+        name=record.text("name"),
+        says=record.text("says"),
+        figure=record.text("figure"),
+        looks=record.text("looks"),
+        first=record.texts("first"),
+        sources=tuple(build_source(item) for item in record.records("sources")),
+        avoid=record.texts("avoid"),
+        prevent=record.texts("prevent"),
+        aliases=record.texts("aliases"),
+        checks=record.texts("checks"),
     )
     record.done()
     if not all(map(_SELECTOR.fullmatch, built.checks)):

@@ -248,7 +248,9 @@ class Expansion:
             self._apply_root(root)
         folders: dict[str, list[PlainFile]] = {}
         applied = list(map(summarize_cluster, self._all_clusters()))
-        for root in (root for root in roots if self._form(root) == MANIFEST and is_needed(root)):
+        for root in roots:
+            if self._form(root) != MANIFEST or not is_needed(root):
+                continue
             resources = list(map(Resource, self._workspace.objects(root)))
             complete_workloads = workloads_in(
                 resource for resource in resources if _is_complete_workload(resource.part)

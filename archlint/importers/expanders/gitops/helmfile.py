@@ -248,11 +248,11 @@ class _Helmfile:
         chart = release["chart"].text() or ""
         condition_path = (release["condition"].text() or "").split(".")
         installed = release["installedTemplate"] or release["installed"]
-        if installed.flag() is False or (
-            any(condition_path)
-            and not self._values.at(*condition_path).flag()
-            and not self._values.at(*condition_path).is_unknown
-        ):
+        is_disabled = installed.flag() is False
+        if not is_disabled and any(condition_path):
+            condition = self._values.at(*condition_path)
+            is_disabled = not condition.flag() and not condition.is_unknown
+        if is_disabled:
             self._mention_chart(release)
             return
         if name is None:
@@ -302,14 +302,14 @@ class _Helmfile:
         name = release["name"]
         return self._cluster.rendered(
             Release(
-                name.text() or "",
-                namespace.text() or "",
-                folder,
-                chart,
-                tuple(values),
-                name.value_origin,
-                self._source_of(source, chart),
-                release["version"].text() or "",
+                name=name.text() or "",
+                namespace=namespace.text() or "",
+                chart=folder,
+                chart_name=chart,
+                values=tuple(values),
+                origin=name.value_origin,
+                source=self._source_of(source, chart),
+                version=release["version"].text() or "",
             )
         )
 

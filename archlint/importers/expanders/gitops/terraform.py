@@ -67,7 +67,9 @@ def _mention_charts(resources: Sequence[Evaluated], workspace: Workspace) -> Non
     repository = workspace.repository
     for path in repository.named(*MODULE_FILES):
         file = repository.file(path)
-        for chart in _LOCAL_CHART.findall(file.text) if file else ():
+        if not file:
+            continue
+        for chart in _LOCAL_CHART.findall(file.text):
             workspace.charts.mention(posixpath.normpath(posixpath.join(posixpath.dirname(path), with_slashes(chart))))
 
 

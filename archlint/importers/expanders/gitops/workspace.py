@@ -198,7 +198,9 @@ class Workspace:
             file = self.repository.file(path) if path.endswith(_ENDINGS) else None
             if file is not None and _API_VERSION.search(file.text):
                 yield path
-        for subfolder in self.repository.folders_in(folder) if recurse else ():
+        if not recurse:
+            return
+        for subfolder in self.repository.folders_in(folder):
             if self.builder.kustomization(subfolder):
                 yield subfolder
             elif subfolder not in self.charts.folders:

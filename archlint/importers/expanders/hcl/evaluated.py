@@ -59,7 +59,9 @@ def _planned_addresses(repository: Repository) -> dict[str, set[str]]:
     plans = {}
     for path in repository.named("*.json"):
         file = None if repository.is_claimed(path) else repository.file(path)
-        for part in repository.documents(path) if file and '"terraform_version"' in file.text else ():
+        if not file or '"terraform_version"' not in file.text:
+            continue
+        for part in repository.documents(path):
             if kind := layout_of(part):
                 plans[path] = Plan(part, kind, "", Cloud()).addresses()
     return {path: plans[path] for path in repository.select(plans, TITLE)}

@@ -65,7 +65,7 @@ def provenance_of_arguments(type: str, arguments: Mapping[str, Value], origin: O
         seen.add((id(value), keys))
         if isinstance(data, dict):
             for key, child in data.items():
-                # `set { name = "replicas", value = 3 }` states a key too.
+                # `set { name = "replicas", value = 3 }` sets a key too.
                 name = data["name"].text if key == "value" and "name" in data else None
                 yield from traces(child, (*keys, name or key), conditions)
         elif isinstance(data, list):
@@ -75,6 +75,7 @@ def provenance_of_arguments(type: str, arguments: Mapping[str, Value], origin: O
         elif (conditions or isinstance(data, Unknown)) and is_safeguard(keys):
             yield keys, [*feeds_of([value], origin), *feeds_of(conditions, origin, (ONLY_KEYS,))]
         elif isinstance(data, Unknown) and (choice := data.derivation) and choice.candidates and not choice.key:
+            # The value is one of several candidates, so look for safeguards inside each of them.
             yield keys, ()
             for candidate in choice.candidates:
                 yield from traces(candidate, keys, (*conditions, *choice.operands))

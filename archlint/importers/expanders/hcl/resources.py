@@ -166,13 +166,15 @@ def as_part(value: Value, fallback: Origin, depth: int = 0) -> Part:
     data = (value.encodes or value).data if depth < _MAX_DEPTH else NOT_KNOWN.data
     content: object = data
     if isinstance(data, dict):
-        content = fields = Fields()
+        fields = Fields()
+        content = fields
         fields.is_open = isinstance(data, OpenMap)
         for key, child in data.items():
             if child.data is not None:
                 fields.put(key, as_part(child, origin, depth + 1))
     elif isinstance(data, list):
-        content = items = Items()
+        items = Items()
+        content = items
         for child in data:
             items.add(as_part(child, origin, depth + 1))
     elif isinstance(data, Unknown | Lazy):

@@ -60,9 +60,10 @@ class RootScopes:
         self.sources = ModuleSources(modules)
         self.variable_files = VariableFiles(modules, survey.owners, budget)
         var_files = self.repository.given(self.repository.inventory.choice.var_files)
-        for file in var_files if survey.owners.names else ():
-            if file.name.endswith((".tfvars", ".tfvars.json")) and (fault := modules.parsed(file)[1]):
-                raise SourceError(file.name, fault)
+        if survey.owners.names:
+            for file in var_files:
+                if file.name.endswith((".tfvars", ".tfvars.json")) and (fault := modules.parsed(file)[1]):
+                    raise SourceError(file.name, fault)
         self._var_files = var_files
         self._var_file_values = layered(map(self.variable_files.values_in, var_files)) if var_files else None
         self._configurations: dict[str, Configuration] = {}
@@ -114,11 +115,12 @@ class RootScopes:
                 paths += self.variable_files.chosen(folder, module)
         values = self.variable_files.values(paths)
         self.variable_files.report_faults(paths)
-        for path in self.survey.stacks if self._var_file_values is None else ():
-            self.repository.skip(
-                Gap(path, "Atmos configuration", "its stacks set variables", "pass the variables with `--var-file`")
-            )
-            values = OpenMap(values)
+        if self._var_file_values is None:
+            for path in self.survey.stacks:
+                self.repository.skip(
+                    Gap(path, "Atmos configuration", "its stacks set variables", "pass the variables with `--var-file`")
+                )
+                values = OpenMap(values)
         return self._new_scope(folder, module, values, self._environment(folder, paths), self.modules.paths_in(folder))
 
     def _unit_scope(self, folder: str) -> Scope | None:

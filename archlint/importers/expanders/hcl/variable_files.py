@@ -166,7 +166,8 @@ def layered(layers: Iterable[dict[str, Value]]) -> dict[str, Value]:
     values: dict[str, Value] = {}
     for layer in layers:
         # An unreadable layer is assumed to hold secrets, and to change nothing that is set before it.
-        values = OpenMap(values) if isinstance(layer, OpenMap) else values
+        if isinstance(layer, OpenMap):
+            values = OpenMap(values)
         values.update(layer)
     return values
 

@@ -45,8 +45,10 @@ class Budget:
     __slots__ = ("_asked", "_earned", "_granted", "_paid", "_templates", "_total", "left")
 
     def __init__(self) -> None:
-        self._total = self._earned = min(STEPS_AT_START, STEPS_OF_REPOSITORY)
-        self.left = self._granted = STEPS_OF_TEMPLATE
+        self._earned = min(STEPS_AT_START, STEPS_OF_REPOSITORY)
+        self._total = self._earned
+        self._granted = STEPS_OF_TEMPLATE
+        self.left = self._granted
         self._templates = 0
         self._paid: dict[str, int] = {}
         self._asked: dict[str, int] = {}
@@ -58,7 +60,8 @@ class Budget:
         self._earned += earned
         spent = self._granted - self.left if self.left >= 0 else 2 * self._granted  # an overrun costs double
         self._total = max(self._total - spent, 0) + earned
-        self.left = self._granted = min(STEPS_OF_TEMPLATE, self._total)
+        self._granted = min(STEPS_OF_TEMPLATE, self._total)
+        self.left = self._granted
 
     def spend(self, steps: int) -> None:
         """Count steps for the current template. Raises LimitError if it has none left."""

@@ -70,7 +70,8 @@ class Files:
     def _get(self, name: str) -> str:
         """Return the text of a file as `.Files.Get` does, and record that it was read."""
         self._budget.spend(_STEPS_OF_FILE)
-        text = self._read[self._chart, name] = text_of(self._chart, name)
+        text = text_of(self._chart, name)
+        self._read[self._chart, name] = text
         self._budget.spend_on(text)
         return text
 

@@ -142,7 +142,7 @@ class _Installation:
         return stated_at(self._values, route)
 
     def _value(self, route: str) -> Part:
-        """Return the value at a dotted path: as the release states it, or else the chart's default."""
+        """Return the value at a dotted path: as the release sets it, or else the chart's default."""
         return self._set_value(route) or placed(self._facts.defaults.get(route), self._origin)
 
     def _workload_name(self) -> str:
@@ -161,7 +161,7 @@ class _Installation:
             return placed(UNKNOWN, self._origin)
         total = layout.fixed + sum(count or 0 for count in counts)
         places = [part for route in (*layout.when, *layout.counts) if (part := self._set_value(route))]
-        # It is located at the last count that the values state, else at the key that chose the layout, else at the
+        # It is located at the last count that the values set, else at the key that chose the layout, else at the
         # values.
         return (places[-1] if places else self._values).with_value(total)
 

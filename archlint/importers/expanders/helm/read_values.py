@@ -42,6 +42,7 @@ def paths_passed_on(chart: Chart, layers: Sequence[Part], ancestors: tuple[Chart
         conditions = (dependency.declared["condition"].text() or "").split(",")
         yield from (tuple(condition.strip().split(".")) for condition in conditions)
         if (subchart := dependency.chart) is None or subchart in ancestors or dependency.declared["import-values"]:
+            # The empty path covers all values.
             yield () if dependency.name == "common" else (dependency.key,)
         else:
             subchart_layers = [subchart.values, *layers]

@@ -209,7 +209,9 @@ class Charts:
     def _layers(self, release: Release, chart: Chart) -> list[Part]:
         """Return the layers of values of a release, with those of `--values` last."""
         cli_values = self._cli_values_for(chart)
-        for values in (values for values in cli_values if not self._values_files.fit(chart, values)):
+        for values in cli_values:
+            if self._values_files.fit(chart, values):
+                continue
             message = f"`--values {values.file.name}` has no effect because no chart uses any of its keys"
             self._repository.note(message, kind="unused-values")
         missing = [part for part in release.values if part.is_unknown and not _names_secret(part)]
@@ -264,7 +266,8 @@ class Charts:
             values = self._with_set_options(
                 values, release, chart.name if chart.anchor else posixpath.basename(chart.path) or chart.name
             )
-            values = layered(values, given) if given else values
+            if given:
+                values = layered(values, given)
         image = values.at("image", "repository")
         if image.text() == "nginx" and self._repository.pipelines.mention("image.repository="):
             # `nginx` is the placeholder that `helm create` writes, and the pipeline replaces it.

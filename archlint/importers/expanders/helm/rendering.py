@@ -197,13 +197,13 @@ class Rendering:
                 )
                 self.absent.append(
                     MissingDependency(
-                        chart.path_of("Chart.yaml"),
-                        key,
-                        dependency.name,
-                        dependency.declared,
-                        subchart_values,
-                        bool(is_enabled),
-                        f"{_prefix_of_values(path)}{key}.",
+                        path=chart.path_of("Chart.yaml"),
+                        key=key,
+                        name=dependency.name,
+                        declared=dependency.declared,
+                        values=subchart_values,
+                        is_certain=bool(is_enabled),
+                        prefix=f"{_prefix_of_values(path)}{key}.",
                     )
                 )
                 continue
@@ -359,12 +359,13 @@ def _outdated_crds(chart: Chart) -> Iterator[Part]:
     # Helm installs the files of `crds/` as they are. They are long, so only those with the old version are parsed.
     for file in (chart.file(name) for name in names if not chart.is_helmignored(name)):
         with suppress(SourceError):
-            for document in file.documents if file and OLD_DEFINITION in file.text else ():
-                if document["apiVersion"].text() == OLD_DEFINITION:
-                    kind = document["kind"].text()
-                    name = document.at("metadata", "name").text()
-                    head = {"apiVersion": OLD_DEFINITION, "kind": kind, "metadata": {"name": name}}
-                    yield placed(head, chart.anchor or document["apiVersion"].origin)
+            if file and OLD_DEFINITION in file.text:
+                for document in file.documents:
+                    if document["apiVersion"].text() == OLD_DEFINITION:
+                        kind = document["kind"].text()
+                        name = document.at("metadata", "name").text()
+                        head = {"apiVersion": OLD_DEFINITION, "kind": kind, "metadata": {"name": name}}
+                        yield placed(head, chart.anchor or document["apiVersion"].origin)
 
 
 def _with_certainty(document: Part, guessed: list[str]) -> Part | None:

@@ -214,7 +214,7 @@ class ValuesFiles:
     def _paths_by_owner(self, top: str) -> dict[Chart | None, list[str]]:
         """Return the values files below a folder, by the chart that they belong to. The result is cached."""
         if top not in self._owned:
-            owned = self._owned[top] = {}
+            owned = self._owned.setdefault(top, {})
             for path in self._paths:
                 if not top or path.startswith(f"{top}/"):
                     owned.setdefault(self._owner(path), []).append(path)

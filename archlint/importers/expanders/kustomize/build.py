@@ -89,7 +89,8 @@ class Build:
         """
         for index, resource in enumerate(self.resources):
             if (spec := resource.part["spec"])["template"].is_mapping:
-                spec = with_entry(spec, "replicas", spec["replicas"].with_value(UNKNOWN)) if replicas else spec
+                if replicas:
+                    spec = with_entry(spec, "replicas", spec["replicas"].with_value(UNKNOWN))
                 self.resources[index] = resource.with_part(with_entry(resource.part, "spec", _with_open_mappings(spec)))
 
     def patch(self, patch: Part, entry: Part) -> bool:

@@ -79,7 +79,9 @@ class Builder:
     def references(self, folder: str) -> Iterator[str]:
         """Yield the paths that a folder's kustomization names, without building it."""
         spec = self.manifests.first(self.kustomization(folder) or "")
-        for text in _possible_paths(with_canonical_keys(spec, [])) if spec else ():
+        if not spec:
+            return
+        for text in _possible_paths(with_canonical_keys(spec, [])):
             if (path := self._repository.resolve(folder, text.rpartition("=")[2])) is not None:
                 yield path
 

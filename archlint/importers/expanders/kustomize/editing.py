@@ -57,7 +57,8 @@ def changed(part: Part, steps: Sequence[str], change: Change, *, create: bool = 
         items = list(part.each())
         if create and "=" in step and not any(_selects(step, item) for item in items):
             key, _, value = step[1:-1].partition("=")
-            items += [part.with_value(UNKNOWN)] if part.is_unknown else []
+            if part.is_unknown:
+                items.append(part.with_value(UNKNOWN))
             items.append(with_entries(part, [(key, part.with_value(value))], is_open=part.is_unknown))
         new = [changed(item, rest, change, create=create) if _selects(step, item) else item for item in items]
         return with_items(part, new) if new else part

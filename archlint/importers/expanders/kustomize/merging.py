@@ -72,7 +72,7 @@ def _merged_list(base: Part, patch: Part, keys: tuple[str, ...]) -> Part:
 
 
 def _is_same_item(item: Part, other: Part, keys: tuple[str, ...]) -> bool:
-    """Return whether two list items have the same merge key, and do not state different protocols."""
+    """Return whether two list items have the same merge key, and do not set different protocols."""
     key = item.first(*keys).text()
     protocols = {part["protocol"].text() for part in (item, other)} - {None}
     return key is not None and key == other.first(*keys).text() and len(protocols) < 2
@@ -100,10 +100,11 @@ def misses_path(document: Part, operations: Part) -> bool:
         holder = document
         # Kustomize gives each object annotations.
         is_sure = is_certain(operation["path"]) and steps[:2] != ["metadata", "annotations"]
-        for step in steps[:-1] if is_sure else ():
-            if holder.is_mapping and not is_open(holder) and step not in holder.value:
-                return True
-            holder = value_at_steps(holder, [step])
+        if is_sure:
+            for step in steps[:-1]:
+                if holder.is_mapping and not is_open(holder) and step not in holder.value:
+                    return True
+                holder = value_at_steps(holder, [step])
         document = json_patch(document, with_items(operations, [operation]))
     return False
 

@@ -53,6 +53,7 @@ def _parameter_values(template: Part, path: str, repository: Repository) -> dict
             or is_passed
             or (not keeps_default and _VARIES_BY_ENVIRONMENT.search(name))
         ):
+            # Production may set another value. Inside a name it is left empty, so that the name stays known.
             value = value.with_value("" if name in in_names else UNKNOWN)
         values[name] = value
     return values

@@ -70,7 +70,8 @@ class Resource:
         for field in fields:
             if all(field[key].text() in (None, getattr(self, key)) for key in ("kind", "group", "version")):
                 steps = [step.replace("\\/", "/") for step in _STEP.findall(field["path"].text() or "")]
-                part = _changed_in_all(part, steps, change, create=bool(field["create"].flag())) if steps else part
+                if steps:
+                    part = _changed_in_all(part, steps, change, create=bool(field["create"].flag()))
         return self.with_part(part)
 
     def was_named(self, name: str | None) -> bool:

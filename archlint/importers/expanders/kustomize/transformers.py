@@ -177,13 +177,14 @@ def set_replicas(build: Build, entry: Part, fields: Sequence[Part] = ()) -> bool
     chosen: list[Resource] = [resource for resource in with_name if resource.kind in kinds or None in kinds]
     if not chosen and build.is_partial and name.text():
         chosen = [build.assume("Deployment", name, name.with_value(None))]
-    for resource in chosen if count else ():
-        scaled = (
-            resource.with_part(put(resource.part, "spec/replicas", count))
-            if resource.kind in SCALABLE_KINDS
-            else resource
-        )
-        build.resources[build.resources.index(resource)] = scaled.changed_at(fields, lambda _: count)
+    if count:
+        for resource in chosen:
+            scaled = (
+                resource.with_part(put(resource.part, "spec/replicas", count))
+                if resource.kind in SCALABLE_KINDS
+                else resource
+            )
+            build.resources[build.resources.index(resource)] = scaled.changed_at(fields, lambda _: count)
     return bool(chosen) or build.lacks_configuration
 
 

@@ -134,7 +134,7 @@ class Functions:
         return role
 
     def _target(self, target: Part) -> Part:
-        """Return a `Ref` if the value is the key of one of the service's functions, else the ARN that it states."""
+        """Return a `Ref` if the value is the key of one of the service's functions, else the ARN that it holds."""
         if (key := target.text()) in self.stated:
             return placed({"Ref": function_id(key or "")}, target.origin)
         return target["arn"] or target
@@ -191,7 +191,7 @@ class Functions:
         }
 
     def _add_usage_plan(self, gateway: Part) -> None:
-        """Add a usage plan and its keys for the gateway, if the provider states a rate limit."""
+        """Add a usage plan and its keys for the gateway, if the provider sets a rate limit."""
         settings = self._provider["apiGateway"]
         rate = settings.at("usagePlan", "throttle", "rateLimit")
         if not rate:

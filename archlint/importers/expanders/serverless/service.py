@@ -46,7 +46,8 @@ def template_of(source: Service, stage: str) -> tuple[SourceFile, list[Gap]]:
     generated = {**functions.resources(), **_shared_role(provider), **workflows}
     resources = placed(generated, service.origin)
     for part in (user_resources["Resources"], user_resources["extensions"]):
-        resources = merged(resources, part) if part.is_mapping else resources
+        if part.is_mapping:
+            resources = merged(resources, part)
     stack = provider["stackName"].text() or f"{name}-{stage}"
     outputs = dict(_outputs(user_resources["Outputs"], stack))
     if source.composed:
@@ -95,7 +96,8 @@ def _as_one_mapping(part: Part) -> Part:
     """Return a mapping as it is, or a list of mappings from several files merged into one."""
     combined = part if part.is_mapping else placed({}, part.origin)
     for item in part.each():
-        combined = merged(combined, item) if item.is_mapping else combined
+        if item.is_mapping:
+            combined = merged(combined, item)
     return combined
 
 

@@ -172,7 +172,8 @@ class _Reader:
                 tokens[-1] = Splat(last.source, self._apply_step(last.each, node, depth))
             elif type == "(":
                 while (child := waiting.pop()).type != ")":
-                    tokens += [self._expression(child, depth + 1)] if child.type == "expression" else []
+                    if child.type == "expression":
+                        tokens.append(self._expression(child, depth + 1))
             elif type in _FLAT or type in _WRAPPERS:
                 waiting += reversed(node.children)
             elif type in _STEPS and not isinstance(tokens[-1], str):

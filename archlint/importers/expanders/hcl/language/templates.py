@@ -95,7 +95,8 @@ def _parse_until_end(pieces: Iterator[str | Marker], depth: int) -> tuple[Expres
     parts: list[Expression] = []
     for piece in pieces:
         if isinstance(piece, str):
-            parts += [Literal(piece)] if piece else []
+            if piece:
+                parts.append(Literal(piece))
         elif piece.kind in ("else", "end"):
             return Template(tuple(parts)), piece.kind
         elif piece.kind == "value" or depth > MAX_NESTING:
