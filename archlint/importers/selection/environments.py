@@ -96,7 +96,8 @@ def stage_beside(name: str, neighbours: Iterable[str]) -> str | None:
 
     It is `dev` for `wiki-dev` next to `wiki`, and `internal` for `game-internal` next to `game-main`.
     """
-    *stem, last = _WORD.findall(name.lower()) or [""]
+    words: list[str] = _WORD.findall(name.lower())
+    *stem, last = words or [""]
     if not stem:
         return None
     if not stage_in(name) and last not in _INNER_STAGES:
