@@ -1,4 +1,4 @@
-"""The keys of a technology's configuration, and the other names under which tools and manifests state them."""
+"""The keys of a technology's configuration, and the other names under which tools and manifests set them."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ Meaning = Literal[
     "connections",  # that a store accepts
     "reserved-connections",  # of these, for administration; several keys add up
     "pooled-connections",  # that one node of a pooler opens to its store
-    "pooled-wait",  # time after which a pooler refuses a query that got no connection
+    "pooled-wait",  # time after which a pooler rejects a query that got no connection
     "memory-ceiling",  # size up to which one process grows before it frees memory
     "memory-share",  # the same, in percent of the limit of its container
-    "balancer-retries",  # of one request, in addition to the first try
+    "balancer-retries",  # of one request, in addition to the first attempt
     "disk-size",
     "disk-grows",  # switch: the provider enlarges the disk
     "disk-grows-to",  # size at which that ends
@@ -63,7 +63,7 @@ class Key(NamedTuple):
     """A configuration key. `names` are what flags, variables and attributes of Terraform or CloudFormation call it.
 
     A bare number under one of the names is in `unit`, where that is not the unit of the key itself. `field` is the
-    manifest's field that states the same. A switch states `value` there `when` it is set to that word.
+    manifest's field that sets the same. A switch sets `value` there `when` it is set to that word.
     Checks find the key by what it `means`.
     """
 

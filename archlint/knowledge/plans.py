@@ -1,4 +1,4 @@
-"""The plans or sizes of a technology, and the setting that states which one a component has."""
+"""The plans or sizes of a technology, and the setting that declares which one a component has."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class Plans(NamedTuple):
         return f"settings.{self.key}"
 
     def named(self, stated: str) -> str | None:
-        """Return the plan that a stated value means, or None.
+        """Return the plan that a setting's value means, or None.
 
         `heroku-postgresql:Standard-0` is `standard-0`, and `B1ms` is `B_Standard_B1ms`.
         """

@@ -74,8 +74,8 @@ def fill_sizes(text: str, variables: Mapping[str, str]) -> str:
     """Replace `$NAME`, `${NAME}` and `$(NAME)` where the variable holds a number or a size."""
 
     def replacement(match: re.Match[str]) -> str:
-        stated = variables.get(match[0].strip("${}()"), "")
-        return stated if stated[:1].isdecimal() and size(stated) is not None else match[0]
+        value = variables.get(match[0].strip("${}()"), "")
+        return value if value[:1].isdecimal() and size(value) is not None else match[0]
 
     return _VARIABLE.sub(replacement, text)
 
@@ -85,13 +85,13 @@ def commands_of(texts: Iterable[Text]) -> list[Command]:
     scripts = ((without_comments(text[:_MAX_LENGTH]), origin) for text, origin in texts)
     tokens = [(token, origin) for text, origin in scripts for token in _TOKEN.findall(text)]
     if len(tokens) > 1 and tokens[0][0].rpartition("/")[2] in _SHELLS and tokens[1][0].startswith("-"):
-        del tokens[:2]
+        del tokens[:2]  # a wrapper such as `sh -c`
     groups: list[list[Text]] = [[]]
-    for token in tokens:
-        if token[0] in ";&|\n":
+    for token, origin in tokens:
+        if token in ";&|\n":
             groups.append([])
         else:
-            groups[-1].append(token)
+            groups[-1].append((token, origin))
     commands = [Command(tuple(word for word, _ in group), group[0][1]) for group in groups if group]
     if any(command.words[0] in _BRANCHES for command in commands):
         return []
@@ -99,7 +99,7 @@ def commands_of(texts: Iterable[Text]) -> list[Command]:
 
 
 def state_startup(component: Component, arguments: Iterable[Text], variables: Mapping[str, Text]) -> None:
-    """State the memory settings, shutdown time, migrations and scheduler that a container's command shows.
+    """Set the memory settings, shutdown time, migrations and scheduler that a container's command shows.
 
     `variables` are those of this container alone, because a shared file also has the options of other programs.
     """
@@ -114,7 +114,7 @@ def state_startup(component: Component, arguments: Iterable[Text], variables: Ma
 
 
 def state_scheduler(component: Component, commands: Sequence[Command], variables: Mapping[str, Text]) -> None:
-    """State `singleton` if a container runs a scheduler and names no lock."""
+    """Set `singleton` if a container runs a scheduler and names no lock."""
     texts = {name: text for name, (text, _) in variables.items()}
     scheduler = next(_signs_of_scheduler(commands, variables), None)
     if scheduler is not None and not names_a_lock(chain(*(command.words for command in commands), *texts.items())):
@@ -146,17 +146,25 @@ def _commands_in_option_variables(variables: Mapping[str, Text]) -> list[Command
 
 
 def state_memory(component: Component, commands: Sequence[Command], variables: Mapping[str, Text]) -> None:
-    """State the heap size and other memory settings from a container's commands and variables.
+    """Set the heap size and other memory settings from a container's commands and variables.
 
     The command wins. Among variables the smallest counts, because a script decides which of them applies.
     """
     options = _commands_in_option_variables(variables)
     heap_variables = [variables[name] for name in _HEAP_VARIABLES if name in variables]
-    flags = list(_heap_sizes(_with_jvm_options(command, variables) for command in commands))[-1:]
-    heaps = flags or [*_heap_sizes(options), *(text for text in heap_variables if (size(text[0]) or 0) > 2**20)]
-    for key in MEMORY_KEYS:  # a deployment states its variables before the command of the image is known
+    heap_in_command = list(_heap_sizes(_with_jvm_options(command, variables) for command in commands))[-1:]
+    heaps = heap_in_command or [
+        *_heap_sizes(options),
+        *(text for text in heap_variables if (size(text[0]) or 0) > 2**20),
+    ]
+    for key in MEMORY_KEYS:  # a deployment's variables are drafted before the image's command is known
         existing = component.leaf(f"settings.{key}")
-        if existing and (any(command.option(key) for command in commands) if key in _MEMORY_OPTIONS else flags):
+        if not existing:
+            continue
+        is_overridden = (
+            any(command.option(key) for command in commands) if key in _MEMORY_OPTIONS else bool(heap_in_command)
+        )
+        if is_overridden:
             component.retract(f"settings.{key}")
     if heaps:
         component.entry("settings", "-Xmx", *min(heaps, key=lambda heap: size(heap[0]) or 0))
@@ -171,10 +179,10 @@ def state_memory(component: Component, commands: Sequence[Command], variables: M
     if "GOMEMLIMIT" in variables and size(variables["GOMEMLIMIT"][0]):
         component.entry("settings", "GOMEMLIMIT", *variables["GOMEMLIMIT"])
     for key in _MEMORY_OPTIONS:
-        stated = (
+        values = (
             (value, command.origin) for command in (*reversed(commands), *options) if (value := command.option(key))
         )
-        value, origin = next(stated, ("", component.origin))
+        value, origin = next(values, ("", component.origin))
         if value.isdecimal() and len(value) < 15:
             component.entry("settings", key, int(value), origin)
 
@@ -191,7 +199,7 @@ def last_heap(options: Iterable[Text]) -> Text | None:
 
 
 def state_heap_from_files(component: Component, files: Iterable[Text]) -> None:
-    """State the heap size in `jvm.options` files, unless a variable or an argument overrides it."""
+    """Set the heap size in `jvm.options` files, unless a variable or an argument overrides it."""
     if (heap := last_heap(files)) and component.leaf("settings.-Xmx") is None:
         component.entry("settings", "-Xmx", *heap)
 
@@ -202,14 +210,18 @@ def _with_jvm_options(command: Command, variables: Mapping[str, Text]) -> Comman
     for word in takewhile(lambda word: word != "-jar", command.words):
         variable = variables.get(word.strip("${}()")) if word.startswith("$") else None
         # The JVM takes the last size, so a hidden option may replace those before it.
-        words = [] if word == UNKNOWN_TEXT else [*words, *(variable[0][:_MAX_LENGTH].split() if variable else [word])]
+        if word == UNKNOWN_TEXT:
+            words = []
+        elif variable:
+            text, _ = variable
+            words += text[:_MAX_LENGTH].split()
+        else:
+            words.append(word)
     overriding = variables.get(OVERRIDING_OPTIONS)
-    if (
-        overriding
-        and any(map(_HEAP.fullmatch, words))
-        and (_HEAP.search(overriding[0]) or UNKNOWN_TEXT in overriding[0])
-    ):
-        return Command(tuple(overriding[0][:_MAX_LENGTH].split()), overriding[1])
+    if overriding and any(map(_HEAP.fullmatch, words)):
+        text, origin = overriding
+        if _HEAP.search(text) or UNKNOWN_TEXT in text:
+            return Command(tuple(text[:_MAX_LENGTH].split()), origin)
     return Command(tuple(words), command.origin)
 
 
@@ -217,26 +229,28 @@ def _heap_sizes(commands: Iterable[Command]) -> Iterator[Text]:
     """Yield the last `-Xmx` size of each command that has one."""
     for command in commands:
         sizes = [match[1] for word in command.words if (match := _HEAP.fullmatch(word))]
-        yield from ((last, command.origin) for last in sizes[-1:])
+        if sizes:
+            yield sizes[-1], command.origin
 
 
 def _state_shutdown(component: Component, commands: Sequence[Command], variables: Mapping[str, Text]) -> None:
-    """State the graceful shutdown time from the first option or variable that sets it."""
-    stated = [
-        (command.option(*(("t", "timeout") if command.runs(["sidekiq"]) else _SHUTDOWN_OPTIONS)), command.origin)
-        for command in commands
-    ]
-    stated += [text for name, text in variables.items() if name.replace("_", "").upper() == _SHUTDOWN_VARIABLE]
-    for text, origin in stated:
+    """Set the graceful shutdown time from the first option or variable that sets it."""
+    candidates = []
+    for command in commands:
+        option_names = ("t", "timeout") if command.runs(["sidekiq"]) else _SHUTDOWN_OPTIONS
+        candidates.append((command.option(*option_names), command.origin))
+    candidates += [text for name, text in variables.items() if name.replace("_", "").upper() == _SHUTDOWN_VARIABLE]
+    for text, origin in candidates:
         if text and 0 < (seconds := time(text) or 0) < LONGEST_WAIT:
             component.state("deploy.shutdown", duration(seconds), origin)
             return
 
 
 def state_migrations(component: Component, commands: Iterable[Command], *, is_probed: bool = False) -> None:
-    """State the migrations of the first command that runs any. `is_probed`: health checks run meanwhile."""
+    """Set the migrations of the first command that runs any. `is_probed`: health checks run meanwhile."""
     for command in commands:
         if migrates(command):
+            # The most specific match, which has the most words, decides.
             _, when = max(
                 (len(tool), when) for when, tools in _MIGRATIONS.items() for tool in tools if command.runs(tool)
             )
@@ -251,9 +265,9 @@ def migrates(command: Command) -> bool:
 
 
 def state_default_grace(component: Component, seconds: int, platform: str) -> None:
-    """State the platform's default drain time, if the component has a shutdown time or stop delay to fit in it.
+    """Set the platform's default drain time, if the component has a shutdown time or stop delay to fit in it.
 
-    The caller knows that the source states no drain time.
+    Only call this if the source sets no drain time.
     """
     if component.stated("deploy.shutdown") or component.stated("deploy.stop_delay"):
         origin = component.origin.based_on(f"default of {platform}")
@@ -279,7 +293,7 @@ def _only_prepares_stop(command: Command) -> bool:
 
 
 def state_probe_depth(probe: Statement, arguments: Iterable[Text]) -> None:
-    """State whether a probe checks dependencies (`deep`) or boots the application (`boots`).
+    """Set whether a probe checks dependencies (`deep`) or boots the application (`boots`).
 
     `arguments` are the probe's path, or the words of its command.
     """
@@ -294,13 +308,13 @@ def state_probe_depth(probe: Statement, arguments: Iterable[Text]) -> None:
 
 
 def state_withdrawn_image(component: Component, image: str | None, origin: Origin) -> None:
-    """State a workload's first withdrawn image. No check depends on other images, so a draft leaves them out."""
+    """Set a workload's first withdrawn image. No check depends on other images, so a draft leaves them out."""
     if image and withdrawal_of(image) and not component.stated("settings.image"):
         component.entry("settings", "image", image, origin)
 
 
 def state_runtime(component: Component, text: str | None, origin: Origin) -> None:
-    """State the runtime that an image, a platform or a buildpack line shows, unless one is stated.
+    """Set the runtime that an image, a platform or a buildpack line shows, unless it is already set.
 
     No check asks for a runtime whose support has no end.
     """
@@ -309,7 +323,7 @@ def state_runtime(component: Component, text: str | None, origin: Origin) -> Non
 
 
 def state_release(component: Component, language: str, version: str, origin: Origin) -> None:
-    """State the runtime from a language and version, if its end of support is known."""
+    """Set the runtime from a language and version, if its end of support is known."""
     runtime = f"{language}@{version}"
     # .NET 2 is the Framework, which Windows supports.
     if support_of_runtime("", runtime) and not runtime.startswith("dotnet@2"):
@@ -317,7 +331,7 @@ def state_release(component: Component, language: str, version: str, origin: Ori
 
 
 def state_moving_tag(component: Component, image: str | None, origin: Origin, *, pulls: bool = False) -> None:
-    """State the image's tag if it can move to another version, as `latest` does.
+    """Set the image's tag if it can move to another version, as `latest` does.
 
     `pulls`: each start pulls the image; otherwise only a new host does. A service without a tag gets one from the tool
     that deploys it.

@@ -91,7 +91,8 @@ def record_unreadable(repository: Repository) -> None:
         matches = repository.named(*names) if form.weak else with_name(strong_matches, shell_globs_to_regex(names))
         folders: list[str] = []
         for folder in sorted({posixpath.dirname(path) for path in matches if _is_file_of_form(form, path, repository)}):
-            if not any(folder.startswith(f"{outer}/") or not outer for outer in folders if not form.output):
+            is_nested = any(not outer or folder.startswith(f"{outer}/") for outer in folders)
+            if form.output or not is_nested:
                 folders.append(folder)
         for folder in repository.select(folders, form.name):
             _record_form(repository, form, folder)
@@ -121,13 +122,14 @@ def _record_submodules(repository: Repository) -> None:
     """Record the submodules that are not checked out and are named for deployment."""
     file = repository.file(".gitmodules") if repository.is_file(".gitmodules") else None
     folders = []
-    for section in file.text.split("[submodule") if file else ():
-        entry = {key: value.strip() for key, value in _SUBMODULE.findall(section)}
-        folder = repository.resolve("", entry.get("path", ""))
-        words = words_of(f"{folder} {entry.get('url', '').rpartition('/')[2]}")
-        is_searched = folder and f"{folder}/".startswith(f"{repository.folder}/".lstrip("/"))
-        if folder and is_searched and not _DEPLOYMENT_WORDS.isdisjoint(words) and not any(repository.below(folder)):
-            folders.append(folder)
+    if file:
+        for section in file.text.split("[submodule"):
+            entry = {key: value.strip() for key, value in _SUBMODULE.findall(section)}
+            folder = repository.resolve("", entry.get("path", ""))
+            words = words_of(f"{folder} {entry.get('url', '').rpartition('/')[2]}")
+            is_searched = folder and f"{folder}/".startswith(f"{repository.folder}/".lstrip("/"))
+            if folder and is_searched and not _DEPLOYMENT_WORDS.isdisjoint(words) and not any(repository.below(folder)):
+                folders.append(folder)
     for folder in repository.select(folders, "git submodule"):
         repository.skip(Gap(folder, "git submodule", "it is not checked out", "run `git submodule update --init`"))
 
@@ -147,25 +149,26 @@ def _record_links(repository: Repository) -> None:
 
 def _record_letter_case(repository: Repository) -> None:
     """Record deployment files whose names are in the wrong case. Tools find them on Windows and macOS, not on Linux."""
-    names: dict[str, str] = {}
+    correct_names: dict[str, str] = {}
     for path in repository.matching(_IN_ANY_CASE):
         name = posixpath.basename(path)
         stem, ending = posixpath.splitext(name)
-        correct_name, sign = _EXACT_NAMES.get(name.lower()) or (
+        correct_name, content_pattern = _EXACT_NAMES.get(name.lower()) or (
             stem + ending.lower(),
             _EXACT_ENDINGS.get(ending.lower()),
         )
-        if (
-            correct_name != name
-            and sign
-            and not repository.is_file(posixpath.join(posixpath.dirname(path), correct_name))
-        ):
-            file = repository.file(path)
-            is_of_chart = correct_name != "values.yaml" or repository.is_file(path.removesuffix(name) + "Chart.yaml")
-            names |= {path: correct_name} if file and is_of_chart and re.search(sign, file.text) else {}
-    for path in repository.select(names, "misspelt file"):
+        if correct_name == name or not content_pattern:
+            continue
+        if repository.is_file(posixpath.join(posixpath.dirname(path), correct_name)):
+            continue
+        file = repository.file(path)
+        if correct_name == "values.yaml" and not repository.is_file(path.removesuffix(name) + "Chart.yaml"):
+            continue
+        if file and re.search(content_pattern, file.text):
+            correct_names[path] = correct_name
+    for path in repository.select(correct_names, "misspelt file"):
         repository.skip(
-            Gap(path, "misspelt file", "its name has the wrong capitalisation", f"rename it to {names[path]}")
+            Gap(path, "misspelt file", "its name has the wrong capitalisation", f"rename it to {correct_names[path]}")
         )
 
 
@@ -175,15 +178,19 @@ def _record_encrypted(repository: Repository) -> None:
     Most hold only secrets. A workload shows in the file's name, or in the keys that SOPS leaves readable.
     """
     paths = []
-    for path in (path for path in repository.named("*.yaml", "*.yml") if not repository.is_claimed(path)):
+    for path in repository.named("*.yaml", "*.yml"):
+        if repository.is_claimed(path):
+            continue
         file = repository.file(path)
         words = words_of(posixpath.basename(path))
         if file is not None and "ENC[" in file.text and _SOPS_OBJECT.search(file.text):
             repository.encrypted(path)
-            paths += [path] if "\nspec:" in file.text else []
+            if "\nspec:" in file.text:
+                paths.append(path)
         elif file is None and not _WORKLOAD_WORDS.isdisjoint(words) and _SECRET_WORDS.isdisjoint(words):
             is_encrypted = any(entry.path == repository.shown(path) for entry in repository.inventory.of("encrypted"))
-            paths += [path] if is_encrypted else []
+            if is_encrypted:
+                paths.append(path)
     for path in repository.select(paths, "encrypted manifest"):
         repository.skip(Gap(path, "encrypted manifest", "it is encrypted", "decrypt it, then check again"))
 

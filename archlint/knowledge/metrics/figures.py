@@ -1,4 +1,4 @@
-"""Which query gives which field of a manifest. figures.yaml says what each key means."""
+"""Which query gives which field of a manifest. `figures.yaml` says what each key means."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def figure_rules() -> FigureRules:
     """Return the rules of `figures.yaml`: which query measures which field, and the pools and exporters."""
     root = CatalogueFile(Path(__file__).with_name("figures.yaml")).root()
     return FigureRules(
-        tuple(map(_build_figure_rule, root.records("figures"))),
+        tuple(map(_build_metric_rule, root.records("figures"))),
         tuple(PoolMetrics(*map(pool.text, ("size", "hold", "label"))) for pool in root.records("pools")),
         tuple(map(_build_exporter, root.records("exporters"))),
     )
@@ -73,19 +73,19 @@ def figure_rules() -> FigureRules:
 
 def _build_exporter(record: Record) -> Exporter:
     exporter = Exporter(
-        record.texts("runs"),
-        record.text("metric"),
-        record.choice("section", get_args(ExporterSection)),
-        record.texts("queues"),
-        record.optional_text("without_queues") or "",
-        record.texts("short"),
-        record.optional_text("databases") or "",
+        runs=record.texts("runs"),
+        metric=record.text("metric"),
+        section=record.choice("section", get_args(ExporterSection)),
+        queues=record.texts("queues"),
+        without_queues=record.optional_text("without_queues") or "",
+        short=record.texts("short"),
+        databases=record.optional_text("databases") or "",
     )
     record.done()
     return exporter
 
 
-def _build_figure_rule(record: Record) -> FigureRule:
+def _build_metric_rule(record: Record) -> FigureRule:
     rule = FigureRule(
         record.choice("of", _KINDS),
         record.texts("runs"),

@@ -72,14 +72,16 @@ class Builder:
 
     def apply(self, build: Build, spec: Part, folder: str, path: str) -> None:
         """Apply a kustomization, or the same fields of another tool's object, to a build. `path` is its file."""
-        build.is_exact = False  # each tool has its own mind about a patch that finds nothing
+        build.is_exact = False  # tools differ in how they treat a patch without a target
         Layer(self, build, folder, path).apply(spec)
         _finish(build)
 
     def references(self, folder: str) -> Iterator[str]:
         """Yield the paths that a folder's kustomization names, without building it."""
         spec = self.manifests.first(self.kustomization(folder) or "")
-        for text in _possible_paths(with_canonical_keys(spec, [])) if spec else ():
+        if not spec:
+            return
+        for text in _possible_paths(with_canonical_keys(spec, [])):
             if (path := self._repository.resolve(folder, text.rpartition("=")[2])) is not None:
                 yield path
 

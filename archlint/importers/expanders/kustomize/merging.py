@@ -57,9 +57,11 @@ def _merged_list(base: Part, patch: Part, keys: tuple[str, ...]) -> Part:
     As in Kustomize, the items of the patch come first.
     """
     items = [item for item in patch.each() if not (item.is_mapping and list(item.value) == [_DIRECTIVE])]
-    if not keys or len(items) < len(patch.value):
+    has_directive = len(items) < len(patch.value)  # such as `- $patch: replace`
+    if not keys or has_directive:
         return with_items(patch, items)
     unmatched = [base] if base.is_unknown else list(base.each())
+    # A patch item without a match may be meant for an unknown item, so its other fields are unknown too.
     no_match = base.with_value(UNKNOWN if any(item.is_unknown for item in unmatched) else None)
     merged = []
     for item in items:
@@ -70,7 +72,7 @@ def _merged_list(base: Part, patch: Part, keys: tuple[str, ...]) -> Part:
 
 
 def _is_same_item(item: Part, other: Part, keys: tuple[str, ...]) -> bool:
-    """Return whether two list items have the same merge key, and do not state different protocols."""
+    """Return whether two list items have the same merge key, and do not set different protocols."""
     key = item.first(*keys).text()
     protocols = {part["protocol"].text() for part in (item, other)} - {None}
     return key is not None and key == other.first(*keys).text() and len(protocols) < 2
@@ -98,10 +100,11 @@ def misses_path(document: Part, operations: Part) -> bool:
         holder = document
         # Kustomize gives each object annotations.
         is_sure = is_certain(operation["path"]) and steps[:2] != ["metadata", "annotations"]
-        for step in steps[:-1] if is_sure else ():
-            if holder.is_mapping and not is_open(holder) and step not in holder.value:
-                return True
-            holder = value_at_steps(holder, [step])
+        if is_sure:
+            for step in steps[:-1]:
+                if holder.is_mapping and not is_open(holder) and step not in holder.value:
+                    return True
+                holder = value_at_steps(holder, [step])
         document = json_patch(document, with_items(operations, [operation]))
     return False
 
@@ -118,11 +121,15 @@ def _apply_operation(document: Part, name: str, steps: list[str], value: Part) -
 
     def change(holder: Part) -> Part:
         """Return the mapping or list with the operation applied to its entry at the last step."""
-        if holder.is_mapping or not (last == "-" or last.isdecimal()):
+        is_list_position = last == "-" or last.isdecimal()  # "-" is the end of the list
+        if holder.is_mapping or not is_list_position:
             return with_entry(holder, last, value.with_value(None) if name == "remove" else value)
         items = [holder] if holder.is_unknown else list(holder.each())
         index = len(items) if last == "-" or holder.is_unknown else int(last[:9])
-        items[index : index + (name in ("replace", "remove"))] = [] if name == "remove" else [value]
+        if name in ("replace", "remove"):
+            del items[index : index + 1]
+        if name != "remove":
+            items.insert(index, value)
         return with_items(holder, items)
 
     return changed(document, steps[:-1], change, create=name != "remove")

@@ -38,15 +38,16 @@ def template_of(source: Service, stage: str) -> tuple[SourceFile, list[Gap]]:
     if provider["name"].text() != "aws" and provider.text() != "aws":
         raise SourceError(file.name, "its provider is not AWS")
     name = (service["name"] or service).text() or "service"
-    lists = {key: section(key) for key in ("functions", "resources", "stepFunctions")}
-    user_resources = _as_one_mapping(lists["resources"])
+    sections = {key: section(key) for key in ("functions", "resources", "stepFunctions")}
+    user_resources = _as_one_mapping(sections["resources"])
     version = section("frameworkVersion").text() or ""
-    functions = Functions(name, stage, provider, dict(_as_one_mapping(lists["functions"]).items()), version)
-    workflows = dict(_state_machines(lists["stepFunctions"], functions))
+    functions = Functions(name, stage, provider, dict(_as_one_mapping(sections["functions"]).items()), version)
+    workflows = dict(_state_machines(sections["stepFunctions"], functions))
     generated = {**functions.resources(), **_shared_role(provider), **workflows}
     resources = placed(generated, service.origin)
     for part in (user_resources["Resources"], user_resources["extensions"]):
-        resources = merged(resources, part) if part.is_mapping else resources
+        if part.is_mapping:
+            resources = merged(resources, part)
     stack = provider["stackName"].text() or f"{name}-{stage}"
     outputs = dict(_outputs(user_resources["Outputs"], stack))
     if source.composed:
@@ -62,8 +63,8 @@ def template_of(source: Service, stage: str) -> tuple[SourceFile, list[Gap]]:
     }
     tracer = Tracer(source, stage)
     deployed = Deployed(ExpandedFile(file, [placed(template, service.origin)]), {})
-    deployed.variable_inputs = tracer.unresolved_in([provider, *lists.values()])
-    return deployed, list(_gaps(source.document, lists, tracer))
+    deployed.variable_inputs = tracer.unresolved_in([provider, *sections.values()])
+    return deployed, list(_gaps(source.document, sections, tracer))
 
 
 def _gaps(document: Part, sections: Mapping[str, Part], tracer: Tracer) -> Iterator[Gap]:
@@ -95,7 +96,8 @@ def _as_one_mapping(part: Part) -> Part:
     """Return a mapping as it is, or a list of mappings from several files merged into one."""
     combined = part if part.is_mapping else placed({}, part.origin)
     for item in part.each():
-        combined = merged(combined, item) if item.is_mapping else combined
+        if item.is_mapping:
+            combined = merged(combined, item)
     return combined
 
 
@@ -116,9 +118,9 @@ def _outputs(outputs: Part, stack: str) -> Iterator[tuple[str, Part]]:
         )
 
 
-def _state_machines(stated: Part, functions: Functions) -> Iterator[tuple[str, Part]]:
+def _state_machines(step_functions: Part, functions: Functions) -> Iterator[tuple[str, Part]]:
     """Yield the logical id and SAM resource of each state machine of the plug-in serverless-step-functions."""
-    for key, machine in stated["stateMachines"].items():
+    for key, machine in step_functions["stateMachines"].items():
         properties = without_empty(
             Name=machine["name"],
             Type=machine["type"],
