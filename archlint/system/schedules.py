@@ -51,11 +51,6 @@ def usual_gap(job: Job) -> float | None:
     return None if schedule is None else schedule.usual
 
 
-def mean_gap(job: Job) -> float | None:
-    schedule = schedule_of(job)
-    return None if schedule is None else schedule.mean
-
-
 def longest_gap(job: Job) -> float | None:
     schedule = schedule_of(job)
     return None if schedule is None else schedule.longest
