@@ -39,10 +39,11 @@ class Capacity:
             return Known(size.value.most)
         load = self.load.requests(component)
         rate = rate_of_one(component)
-        at_least = load.value if isinstance(load, Known) else self.load.at_least(component)
-        missing = [name for figure in (load, rate) if isinstance(figure, Unknown) for name in figure.fields]
+        known_load = load.value if isinstance(load, Known) else self.load.at_least(component)
+        missing = [name for value in (load, rate) if isinstance(value, Unknown) for name in value.fields]
         if isinstance(rate, Known):
-            count = size.value.at(at_least, rate.value)
+            count = size.value.at(known_load, rate.value)
+            # If the known load already needs the maximum, the unknown load can't change the count.
             if count is not None and (not missing or count == size.value.most):
                 return Known(count, "derived")
         if size.value.target is None:

@@ -12,14 +12,14 @@ from archlint.system.elements import Component, Service, stated
 
 
 def default_slots(service: Service) -> Known[int] | None:
-    """Return the slots of a replica that states none. The source of the value names the default."""
+    """Return a replica's default concurrency, or None. The value's source names the default."""
     technology = known_technology(service)
     if technology is None:
         return None
-    slots = _blocking_workers(service) or defaults_of(service).get("capacity.concurrency")
-    if slots is None:
+    concurrency = _blocking_workers(service) or defaults_of(service).get("capacity.concurrency")
+    if concurrency is None:
         return None
-    return Known(int(slots), "default", (f"the default {technology.name} concurrency",))
+    return Known(int(concurrency), "default", (f"the default {technology.name} concurrency",))
 
 
 def _blocking_workers(server: Service) -> int | None:
@@ -33,21 +33,21 @@ def _blocking_workers(server: Service) -> int | None:
 
 
 def slots_of_triggers(function: Service) -> int | None:
-    """Count the requests that its triggers give a function at once, if a batch is handled in parallel.
+    """Return how many concurrent requests a function's triggers can deliver, if batches are handled in parallel.
 
-    None where a trigger has no limit, or a caller or a gateway shows that requests also come another way.
+    Return None if a trigger has no limit, or if requests also arrive from a caller or a gateway.
     """
     if not is_function(function) or function.incoming_calls or any(flow.through for flow in function.entered_by):
         return None
     if not function.consumes:
         return min(counts_for("concurrent-runs", function), default=None)
-    slots = 0
+    concurrency = 0
     for consume in function.consumes:
         runs = consumers(consume)
         if isinstance(runs, Unknown):
             return None
-        slots += runs.value * (stated_batch(consume) or 1)
-    return slots
+        concurrency += runs.value * (stated_batch(consume) or 1)
+    return concurrency
 
 
 def field_of_runs(function: Component) -> str:

@@ -105,7 +105,10 @@ def _consumers_per_partition(consume: Consume, topic: Topic, partitions: int) ->
     """Return how many consumers can work on one partition: 1, unless a trigger divides a shard among functions."""
     if not is_function(consume.consumer) or not behaves(topic, "calls-partitions-shards"):
         return 1
-    factors = counts_for("runs-per-shard", consume.consumer) or [(consume.spec.instances or 0) // max(1, partitions)]
+    factors = counts_for("runs-per-shard", consume.consumer)
+    if not factors:
+        instances = consume.spec.instances or 0
+        factors = [instances // max(1, partitions)]
     return max(1, min(MOST_RUNS_PER_SHARD, *factors))
 
 
@@ -138,7 +141,7 @@ def _is_fifo(topic: Topic, *consumers: Component) -> bool:
 
 
 def parallelism(consume: Consume) -> Parallelism | None:
-    """Return the tightest limit on the consumers that can work at once, or None if nothing stated limits them."""
+    """Return the tightest limit on the number of active consumers, or None if no limit is declared."""
     topic = consume.topic
     limits = list[Parallelism]()
     if topic is None:
@@ -163,21 +166,21 @@ def active_consumers(consume: Consume) -> Derived[int]:
     """Return how many consumers of the group get messages: no more than can work at once."""
     count = combine(lambda *counts: sum(counts), *map(consumers, sharing(consume)))
     limit = parallelism(consume)
-    return (
-        count if limit is None or isinstance(count, Unknown) else Known(min(count.value, limit.consumers), count.basis)
-    )
+    if limit is None or isinstance(count, Unknown):
+        return count
+    return Known(min(count.value, limit.consumers), count.basis)
 
 
 @dataclass(frozen=True, slots=True)
 class Pace:
-    """The messages per second of one consumer.
+    """One consumer's throughput, in messages per second.
 
-    Unless it `is_exact`, the rate is a bound or rests on what it `assumes`. It can then show that consumers are too
-    slow, but only one that `is_lower_bound` shows that they keep up. `shortfall` says why a higher rate that is stated
-    does not count.
+    Unless `is_exact` is set, the rate is a bound or depends on the assumption in `assumes`. Such a rate can show that
+    consumers are too slow, but only a lower bound can show that they keep up. `shortfall` explains why a higher
+    declared rate was overridden.
 
-    A batch has two readings. This pace is then that of one message after the other, and `parallel` that of the whole
-    batch at once, whose rate is infinite if the batch has no size.
+    A batch may be processed sequentially or in parallel. `rate` is then the sequential rate, and `parallel` holds the
+    other, which is infinite if the batch size is unknown.
     """
 
     rate: float
@@ -241,13 +244,13 @@ def _mean_pace(members: list[tuple[int, Pace]]) -> Pace:
 
 
 def least_rate_in_group(consume: Consume) -> Derived[float]:
-    """Return the messages per second that one consumer of the group handles in any reading."""
+    """Return the messages per second that one consumer handles even if it processes batches sequentially."""
     pace = pace_in_group(consume)
     return Known(pace.rate, "derived") if pace is not None and pace.proves_room else rate_in_group(consume)
 
 
 def pace_as_member(consume: Consume) -> Pace | None:
-    """Return the pace of a consumer while all others work too, and share the rate limit of their service."""
+    """Return a consumer's throughput when all consumers are busy and share their service's rate limit."""
     pace = pace_of(consume)
     service = consume.consumer
     limit = admitted(service)
@@ -272,7 +275,7 @@ def _throttled(pace: Pace | None, service: Component, count: int) -> Pace | None
 
 @once
 def pace_of(consume: Consume) -> Pace | None:
-    """Return the messages per second of one consumer, as far as its slots and its order allow; None if unknown."""
+    """Return one consumer's throughput, capped by its concurrency and by message ordering, or None if unknown."""
     pace = _stated_pace(consume)
     work = None if pace is None else work_at_once(consume)
     if pace is None or work is None:
@@ -282,7 +285,7 @@ def pace_of(consume: Consume) -> Pace | None:
 
 
 class WorkAtOnce(NamedTuple):
-    """The most messages that one consumer works on at once, and the seconds that each takes: `in_calls`, or stated."""
+    """One consumer's maximum concurrency, and the seconds per message. `in_calls` means its calls set that time."""
 
     slots: float
     time: float
@@ -290,21 +293,25 @@ class WorkAtOnce(NamedTuple):
 
 
 def work_at_once(consume: Consume) -> WorkAtOnce | None:
-    """Return what stated threads, or the order of the topic, let one consumer do at once; None if nothing bounds it."""
+    """Return the concurrency that a consumer's threads or the topic's ordering allow, or None if unbounded."""
     service = consume.consumer
-    own_time = _time_of_message(consume) or 0.0
+    processing_time = _time_of_message(consume) or 0.0
     # With other work, the calls of the service may not be those of this message.
-    time = max(own_time, _time_of_calls(consume) if _is_worker(service) and len(service.consumes) == 1 else 0.0)
+    is_only_work = _is_worker(service) and len(service.consumes) == 1
+    call_time = _time_of_calls(consume) if is_only_work else 0.0
+    time = max(processing_time, call_time)
     if not time:
         return None
     has_threads = stated(service.spec, "capacity.concurrency") is not None
-    slots = slots_of_consumer(consume) if has_threads else _sequences_per_consumer(consume)
+    concurrency = slots_of_consumer(consume) if has_threads else _sequences_per_consumer(consume)
     batch = stated_batch(consume) if may_batch(consume) else 1
-    return WorkAtOnce(slots * batch, time, time > own_time) if slots and batch else None
+    if not concurrency or not batch:
+        return None
+    return WorkAtOnce(concurrency * batch, time, in_calls=time > processing_time)
 
 
 def _time_of_message(consume: Consume) -> float | None:
-    """Return the stated seconds of one message: its own, or those of a worker that does nothing else."""
+    """Return the declared seconds per message. A worker with no other work falls back to its service time."""
     service = consume.consumer
     time: float | None = stated(consume.spec, "processing.mean") or stated(consume.spec, "processing.p50")
     if time or not _is_worker(service) or len(service.consumes) > 1 or is_function(service):
@@ -317,7 +324,9 @@ def pace_of_key(consume: Consume) -> Pace | None:
     """Return the messages per second of one key, if its order keeps that below the consumer's pace; else None."""
     if not _handles_in_order(consume):
         return None
-    time = _time_of_message(consume) or (_is_worker(consume.consumer) and _time_of_calls(consume))
+    time = _time_of_message(consume)
+    if not time and _is_worker(consume.consumer):
+        time = _time_of_calls(consume)
     in_batches = may_batch(consume)
     if not time or (in_batches and consume.spec.per_instance is not None):
         return None  # a measured rate shows that a batch is faster than its messages in sequence
@@ -330,15 +339,15 @@ def pace_of_key(consume: Consume) -> Pace | None:
 
 
 def lacks_time_of_key(consume: Consume) -> bool:
-    """Return whether threads give the consumer its rate, and no time shows what is left of it for a key in order."""
+    """Return whether a multithreaded consumer of an ordered topic lacks the processing time for a per-key rate."""
     has_threads = (stated(consume.consumer.spec, "capacity.concurrency") or 1) > 1
     return has_threads and _handles_in_order(consume) and not (_time_of_message(consume) or _time_of_calls(consume))
 
 
 def _stated_pace(consume: Consume) -> Pace | None:
-    """Return the messages per second of one consumer, from the most direct stated figure; None without any.
+    """Return one consumer's throughput from the most direct value in the manifest, or None if there is none.
 
-    Figures of the consumer come first, then those of its service, then those of its calls.
+    Values on the `consumes` entry come first, then the service's, then the latency of its calls.
     """
     if consume.spec.per_instance is not None:
         return Pace(float(consume.spec.per_instance))
@@ -356,6 +365,7 @@ def _stated_pace(consume: Consume) -> Pace | None:
             return _pace_from_service_time(consume)
     if pace := _pace_from_time(consume, mean or median):
         return pace
+    # The service has other work too, so its overall capacity only gives an estimate for these messages.
     pace = _pace_from_capacity(consume) or _pace_from_service_time(consume)
     if pace is None:
         return None
@@ -396,14 +406,14 @@ def slots_of_consumer(consume: Consume) -> float | None:
     """Return how many messages one consumer works on at once without batches, or None if unknown."""
     if _takes_one_at_a_time(consume):
         return 1.0
-    slots = slots_of(consume.consumer)
-    consumer_slots = None if slots is None else _share_of_one_consumer(consume, slots)
-    in_order = _sequences_per_consumer(consume)
-    if in_order is None:
-        return consumer_slots
-    if consumer_slots is None:
-        return 1.0 if in_order == 1 else None
-    return min(consumer_slots, in_order)
+    per_replica = slots_of(consume.consumer)
+    per_consumer = None if per_replica is None else _share_of_one_consumer(consume, per_replica)
+    ordering_limit = _sequences_per_consumer(consume)
+    if ordering_limit is None:
+        return per_consumer
+    if per_consumer is None:
+        return 1.0 if ordering_limit == 1 else None
+    return min(per_consumer, ordering_limit)
 
 
 def _sequences_per_consumer(consume: Consume) -> float | None:
@@ -434,7 +444,7 @@ def _key_count(topic: Topic) -> float:
 
 
 def _share_of_one_consumer(consume: Consume, amount: float) -> float | None:
-    """Return how much of a replica's slots or rate one consumer gets, or None if their number is unknown."""
+    """Return one consumer's share of a replica's concurrency or rate, or None if the consumer count is unknown."""
     if is_function(consume.consumer):
         return amount
     count = consumers(consume)
@@ -447,17 +457,17 @@ def _share_of_one_consumer(consume: Consume, amount: float) -> float | None:
 
 
 def _pace_from_time(consume: Consume, time: float | None) -> Pace | None:
-    """Return the pace of a consumer as its slots / the `time` of one message, or None if either is unknown."""
-    slots = slots_of_consumer(consume)
-    if not time or slots is None:
+    """Return a consumer's throughput as concurrency / `time` per message, or None if either is unknown."""
+    concurrency = slots_of_consumer(consume)
+    if not time or concurrency is None:
         return None
     if not may_batch(consume) or stated(consume.consumer.spec, "capacity.concurrency") is not None:
-        return Pace(slots / time)
-    return _pace_of_batches(consume, slots / time)
+        return Pace(concurrency / time)
+    return _pace_of_batches(consume, concurrency / time)
 
 
 def _pace_of_batches(consume: Consume, serial_rate: float) -> Pace:
-    """Return both readings of a batch: its messages are handled in sequence, or all at once."""
+    """Return the throughput if batches are processed sequentially, with the parallel throughput attached."""
     parallel = Pace(serial_rate * (stated_batch(consume) or math.inf), is_exact=False)
     note = "If not, set `per_instance` to the measured rate"
     if parallel.rate < math.inf:
@@ -494,7 +504,7 @@ def _pace_from_service_time(consume: Consume) -> Pace | None:
 
 
 def _time_of_calls(consume: Consume) -> float:
-    """Return the least seconds per message that a worker with stated slots waits for its calls; else 0."""
+    """Return the minimum seconds per message spent in calls, or 0 with batches or unknown concurrency."""
     service = consume.consumer
     # The messages of a batch share their calls.
     if may_batch(consume) or stated(service.spec, "capacity.concurrency") is None:
@@ -511,7 +521,7 @@ def most_handled(consume: Consume) -> float:
     pace = pace_of(consume)
     count = consumers(consume)
     limit = parallelism(consume)
-    # What is assumed of the batches of a function is no upper bound.
+    # A function's rate isn't an upper bound if it depends on an assumed batch size.
     if pace is None or isinstance(count, Unknown) or (pace.fastest.assumes and is_function(consume.consumer)):
         return math.inf
     active = min(count.value, limit.consumers if limit else math.inf) * copies_read(consume)

@@ -107,13 +107,13 @@ def _fixed_scale(count: int) -> Known[Scale]:
 
 @once
 def fewest(component: Component) -> Known[int] | Unknown:
-    """Return the least number of instances of the component. Redundancy is judged by it."""
+    """Return the component's minimum instance count, which redundancy checks use."""
     return _instance_bound(component, "min")
 
 
 @once
 def greatest(component: Component) -> Known[int] | Unknown:
-    """Return the largest number of instances of the component. Connections and limits are judged by it."""
+    """Return the component's maximum instance count, which connection and limit checks use."""
     return _instance_bound(component, "max")
 
 
@@ -128,7 +128,7 @@ def _instance_bound(component: Component, end: str) -> Known[int] | Unknown:
         return Unknown(f"{name}.{end}") if bound is None else Known(bound)
     zones = stated(component.spec, "zones")
     if isinstance(zones, dict) and zones:
-        standbys = present(stated(component.spec, "failover.standbys")) or 0  # also where their failover has failed
+        standbys = present(stated(component.spec, "failover.standbys")) or 0  # excluded even if failover failed
         return Known(max(0, sum(zones.values()) - standbys), "derived")
     return Unknown(name)
 
@@ -138,7 +138,7 @@ def _autoscaling_target(component: Component) -> float | None:
     target = stated(component.spec, "autoscaling.target")
     if not isinstance(target, float | int) or not target:
         return None
-    # Above 100% of what a pod requests, only its limit tells how full it is. Without a limit it counts as full.
+    # Convert a target above 100% of the pod's request to a share of its limit. Without a limit, it becomes 100%.
     if target > 1:
         resource = "memory" if stated(component.spec, "autoscaling.metric") == "memory" else "cpu"
         request, limit = (stated(component.spec, f"scheduling.{name}.{resource}") for name in ("requests", "limits"))
@@ -180,8 +180,8 @@ def placement(component: Component, instances: int) -> Mapping[str, int]:
     return {zone: per_zone + (index < remainder) for index, zone in enumerate(names)}
 
 
-def _rate_slots_and_service_time(component: Component) -> tuple[Any, Any, Any]:
-    """Return the rate, the slots and the service time of one replica, each None if not stated."""
+def _replica_capacity(component: Component) -> tuple[Any, Any, Any]:
+    """Return one replica's rate, concurrency and service time. Each is None if it isn't set."""
     capacity = getattr(component.spec, "capacity", None)
     return getattr(capacity, "per_replica", None), slots_of(component), getattr(capacity, "service_time", None)
 
@@ -202,52 +202,59 @@ def most_runs(service: Component) -> int | None:
 
 def slots_of(component: Component) -> int | None:
     """Return how many requests one replica works on at once, or None if not stated; 1 for a function."""
-    slots: int | None = stated(component.spec, "capacity.concurrency")
-    return 1 if slots is None and is_function(component) else slots
+    concurrency: int | None = stated(component.spec, "capacity.concurrency")
+    return 1 if concurrency is None and is_function(component) else concurrency
 
 
 def rate_of_one(component: Component) -> Known[float] | Unknown:
     """Return the requests per second that one replica can serve: min(per_replica, concurrency / service_time)."""
-    per_replica, slots, service_time = _rate_slots_and_service_time(component)
+    per_replica, concurrency, service_time = _replica_capacity(component)
     rates = [float(per_replica)] if per_replica is not None else []
-    if slots is not None and service_time:
-        rates.append(slots / service_time)
+    if concurrency is not None and service_time:
+        rates.append(concurrency / service_time)
     return Known(min(rates), "derived") if rates else Unknown("capacity.per_replica")
 
 
 def measured_rate(component: Component) -> Known[float] | Unknown:
     """Return the requests per second of one replica: as stated, else the most that it served in a load test."""
     exact = rate_of_one(component)
-    points = stated(component.spec, "capacity.measured") if isinstance(exact, Unknown) else None
-    return Known(max(float(point.rate / point.replicas) for point in points), "derived") if points else exact
+    if not isinstance(exact, Unknown):
+        return exact
+    load_tests = stated(component.spec, "capacity.measured")
+    if not load_tests:
+        return exact
+    return Known(max(float(test.rate / test.replicas) for test in load_tests), "derived")
 
 
 def estimated_rate(component: Component) -> Known[float] | Unknown:
-    """Return the requests per second of one replica: as stated or measured, else slots / usual latency.
+    """Return one replica's requests per second: declared, measured, or estimated as concurrency / latency.
 
-    The estimate is too low if the latency includes a wait for a slot.
+    The estimate is too low if the latency includes time spent waiting for a worker.
     """
     exact = measured_rate(component)
-    if isinstance(exact, Known) or not (slots := slots_of(component)):
+    if isinstance(exact, Known):
+        return exact
+    concurrency = slots_of(component)
+    if not concurrency:
         return exact
     time = stated(component.spec, "latency.mean") or stated(component.spec, "latency.p50")
-    return Known(slots / time, "derived") if time else exact
+    return Known(concurrency / time, "derived") if time else exact
 
 
 def is_estimated(component: Component) -> bool:
-    """Return whether the rate of one replica is only estimated from its latency, which justifies no error."""
+    """Return whether a replica's rate is only estimated from latency, which is too uncertain to report an error."""
     return isinstance(measured_rate(component), Unknown) and isinstance(estimated_rate(component), Known)
 
 
 def servers(component: Component) -> Known[int] | Unknown:
     """Return the queueing servers of one replica: min(concurrency, ceil(per_replica x service_time))."""
-    per_replica, slots, service_time = _rate_slots_and_service_time(component)
-    if slots is None or service_time is None:
-        missing = {"capacity.concurrency": slots, "capacity.service_time": service_time}
+    per_replica, concurrency, service_time = _replica_capacity(component)
+    if concurrency is None or service_time is None:
+        missing = {"capacity.concurrency": concurrency, "capacity.service_time": service_time}
         return Unknown(*(name for name, value in missing.items() if value is None))
     if per_replica is None:
-        return Known(int(slots) or math.ceil(slots))  # a fraction of a slot is still one server
-    return Known(max(1, min(int(slots), math.ceil(per_replica * service_time - 1e-9))))
+        return Known(int(concurrency) or math.ceil(concurrency))  # a fractional concurrency is still one server
+    return Known(max(1, min(int(concurrency), math.ceil(per_replica * service_time - 1e-9))))
 
 
 def longest_in_queue(service: Component) -> float:
@@ -279,7 +286,7 @@ def memory_limit(component: Component) -> tuple[str, float | None]:
 
 
 def surge(component: Component, instances: int) -> int:
-    """Return the instances that a deploy adds for a while; 0 if not stated. A count adds at most a second set."""
+    """Return how many temporary instances a deploy adds, or 0 if unset. An absolute count is capped at `instances`."""
     extra = stated(component.spec, "deploy.max_surge")
     if extra is None and stated(component.spec, "deploy.strategy") == "blue-green":
         return instances  # a whole second set
@@ -291,7 +298,7 @@ def surge(component: Component, instances: int) -> int:
 def fullest_zone(component: Component, instances: int) -> int:
     """Return how many of `instances` run in the zone that holds most of them; 0 if no zone is stated."""
     names = getattr(component.spec, "zones", None)
-    if names and type(names) is list:  # the usual case, which searches ask for again and again
+    if names and type(names) is list:  # fast path for searches: an even spread, rounded up
         return -(-instances // len(names))
     return max(placement(component, instances).values(), default=0)
 
@@ -306,14 +313,14 @@ def states_only_machines(component: Component) -> bool:
 
 
 def shared_capacities(store: Component) -> tuple[tuple[str, ...], ...]:
-    """Return the fields of a store's capacity, in groups whose uses add up: reads and writes mostly share machines."""
+    """Return a datastore's capacity fields, grouped by shared resource. Reads and writes usually share one."""
     if behaves(store, "limits-reads-and-writes-apart"):
         return ("capacity.reads",), ("capacity.writes",)
     return (("capacity.reads", "capacity.writes"),)
 
 
 def capacities_shared_with(store: Component, field: str) -> tuple[str, ...]:
-    """Return the fields of a store's capacity whose uses add up with that of `field`, and `field` itself."""
+    """Return the datastore's capacity fields that share a resource with `field`, including `field` itself."""
     return next(fields for fields in shared_capacities(store) if field in fields)
 
 

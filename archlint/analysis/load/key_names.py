@@ -31,7 +31,7 @@ _OF_CATEGORY = frozenset(
         "status", "store", "symbol", "tenant", "type", "user", "vehicle",
     }
 )  # fmt: skip
-"""Words that say whose data it is, or of which sort. New records do not prefer the newest value of these."""
+"""Words for the data's owner or type. New records don't concentrate on the newest value of such a key."""
 _BETWEEN_PARTS = re.compile(r"[+,#:|/]|\band\b")
 _WORD = re.compile(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])")
 _COUNT_OF_PERIODS = re.compile(r"(\d{1,6})[ _-]?(?:year|month|week|day|hour|minute)", re.IGNORECASE)
@@ -67,16 +67,16 @@ def may_be_same_key(first: str, second: str) -> bool:
 
 
 def lists_its_parts(name: str) -> bool:
-    """Return whether a sign stands between the parts, as in `tenant + day`. In `tenant_day` they are a guess."""
+    """Return whether the name has explicit separators, as in `tenant + day`. The parts of `tenant_day` are a guess."""
     return len(_listed_fields(name)) > 1
 
 
 @lru_cache(maxsize=1024)
 def parts_of(name: str) -> tuple[KeyPart, ...]:
-    """Return the parts in their order: two of `tenant + day` and `device_day`, and one of `order_date`."""
+    """Return a key's parts in order. `tenant + day` and `device_day` have two parts, and `order_date` has one."""
     fields = _listed_fields(name)
     parts = [_part(field) for field in fields] if len(fields) > 1 else _parts_of_one_word(name)
-    # A bucket before a time is no period: it spreads the writes of that time.
+    # In `bucket + timestamp`, the bucket is a salt that spreads writes, not a time period.
     if len(parts) > 1 and parts[-1].is_time and set(_words(parts[0].name)) - {"id"} == {"bucket"}:
         parts[0] = KeyPart(parts[0].name, "salt")
     return tuple(parts)
@@ -87,15 +87,15 @@ def _listed_fields(name: str) -> list[str]:
 
 
 def _parts_of_one_word(name: str) -> list[KeyPart]:
-    """Return the parts of a name without signs: a time and whose data it is, or else the whole name."""
+    """Split a name without separators into a time and an owner (`device_day`), or return it as a single part."""
     words = [word for word in _words(name) if word != "of"]
-    of_time = [word for word in words if word in _OF_TIME]
-    others = [word for word in words if word not in _OF_TIME]
+    time_words = [word for word in words if word in _OF_TIME]
+    other_words = [word for word in words if word not in _OF_TIME]
     # One other word may only say which time it is, as in `order_date`.
-    names_an_owner = len(others) > 1 or not (_OF_CATEGORY | _OF_SALT | {"id"}).isdisjoint(others)
-    if not of_time or not names_an_owner:
+    names_an_owner = len(other_words) > 1 or not (_OF_CATEGORY | _OF_SALT | {"id"}).isdisjoint(other_words)
+    if not time_words or not names_an_owner:
         return [_part(name)]
-    parts = [_part("_".join(others)), _part("_".join(of_time))]
+    parts = [_part("_".join(other_words)), _part("_".join(time_words))]
     return parts[::-1] if words[0] in _OF_TIME else parts
 
 

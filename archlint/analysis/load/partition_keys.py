@@ -1,4 +1,4 @@
-"""The partition key as one value: its parts, its placement, and its figures.
+"""Represents a partition key: its parts, its placement and its distribution.
 
 `key_of` builds it from what a manifest states and from the technology. `rising_keys.py` has its share of the writes.
 """
@@ -27,11 +27,11 @@ _MANY_VALUES = 1e9
 
 
 class HotKey(NamedTuple):
-    """The share of the load that goes to one partition, however many there are, and the key that sends it there.
+    """A key value, and the share of the load that it sends to one partition regardless of the partition count.
 
-    `stated_by` is the key's field from which the share follows. From `cardinality` it is only a lower bound.
-    The share is that of one of the key's `parts`. `shortfalls` say why a lower share that is stated does not count.
-    `assumes` says in words what the share rests on, if it is more than the `stated_share` that the figures give.
+    `stated_by` is the field that the share is derived from; `cardinality` only gives a lower bound. If the key is
+    split, `share` is for one of its `parts`. `shortfalls` explain why a lower declared share was overridden. If `share`
+    exceeds `stated_share`, which follows from the manifest alone, `assumes` describes the assumption behind it.
     """
 
     share: float
@@ -53,7 +53,7 @@ class HotKey(NamedTuple):
         return f"{self.field}.{self.stated_by}"
 
     def resting_on(self, assumes: str, stated_share: float) -> HotKey:
-        """Return the key with an assumption, without which its value has `stated_share` before a split."""
+        """Return a copy that depends on an assumption. `stated_share` is the unsplit share without that assumption."""
         return self._replace(assumes=assumes, stated_share=stated_share / self.parts)
 
 
@@ -102,7 +102,7 @@ class Key:
 
     @property
     def may_rise(self) -> bool:
-        """Return whether the name has a time, and nothing states whether the key rises."""
+        """Return whether the key's name includes a time, but `grows` isn't set."""
         return self.grows is None and any(part.is_time for part in self.parts)
 
     @property
@@ -114,7 +114,7 @@ class Key:
 
     @property
     def spreading_parts(self) -> list[KeyPart]:
-        """Return the parts that may give one moment many values: those next to a time, or after another part."""
+        """Return the non-time parts of a composite key, which may spread simultaneous writes over many values."""
         return [part for part in self.parts if not part.is_time] if len(self.parts) > 1 else []
 
     @property
@@ -122,7 +122,7 @@ class Key:
         return self.rises and self.begins_with_rising_part and any(part.kind == "salt" for part in self.parts[1:])
 
     def of_accesses(self) -> HotKey | None:
-        """Return the value that is used most: as stated, or at least an even share. None if that is not known."""
+        """Return the most accessed value with its declared share, or an even share as a lower bound, or None."""
         if self.hottest is not None:
             return self._with_sparse_index(self.after_split(self.hottest, "hottest"))
         if self.values is not None and self.values >= 1:
@@ -136,7 +136,7 @@ class Key:
         return HotKey(of_part, self.field, stated_by, self.split.figure, shortfalls, stated_share=of_part)
 
     def _with_sparse_index(self, hot: HotKey) -> HotKey:
-        """Return the hot key, as an assumption if its stated share would be true of an index that gets few writes."""
+        """Return the hot key, marked as an assumption if a sparse index would explain its low declared share."""
         if not self.may_be_sparse or self.hottest is None:
             return hot
         return hot.resting_on("every write updates the index. If the index is sparse, set its `share`", 0.0)
@@ -178,19 +178,19 @@ def splits_by_range(component: Component) -> bool:
 
 def _build_key(component: Component, field: str, written: PartitionKeySpec | str | None) -> Key:
     name = name_of_key(written)
-    figures = None if isinstance(written, str) else written
+    key_spec = None if isinstance(written, str) else written
     return Key(
         field=field,
         name=name,
         parts=parts_of(name) if name else (),
-        is_in_order=_is_in_order(component, stated(figures, "hashed")),
-        grows=stated(figures, "grows"),
-        values=stated(figures, "cardinality"),
-        hottest=hottest_share_of(figures),
-        states_hottest=stated(figures, "hottest") is not None,
-        largest=stated(figures, "largest"),
-        split=believe(Split(_stated_split(component, field, figures), states_order(component.spec))),
-        share_of_writes=stated(figures, "share"),
+        is_in_order=_is_in_order(component, stated(key_spec, "hashed")),
+        grows=stated(key_spec, "grows"),
+        values=stated(key_spec, "cardinality"),
+        hottest=hottest_share_of(key_spec),
+        states_hottest=stated(key_spec, "hottest") is not None,
+        largest=stated(key_spec, "largest"),
+        split=believe(Split(_stated_split(component, field, key_spec), states_order(component.spec))),
+        share_of_writes=stated(key_spec, "share"),
     )
 
 
@@ -200,19 +200,19 @@ def _is_in_order(component: Component, is_hashed: bool | None) -> bool:
     return not is_hashed and isinstance(component, Datastore)
 
 
-def _stated_split(component: Component, field: str, figures: PartitionKeySpec | None) -> int:
-    """Return the parts of each value: as the key states them, or as a setting of the store does; else 1."""
-    split: int | None = present(stated(figures, "split"))
+def _stated_split(component: Component, field: str, key_spec: PartitionKeySpec | None) -> int:
+    """Return how many parts each key value is split into, from the key or a datastore setting. The default is 1."""
+    split: int | None = present(stated(key_spec, "split"))
     if split is None and field == OWN_KEY and isinstance(component, Datastore) and component.spec.settings:
         split = max(counts_for("key-split", component), default=None)
     return split or 1
 
 
-def hottest_share_of(figures: PartitionKeySpec | None) -> Believed | None:
+def hottest_share_of(key_spec: PartitionKeySpec | None) -> Believed | None:
     """Return the share of the key's most frequent value before a split, stated or by Zipf; or None."""
-    share = stated(figures, "hottest")
-    values = stated(figures, "cardinality")
-    exponent = stated(figures, "zipf")
+    share = stated(key_spec, "hottest")
+    values = stated(key_spec, "cardinality")
+    exponent = stated(key_spec, "zipf")
     by_zipf = None
     if exponent is not None and (values or exponent >= _STEEP_ZIPF):
         from archlint.analysis.formulas.skew import hottest_share

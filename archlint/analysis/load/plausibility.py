@@ -1,7 +1,7 @@
-"""Decides how far a stated protection of a partition or its consumers can be believed.
+"""Checks whether a declared protection of a partition or its consumers is plausible.
 
-Each record is a protection with the facts that it is compared with. `believe` returns the figure that the analyses then
-use, and the reason if that is not the stated one. `analysis/protections/ceilings.py` has the words.
+Each record holds a protection and the facts to compare it with. `believe` returns the effective value, and the reason
+if that differs from the declared one. The messages are in `analysis/protections/ceilings.py`.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ ZIPF_FIT = 0.5
 
 
 class Believed(NamedTuple):
-    """The `figure` that can be believed, and why the protection falls short, if it does."""
+    """The effective value of a protection, and the reason if it falls short of the declared one."""
 
     figure: float
     shortfall: Shortfall | None = None
@@ -185,7 +185,7 @@ Stated = (
 
 
 def believe(protection: Stated) -> Believed:
-    """Return the figure that a protection really gives, and why it falls short of what it states."""
+    """Return a protection's effective value, and the reason if it falls short of the declared one."""
     match protection:
         case HottestShare():
             return _possible_share(protection)
@@ -224,6 +224,7 @@ def states_order(spec: object) -> bool:
 
 
 def _possible_share(key: HottestShare) -> Believed:
+    """Return the hottest value's share, raised if it is implausibly low for the key's cardinality or Zipf exponent."""
     written = format_quantity(key.share, "fraction")
     if key.by_zipf is not None and key.share < ZIPF_FIT * key.by_zipf and key.share * (key.values or 0) >= ROUNDING:
         least = format_quantity(key.by_zipf, "fraction")
@@ -238,6 +239,7 @@ def _possible_share(key: HottestShare) -> Believed:
 
 
 def _share_of_newest(key: GrowingKey) -> Believed:
+    """Return the newest value's share of writes. An increasing key sends all writes there, whatever is declared."""
     if key.share >= ROUNDING:
         return Believed(key.share)
     written = format_quantity(key.share, "fraction")
@@ -247,6 +249,7 @@ def _share_of_newest(key: GrowingKey) -> Believed:
 
 
 def _share_of_messages(key: KeyOfMessages) -> Believed:
+    """Return the hottest value's share of writes, raised to the share that it inherits from the topic."""
     carried = key.in_topic * key.of_writes
     if key.share >= ROUNDING * carried:
         return Believed(key.share)
@@ -255,6 +258,7 @@ def _share_of_messages(key: KeyOfMessages) -> Believed:
 
 
 def _parts_of_key(split: Split) -> Believed:
+    """Return how many parts share a key's load. A split doesn't count if it breaks ordering or has no size."""
     if split.parts != 1 and split.keeps_order:
         return Believed(1, gaps.SPLIT_BREAKS_ORDER.shortfall())
     if split.parts is None:
@@ -278,6 +282,7 @@ def _share_of_busiest(group: Assignment) -> Believed:
 
 
 def _consumers_at_work(group: MoreConsumers) -> Believed:
+    """Return how many of the needed consumers can be active at once."""
     if group.needed <= group.at_once:
         return Believed(group.needed)
     if group.limit is not None:
@@ -289,6 +294,7 @@ def _consumers_at_work(group: MoreConsumers) -> Believed:
 
 
 def _rate_for_backlog(queue: Backlog) -> Believed:
+    """Return the consumers' rate, raised to the rate that keeps the queue from overflowing."""
     if not exceeds(queue.needed, queue.handled):
         return Believed(queue.handled)
     length = f"{queue.length:,.0f}"
@@ -323,6 +329,7 @@ def _served_rate(service: SharedService) -> Believed:
 
 
 def _rate_in_sequence(work: ParallelWork) -> Believed:
+    """Return the rate for one ordered key, whose messages can't be processed in parallel."""
     if ROUNDING * work.rate <= 1 / work.time:
         return Believed(work.rate)
     gap = gaps.BATCH_IN_ORDER if work.in_batches else gaps.THREADS_IN_ORDER
@@ -330,6 +337,7 @@ def _rate_in_sequence(work: ParallelWork) -> Believed:
 
 
 def _share_behind_cache(cache: CacheInFront) -> Believed:
+    """Return the share of requests that still reach the datastore, because they miss or bypass the cache."""
     if not cache.of_reads:
         return Believed(1.0, gaps.CACHE_PASSES_WRITES.shortfall(cache=cache.cache))
     misses = cache.passing * (1 - cache.hit_ratio)
@@ -341,10 +349,11 @@ def _share_behind_cache(cache: CacheInFront) -> Believed:
 
 
 def _load_to_serve(limit: RateLimit) -> Believed:
+    """Return the full peak load, with a shortfall if the rate limit would reject part of it."""
     if not exceeds(limit.peak, limit.admitted):
         return Believed(limit.peak)
-    refused = format_quantity(1 - limit.admitted / limit.peak, "fraction")
-    return Believed(limit.peak, gaps.PEAK_REFUSED.shortfall(limiter=limit.limiter, refused=refused))
+    rejected = format_quantity(1 - limit.admitted / limit.peak, "fraction")
+    return Believed(limit.peak, gaps.PEAK_REFUSED.shortfall(limiter=limit.limiter, refused=rejected))
 
 
 def _load_that_arrives(load: StatedLoad) -> Believed:

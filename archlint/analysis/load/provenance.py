@@ -32,6 +32,7 @@ def is_typed(element: Element, field: str) -> bool:
 
 def estimates_behind_objectives(systems: Iterable[System]) -> list[str]:
     """Return a phrase that names the estimates from which availability and latency follow, or nothing."""
+    # A path is (section, element, field, ...). Match either the section or the element's top-level field.
     paths = (path for path in _estimated_paths(systems) if _OF_OBJECTIVES.intersection((path[0], *path[2:3])))
     return _describe(paths, most=12)
 

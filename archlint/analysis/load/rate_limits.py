@@ -30,7 +30,7 @@ OF_US = frozenset(
         "system",
     }
 )
-"""Words for what a provider counts by, where the whole system counts as one."""
+"""Values of `rate_limit.per` for which a provider treats the whole system as a single client."""
 
 
 def counted_by(component: Component) -> str:
@@ -56,7 +56,7 @@ def rate_limit(component: Component) -> float | None:
     limit = present(getattr(component.spec, "rate_limit", None))
     if limit is None or (count := limiters(component)) is None:
         return None
-    # The limit of a provider is a ceiling, and no protection that could fail.
+    # A provider's limit always applies. It isn't one of the system's own controls, which may have failed.
     if not works(limit) and not isinstance(component, External):
         return None
     return float(getattr(limit, "rate", limit)) * count

@@ -22,7 +22,7 @@ def calls_to(component: Component, *, at_the_primary: bool = False) -> Iterator[
 
 
 def reads_from(call: Call, store: Component) -> str | None:
-    """Return which nodes answer a read, as the call or else the store states; None if the call may write."""
+    """Return which nodes serve a read, as set on the call or the datastore. Return None if the call may write."""
     return call.reads_from(store)
 
 
@@ -119,14 +119,14 @@ def is_pooler(network: Component) -> bool:
 
 
 def of_processes(caller: Component) -> int:
-    """Return the number of processes in one instance of the caller; 1 if not stated."""
+    """Return the number of processes in one instance of the caller. The default is 1."""
     return int(stated(caller.spec, "processes") or 1)
 
 
 def opened_by(pooler: Component) -> int | None:
-    """Return the most connections that one node of a pooler opens to the store, or None if not stated."""
+    """Return the maximum number of database connections that one pooler node opens, or None if it isn't set."""
     configured = next(filter(None, counts_for("pooled-connections", pooler)), None)
-    # The settings win: they leave no doubt, and people do write the limit for clients into `connections.max`.
+    # Prefer the settings, because users sometimes put the client-side limit in `connections.max`.
     most: int | None = configured or present(stated(pooler.spec, "connections.max"))
     return most
 
@@ -155,7 +155,7 @@ def connections_of_one(call: Call, size: int) -> int:
 
 
 def time_in_bulkhead(call: Call) -> float | None:
-    """Return the seconds that a call holds a bulkhead slot while its target is healthy.
+    """Return how many seconds a call occupies its bulkhead while the target is healthy.
 
     Returns None if that is unknown, or if no request needs the call.
     """

@@ -11,7 +11,10 @@ from archlint.system.elements import NONE, Call, Component, Datastore, External,
 
 
 class HeldConnection(NamedTuple):
-    """A connection held for `hold` seconds: long enough for `own` in the store and `elsewhere` in `other`."""
+    """A database connection that `call` holds for `hold` seconds, long enough to span the remote call `other`.
+
+    `own` is the time spent in the database and `elsewhere` is the latency of `other`, both in seconds.
+    """
 
     call: Call
     other: Call
@@ -37,7 +40,7 @@ def held_across_calls(store: Datastore, calls: Iterable[Call]) -> tuple[HeldConn
         if not exceeds(hold, store_time):
             continue
         for remote_call in remote_calls:
-            elsewhere = _quickest_answer(remote_call)
+            elsewhere = _lowest_target_latency(remote_call)
             if isinstance(elsewhere, Unknown):
                 missing.update(elsewhere.fields)
             elif not exceeds(store_time + elsewhere.value, hold):
@@ -59,14 +62,15 @@ def _remote_calls_of_request(call: Call) -> list[Call]:
 
 
 def _time_of_one_access(store: Datastore) -> float | None:
-    """Return the store's mean latency in seconds, else a percentile, which is on the safe side; else None."""
-    return next(
-        (time for time in (stated(store.spec, f"latency.{statistic}") for statistic in ("mean", "p50", "p99")) if time),
-        None,
-    )
+    """Return the datastore's mean latency in seconds, or a percentile as a conservative substitute, or None."""
+    for statistic in ("mean", "p50", "p99"):
+        seconds: float | None = stated(store.spec, f"latency.{statistic}")
+        if seconds:
+            return seconds
+    return None
 
 
-def _quickest_answer(call: Call) -> Known[float] | Unknown:
+def _lowest_target_latency(call: Call) -> Known[float] | Unknown:
     """Return the latency of the call's quickest target in seconds; Unknown unless all targets state one."""
     times = [_stated_latency(target) for target in call.targets]
     known = [time for time in times if time is not None]

@@ -10,12 +10,12 @@ from archlint.system.elements import Call, Component
 
 
 def new_connections(network: Component, load: Load) -> float:
-    """Return the least connections that calls open through the network each second at peak."""
+    """Return a lower bound on the connections per second that calls open through the network at peak."""
     return sum(_known_rate(call, load) for call in calls_at(network) if connects_each_time(call))
 
 
 def in_flight(network: Component, load: Load) -> float:
-    """Return the least requests that the network holds at once at peak, by Little's law."""
+    """Return a lower bound on the network's concurrent requests at peak, by Little's law."""
     of_calls = sum(
         _known_rate(call, load) * min((usual_time(target) or 0.0 for target in call.targets), default=0.0)
         for call in calls_at(network)

@@ -26,12 +26,12 @@ def pool_mode(pooler: Component) -> str | None:
 
 def keeps_sessions(pooler: Component) -> bool:
     """Return whether the pooler runs in session mode."""
-    # The default mode counts only next to other `settings`: most who state none have changed it.
+    # Only trust the default mode if other `settings` are listed. Most users who list none have changed it.
     return pool_mode(pooler) == "session" and bool(stated_pool_mode(pooler) or stated(pooler.spec, "settings"))
 
 
 def sessions_of_a_node(pooler: Component) -> int | None:
-    """Return the connections that one node of a pooler opens to the store: as stated, else by default."""
+    """Return how many database connections one pooler node opens: the configured size, or the default."""
     technology = known_technology(pooler)
     size_keys = {key.key for key in technology.settings if key.means == "pooled-connections"} if technology else set()
     defaults = (
@@ -41,19 +41,24 @@ def sessions_of_a_node(pooler: Component) -> int | None:
 
 
 def server_pools(pooler: Component) -> list[tuple[list[Call], int]]:
-    """Return each group of calls that share connections to a store, with the connections of one node for it.
+    """Return the pooler's server-side pools, each as the calls that share it and its size per node.
 
-    `connections.max` is for all stores together. The size in its settings, and the default, is for each database.
+    `connections.max` limits all databases together. The pool size in the settings, or its default, is per database.
     """
     calls = [call for call in calls_at(pooler) if call.spec.phase == "runtime"]
     total = present(stated(pooler.spec, "connections.max"))
     pools = [(calls, total)] if total else []
-    if (not total or counts_for("pooled-connections", pooler)) and (per_database := sessions_of_a_node(pooler)):
-        stores = dict.fromkeys(call.targets for call in calls)
-        pools += (([call for call in calls if call.targets == store], per_database) for store in stores)
+    if total and not counts_for("pooled-connections", pooler):
+        return pools
+    per_database = sessions_of_a_node(pooler)
+    if not per_database:
+        return pools
+    for targets in dict.fromkeys(call.targets for call in calls):
+        database_calls = [call for call in calls if call.targets == targets]
+        pools.append((database_calls, per_database))
     return pools
 
 
 def wait_for_a_connection(pooler: Component) -> float:
-    """Return the seconds after which the pooler refuses a query without a connection; infinity if not stated."""
+    """Return how many seconds a query may wait for a connection before it is rejected, or infinity if unset."""
     return seconds_in(setting_for("pooled-wait", pooler)) or math.inf

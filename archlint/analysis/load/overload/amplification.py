@@ -92,7 +92,7 @@ def tries_under_failure(attempts: float, budget: float | None = None) -> float:
 
 
 def _tries_of_layer(layer: RetriesSpec | RetryLayerSpec, attempts: float, failures: frozenset[str]) -> float:
-    """Return the tries that one retry layer makes of a request; 1 if it retries none of these failures."""
+    """Return one retry layer's attempts per request, or 1 if it retries none of these failures."""
     if layer.on is not None and failures.isdisjoint(layer.on):
         return 1.0
     return tries_under_failure(float(attempts), present(layer.budget))
@@ -157,7 +157,7 @@ class Storm:
 
 
 class _Chain(NamedTuple):
-    """A chain of calls that ends in `call`: the tries that it makes of a request, and the bits of its `flows`."""
+    """A chain of calls that ends in `call`, with its attempts per request. `flows` is a bitmask of its flows."""
 
     tries: float
     flows: int
@@ -178,39 +178,40 @@ class Amplification:
         self._shortest_timeouts: dict[Component, Derived[float]] = {}
 
     def own(self, call: Call) -> float:
-        """Return the tries that this call makes of one request while its target answers too late.
+        """Return this call's attempts per request while its target is too slow.
 
         Conflicts count too, because slow transactions cause them.
         """
         return self._tries_for_failures(call, WHILE_SLOW)
 
     def relayed(self, call: Call) -> float:
-        """Return the tries that this call makes of one request while its target reports failures from below."""
+        """Return this call's attempts per request while its target passes on failures from its own dependencies."""
         return self._tries_for_failures(call, REPORTED)
 
     def of_errors(self, call: Call) -> float:
-        """Return the tries that this call makes of one request while its target answers at once with an error."""
+        """Return this call's attempts per request while its target fails immediately."""
         return self._tries_for_failures(call, ERRORS)
 
     def _tries_for_failures(self, call: Call, failures: frozenset[str]) -> float:
-        """Return the tries per request after these failures: the caller's x those of lower layers and balancers."""
+        """Return the attempts per request for these failures, multiplied over the caller, lower layers and proxies."""
         policy = present(call.spec.retries)
         if policy is None and not call.through and not passes_on(call):
             return 1.0
         cached = self._tries_by_call.get((call, failures))
-        if cached is None:
-            caller_tries, *lower_tries = self._tries_per_layer(call, failures)
-            tries = (
-                (ENDLESS if caller_tries == math.inf else caller_tries)
-                * math.prod(lower_tries)
-                * tries_on_the_path(call, failures)
-            )
-            cached = self._tries_by_call[call, failures] = min(tries, MOST_TRIES) if layers_below(call) else tries
-        return cached
+        if cached is not None:
+            return cached
+        caller_tries, *lower_tries = self._tries_per_layer(call, failures)
+        if caller_tries == math.inf:
+            caller_tries = ENDLESS
+        total = caller_tries * math.prod(lower_tries) * tries_on_the_path(call, failures)
+        if layers_below(call):
+            total = min(total, MOST_TRIES)
+        self._tries_by_call[call, failures] = total
+        return total
 
     @once  # each layer of the storm asks
     def factors(self, storm: Storm) -> Sequence[float]:
-        """Return the tries of each layer of a storm, from the outside inwards; infinity if nothing limits them."""
+        """Return the attempts of each layer in a storm, outermost first. Unlimited attempts are infinity."""
         factors: list[float] = []
         for call in reversed(storm.layers):
             factors += self._factors_of_call(call, WHILE_SLOW if call is storm.call else REPORTED)
@@ -218,7 +219,7 @@ class Amplification:
 
     @once  # a call is a layer of all storms below it
     def _factors_of_call(self, call: Call, failures: frozenset[str]) -> Sequence[float]:
-        """Return the tries of the caller, of its balancer and of the lower layers, where they are more than one."""
+        """Return the attempt counts above 1 of the caller, its load balancer and the lower retry layers."""
         caller_tries, *lower_tries = self._tries_per_layer(call, failures)
         balancer_tries: float = tries_on_the_path(call, failures)
         if balancer_tries == ENDLESS:
@@ -247,7 +248,7 @@ class Amplification:
         return isinstance(caller, Job) or (isinstance(caller, Service) and self.capacity.load.only_consumes(caller))
 
     def _tries_before_deadline(self, call: Call, tries: float) -> float:
-        """Return how many of the tries begin before the call's deadline. A time that is not stated counts as 0."""
+        """Return how many of the attempts start before the call's deadline. An unset duration counts as 0."""
         cap = self.retries.cap(call)
         limit = try_limit(call)
         deadline = cap.value if isinstance(cap, Known) else math.inf
@@ -257,7 +258,9 @@ class Amplification:
         if tries in (1, math.inf):
             return tries
         if deadline == math.inf:
+            # Even without a deadline, backoff can delay attempts until after any realistic outage.
             deadline, one_try = LONGEST_OUTAGE, 0.0
+        # Binary search on each attempt's start time, because the backoff may grow between attempts.
         counts = range(1, math.ceil(min(tries, sys.maxsize - 1)) + 1)
         begun = bisect_left(counts, deadline, key=lambda count: (count - 1) * one_try + total_wait(policy, count))
         return min(tries, max(1.0, float(begun)))
@@ -287,7 +290,7 @@ class Amplification:
 
     @cached_property
     def _worst_chains(self) -> dict[Component, list[_Chain]]:
-        """Return for each component the chains of callers that multiply most, one for each flow; the worst first.
+        """Return each component's caller chains with the highest amplification, one per flow, worst first.
 
         Calls within a cycle multiply what comes from outside it only once.
         """
@@ -296,7 +299,7 @@ class Amplification:
         for call in calls:
             for target in call.targets:
                 graph.add_edge(target, call.caller)
-        # Without `in`, the worst chain reaches all.
+        # If no call is restricted by `in`, the worst chain applies to every flow.
         chains_to_keep = None if any(map(restriction_of, calls)) else 1
         chains: dict[Component, list[_Chain]] = {}
         for members in strongly_connected_components(graph):
@@ -327,12 +330,13 @@ class Amplification:
             if call_tries > 1:
                 chains.append(_Chain(call_tries, flows_brought(call, component), call, None))
         worst = list[_Chain]()
-        covered = dict[Call | None, int]()
+        covered_flows = dict[Call | None, int]()
         for chain in sorted(chains, key=lambda chain: -chain.tries):
-            last = chain.call if stated(component.spec, "operations") else None  # each call may ask for others
-            if chain.flows & ~covered.get(last, 0):
+            # Different calls may request different operations, so track the flow bitmask per call.
+            incoming_call = chain.call if stated(component.spec, "operations") else None
+            if chain.flows & ~covered_flows.get(incoming_call, 0):
                 worst.append(chain)
-                covered[last] = covered.get(last, 0) | chain.flows
+                covered_flows[incoming_call] = covered_flows.get(incoming_call, 0) | chain.flows
         return worst
 
     def _runtime_calls(self) -> Iterator[Call]:
@@ -346,9 +350,17 @@ class Amplification:
     @cached_property
     def ways_in(self) -> dict[Flow, Call]:
         """Return, for each flow whose requests a balancer may retry, a call that represents these requests."""
-        flows = (flow for system in self.systems.values() for flow in system.flows.values())
-        entries = dict.fromkeys(flow.entry for flow in flows if flow.through and flow.entry is not None)
-        return {flow: call for entry in entries for flow, call in ways_in(entry).items() if self.relayed(call) > 1}
+        entries: dict[Component, None] = {}
+        for system in self.systems.values():
+            for flow in system.flows.values():
+                if flow.through and flow.entry is not None:
+                    entries[flow.entry] = None
+        retried: dict[Flow, Call] = {}
+        for entry in entries:
+            for flow, call in ways_in(entry).items():
+                if self.relayed(call) > 1:
+                    retried[flow] = call
+        return retried
 
     def _calls_to(self, component: Component) -> list[Call]:
         """Return the run-time calls to the component, and those by which flows enter it through balancers."""
@@ -375,12 +387,14 @@ class Amplification:
     def _compute_tries_at(self, component: Component) -> Derived[float]:
         storms = [self.storm(call) for call in self._calls_to(component)]
         distinct_tries = {self._tries_let_through(storm) for storm in storms}
-        by_balancers = sum(
+        retried_flows = sum(
             len(causes_of(self.ways_in[flow]).flows) for flow in component.entered_by if flow in self.ways_in
         )
-        is_mixed = 0 < by_balancers < len(component.entered_by)
-        if not storms or is_mixed or is_cached(component):
+        only_some_flows_retry = 0 < retried_flows < len(component.entered_by)
+        if not storms or only_some_flows_retry or is_cached(component):
+            # Some load arrives without retries.
             distinct_tries.add(1.0)
+        # If all sources have the same factor, the mean doesn't depend on their rates.
         if len(distinct_tries) == 1:
             return Known(distinct_tries.pop(), "derived")
         return combine(
@@ -388,7 +402,7 @@ class Amplification:
         )
 
     def _tries_let_through(self, storm: Storm) -> float:
-        """Return the storm's tries per request that pass the call's bulkhead or pool; at least the first attempt."""
+        """Return the storm's attempts per request that get past the call's bulkhead or pool, at least 1."""
         max_rate = rate_while_slow(storm.call)
         rate = self._first_attempt_rate(storm.call)
         if max_rate is None or not isinstance(rate, Known) or not rate.value:
@@ -468,9 +482,9 @@ def reconnects_calmly(call: Call) -> bool:
 
 
 def told_at(storm: Storm) -> Call:
-    """Return the call at which a storm is reported: the innermost retried layer without a retry budget.
+    """Return the call where a storm is reported: the innermost retried layer without a retry budget.
 
-    A remedy does most there.
+    A fix is most effective there.
     """
     retried = [call for call in storm.layers if is_retried(call)] or storm.layers
     return next((call for call in retried if not _has_retry_budget(call)), retried[0])

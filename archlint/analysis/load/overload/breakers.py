@@ -20,10 +20,10 @@ FEW = 0.5
 
 
 def holds_few_slots(call: Call) -> bool:
-    """Return whether a pool or bulkhead of the call leaves most of the caller's slots free if its target is slow."""
-    slots = stated(call.caller.spec, "capacity.concurrency")
+    """Return whether the call's pool or bulkhead leaves most of the caller's workers free when the target is slow."""
+    workers = stated(call.caller.spec, "capacity.concurrency")
     pool = present(call.spec.pool)
-    harmless_limit = math.inf if slots is None else math.floor(FEW * slots) + 1
+    harmless_limit = math.inf if workers is None else math.floor(FEW * workers) + 1
     if (
         pool is not None
         and pool.size
@@ -57,7 +57,7 @@ def breakers_of_one(call: Call) -> int:
 
 
 def tries_counted(call: Call) -> float:
-    """Return the tries that a breaker sees of one request while all fail, as attempts and budget allow."""
+    """Return how many attempts per request a breaker sees while all of them fail, within the retry budget."""
     count = attempts(call)
     budget = stated(call.spec, "retries.budget")
     most = count.value if isinstance(count, Known) else 1.0

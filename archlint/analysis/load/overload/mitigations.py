@@ -1,6 +1,6 @@
-"""Tells what bounds the load of a call, or hides its failures. Checks ask here, and keep no list of controls.
+"""Finds the controls that limit a call's load or hide its failures, so that checks need no list of their own.
 
-A control counts unless it was last seen to fail, and only by its figures where it states them.
+A control counts unless it was last seen to fail. If it has numeric settings, they decide how much it helps.
 """
 
 from __future__ import annotations
@@ -65,9 +65,9 @@ def adapts(call: Call) -> bool:
     """
     if not works(call.spec.adaptive_concurrency):
         return False
-    least = stated(call.spec, "adaptive_concurrency.min")
-    slots = stated(call.caller.spec, "capacity.concurrency")
-    return least is None or bool(least < (MOST_SLOTS if slots is None else slots))
+    min_limit = stated(call.spec, "adaptive_concurrency.min")
+    workers = stated(call.caller.spec, "capacity.concurrency")
+    return min_limit is None or bool(min_limit < (MOST_SLOTS if workers is None else workers))
 
 
 def _concurrency_limits(call: Call) -> Iterator[float | None]:
@@ -85,9 +85,9 @@ def limit_in_flight(call: Call) -> float:
 
 
 def limits_calls(call: Call, below: float | None = None) -> bool:
-    """Return whether a bulkhead or adaptive limit keeps an instance's calls below `below`, or else its slots.
+    """Return whether a bulkhead or adaptive limit keeps an instance's concurrent calls under `below`.
 
-    A limit that states no figure is assumed to fit.
+    `below` defaults to the caller's concurrency. A limit without a value is assumed to be low enough.
     """
     if not call.spec.bulkhead and not call.spec.adaptive_concurrency:
         return False
@@ -102,9 +102,9 @@ def confines_retries(call: Call) -> bool:
 
 
 def is_shed(call: Call, gateways: int = 1) -> bool:
-    """Return whether each target rejects the tries that it cannot serve, by load shedding or a fitting rate limit.
+    """Return whether every target rejects excess attempts, by load shedding or an adequate rate limit.
 
-    Up to `gateways` services may come before it, if they only pass each request on once.
+    Up to `gateways` services may sit in front of the one that rejects them, if they forward each request only once.
     """
     return bool(call.targets) and all(
         isinstance(target, Service) and _sheds_or_forwards_to_shedder(target, call, gateways) for target in call.targets
@@ -132,8 +132,9 @@ def rate_while_slow(call: Call) -> float | None:
         for field in ("bulkhead.max_concurrent", "adaptive_concurrency.min")
         if works(stated(call.spec, field.partition(".")[0]))
     ]
-    if (size := present(stated(call.spec, "pool.size"))) and stated(call.spec, "pool.bounded") is not False:
-        pools = sum(stated(target.spec, "shards") or 1 for target in call.targets)  # some drivers keep one for each
+    size = present(stated(call.spec, "pool.size"))
+    if size and stated(call.spec, "pool.bounded") is not False:
+        pools = sum(stated(target.spec, "shards") or 1 for target in call.targets)  # some drivers pool per shard
         limits.append(connections_of_one(call, size) * max(1, pools))
     limit = min((limit for limit in limits if limit is not None), default=None)
     if limit is None or not isinstance(call.caller, Service):
@@ -165,24 +166,27 @@ def hides_slow_answers(call: Call) -> bool:
 
 
 def repaired_share(call: Call, failing: float, callers: int = 3) -> float:
-    """Return the largest share of failed requests that retries repair, if a share `failing` of all tries fails.
+    """Return the maximum share of failed requests that retries recover, if the share `failing` of attempts fails.
 
-    A retry budget pays only for so many. If the call has no retries, those of all callers further up count, over at
-    most `callers` levels.
+    A retry budget caps the result. If the call has no retries, the lowest share among its upstream callers is used, up
+    to `callers` levels away.
     """
     if retries_errors(call) and works(call.spec.retries):
         tries = attempts(call)
         budget = present(given(call.spec.retries).budget)
         repaired = 1 - math.pow(failing, tries.value - 1 if isinstance(tries, Known) else 1)
         return repaired if budget is None else min(repaired, budget * (1 - failing) / failing)
-    least = 0.0
-    for outer in call.caller.incoming_calls if callers and not call.caller.entered_by else ():
-        if not may_cause(outer, call):
+    if not callers or call.caller.entered_by:
+        return 0.0
+    lowest = None
+    for upstream in call.caller.incoming_calls:
+        if not may_cause(upstream, call):
             continue
-        least = min(least or 1.0, repaired_share(outer, failing, callers - 1))
-        if not least:
+        share = repaired_share(upstream, failing, callers - 1)
+        lowest = min(1.0 if lowest is None else lowest, share)
+        if not lowest:
             break
-    return least
+    return 0.0 if lowest is None else lowest
 
 
 def hides_failures(call: Call) -> bool:

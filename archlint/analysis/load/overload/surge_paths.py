@@ -33,7 +33,7 @@ class SurgePaths:
         return self._reached[workers]
 
     def is_before(self, source: Component, target: Component) -> bool:
-        """Return whether a sender counts as coming before its target. In each cycle, one sender does not."""
+        """Return whether `source` precedes `target` in topological order. One edge of each cycle doesn't."""
         return self._positions[source] < self._positions[target]
 
     @cached_property

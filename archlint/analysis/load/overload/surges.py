@@ -43,7 +43,7 @@ STARTING = frozenset({"startup", "recovery"})
 """Phases in which every instance of a caller makes its calls at the same time, after an outage of its target."""
 
 TOGETHER = 1.0
-"""The seconds over which a herd spreads if nothing stated spreads it."""
+"""The seconds over which a herd spreads if no delay or jitter is set."""
 
 
 class Rise(NamedTuple):
@@ -87,15 +87,15 @@ class Surges:
 
         The limit of a partition applies to each second.
         """
-        surge = self._into(component)
-        burst = self._bursts._into(component)
+        surge = self._incoming_factor(component)
+        burst = self._bursts._incoming_factor(component)
         return Rise(burst, "burst") if burst > surge else Rise(surge, "surge")
 
     def burst_at(self, component: Component) -> float:
-        """Return the factor by which the busiest second is above the component's peak; 1 if no `burst` is stated."""
-        return max(self._bursts._into(component), self._bursts._stated_burst_factor(component) or 1.0)
+        """Return the ratio of the component's busiest second to its peak load, or 1 if no `burst` is set."""
+        return max(self._bursts._incoming_factor(component), self._bursts._stated_burst_factor(component) or 1.0)
 
-    def _into(self, component: Component) -> float:
+    def _incoming_factor(self, component: Component) -> float:
         """Return the surge factor of a component; for a topic, from the flows that publish to that topic."""
         if not isinstance(component, Topic):
             return self.at(component)
@@ -127,14 +127,15 @@ class Surges:
     def _ceiling_of_edge(self, edge: Dependency, target: Component) -> float:
         before = self._ceilings[edge.source] if self._paths.is_before(edge.source, target) else math.inf
         networks = () if edge.call is None else edge.call.through
-        return min(before, *map(self._let_through, (edge.source, *networks)))
+        return min(before, *map(self._max_factor_passed_on, (edge.source, *networks)))
 
-    def _let_through(self, caller: Component) -> float:
+    def _max_factor_passed_on(self, caller: Component) -> float:
         """Return the highest factor on its peak that a caller passes on, by its rate limit or load shedding."""
         limit = self._admitted(caller)
         peak = self.load.requests(caller)
         if sheds_load(caller) and (capacity := _capacity_now_and_at_most(caller, 0.0)):
-            limit = min(limit, capacity[1])
+            _, at_full_scale = capacity
+            limit = min(limit, at_full_scale)
         return max(1.0, limit / peak.value) if isinstance(peak, Known) and peak.value else math.inf
 
     def _admitted(self, *components: Component) -> float:
@@ -216,9 +217,11 @@ class _Bursts(Surges):
         """Return the requests that pass all these components in one second: their rate, and their `burst`."""
         return min(map(admitted_in_a_second, components))
 
-    def _into(self, component: Component) -> float:
+    def _incoming_factor(self, component: Component) -> float:
         """Return the burst factor of a store or topic: from the flows, or as the services before it state."""
-        return max(self._mean_factor_of_senders(component, self._bursts_of_services), super()._into(component))
+        return max(
+            self._mean_factor_of_senders(component, self._bursts_of_services), super()._incoming_factor(component)
+        )
 
     @cached_property
     def _bursts_of_services(self) -> dict[Component, float]:
@@ -229,7 +232,7 @@ class _Bursts(Surges):
         )
         factors: dict[Component, float] = {}
         for component in reversed(list(called)):
-            passed_on = min(self._mean_factor_of_senders(component, factors), self._let_through(component))
+            passed_on = min(self._mean_factor_of_senders(component, factors), self._max_factor_passed_on(component))
             factors[component] = self._stated_burst_factor(component) or max(passed_on, self.at(component))
         return factors
 
@@ -301,19 +304,14 @@ def herds_of(caller: Component) -> Iterator[Derived[Herd]]:
         yield from _herds_of_clients(caller)
     elif isinstance(caller, Service):
         for call in (*caller.calls, *at_start(caller)):
-            if call.spec.phase in STARTING:
-                members = greatest(caller)
-                if isinstance(members, Unknown):
-                    yield members
-                else:
-                    yield Known(
-                        Herd(
-                            call,
-                            members.value,
-                            _calls_per_request(call),
-                            max(TOGETHER, _seconds_or_zero(call.spec.jitter)),
-                        )
-                    )
+            if call.spec.phase not in STARTING:
+                continue
+            members = greatest(caller)
+            if isinstance(members, Unknown):
+                yield members
+                continue
+            spread = max(TOGETHER, _seconds_or_zero(call.spec.jitter))
+            yield Known(Herd(call, members.value, _calls_per_request(call), spread))
 
 
 def _herds_of_clients(client: Client) -> Iterator[Derived[Herd]]:
@@ -335,14 +333,8 @@ def _herds_of_clients(client: Client) -> Iterator[Derived[Herd]]:
     total = sum(rates.values())
     for call, rate in rates.items():
         share = rate / total if total else 1 / len(rates)
-        yield Known(
-            Herd(
-                call,
-                float(spec.concurrent),
-                requests_per_start * share,
-                max(spread, _seconds_or_zero(call.spec.jitter) if start_calls else 0.0),
-            )
-        )
+        jitter = _seconds_or_zero(call.spec.jitter) if start_calls else 0.0
+        yield Known(Herd(call, float(spec.concurrent), requests_per_start * share, max(spread, jitter)))
 
 
 def _calls_per_request(call: Call) -> float:
@@ -372,10 +364,11 @@ def reached_by(herds: Mapping[Call, Herd], load: Load) -> Iterator[Reached]:
         admitted_rate = admitted[component]
         mean = load.mean_of(component)
         mean_rate = mean.value if isinstance(mean, Known) else 0.0
-        if (capacity := _capacity_now_and_at_most(component, mean_rate)) is not None:
-            yield Reached(
-                component, rate + mean_rate, *capacity, admitted_rate if admitted_rate < rate else math.inf, mean_rate
-            )
+        capacity = _capacity_now_and_at_most(component, mean_rate)
+        if capacity is not None:
+            now, most = capacity
+            limit = admitted_rate if admitted_rate < rate else math.inf
+            yield Reached(component, rate + mean_rate, now, most, admitted=limit, mean=mean_rate)
         for target, per_request in _requests_caused_by_one(component, load):
             arriving[target] += rate * per_request
             admitted[target] += min(admitted_rate, _lowest_rate_limit(component)) * per_request
@@ -413,7 +406,7 @@ def _requests_caused_by_one(component: Component, load: Load) -> Iterator[tuple[
 
 
 def _capacity_now_and_at_most(component: Component, usual_load: float) -> tuple[float, float] | None:
-    """Return the requests per second that a component serves at its usual size and at full scale; or None.
+    """Return a component's capacity in requests per second at its typical size and at full scale, or None.
 
     For a store this is its read capacity, unless it is only written.
     """
@@ -427,8 +420,11 @@ def _capacity_now_and_at_most(component: Component, usual_load: float) -> tuple[
     stores = (component, *logical_stores(component))
     is_only_written = {call.access for store in stores for call in store.incoming_calls} == {"write"}
     access = "writes" if is_only_written and all(edge.kind != "backed_by" for edge in component.incoming) else "reads"
-    field = f"capacity.{access}" if isinstance(component, Datastore | Cache) else "capacity.rate"
-    capacity = stated(component.spec, field) if isinstance(component, Datastore | Cache | Network | External) else None
+    capacity = None
+    if isinstance(component, Datastore | Cache):
+        capacity = stated(component.spec, f"capacity.{access}")
+    elif isinstance(component, Network | External):
+        capacity = stated(component.spec, "capacity.rate")
     if not capacity and isinstance(component, External):
         capacity = rate_limit(component)
     return (float(capacity), float(capacity)) if capacity else None

@@ -52,11 +52,10 @@ def _waiting_in_one_instance(
     waiting = requests_waiting(calls, load, retries)
     per_instance = combine(lambda total, count: total / max(1, count), waiting, instances)
     limit = math.fsum(min(limit_in_flight(call), limit_at_pool(call, instances, load)) for call in calls)
-    return (
-        Known(min(limit, per_instance.value if isinstance(per_instance, Known) else math.inf))
-        if limit < math.inf
-        else per_instance
-    )
+    if limit < math.inf:
+        uncapped = per_instance.value if isinstance(per_instance, Known) else math.inf
+        return Known(min(limit, uncapped))
+    return per_instance
 
 
 def limit_at_pool(call: Call, instances: Derived[int], load: Load) -> float:
@@ -74,14 +73,18 @@ def limit_at_pool(call: Call, instances: Derived[int], load: Load) -> float:
 
 def places_of(service: Component) -> Derived[float]:
     """Return how many requests one instance can hold: its slots plus the depth of its queue."""
-    slots = stated(service.spec, "capacity.concurrency")
+    workers = stated(service.spec, "capacity.concurrency")
     queue = stated(service.spec, "queue")
-    depth = 0.0 if queue == NONE else math.inf if queue == "unbounded" else stated(service.spec, "queue.depth")
+    if queue == "unbounded":
+        return Known(math.inf)
+    depth = 0.0 if queue == NONE else stated(service.spec, "queue.depth")
     if depth == math.inf:
         return Known(math.inf)
-    missing = {"capacity.concurrency": slots, "queue.depth": depth}
-    names = [name for name, value in missing.items() if value is None]
-    return Unknown(*names) if names or slots is None or depth is None else Known(float(slots) + float(depth))
+    inputs = {"capacity.concurrency": workers, "queue.depth": depth}
+    missing = [name for name, value in inputs.items() if value is None]
+    if missing:
+        return Unknown(*missing)
+    return Known(float(workers) + float(depth))
 
 
 def requests_making(call: Call, rate: float) -> float:

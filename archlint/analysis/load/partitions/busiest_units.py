@@ -26,9 +26,9 @@ Unit = Literal["row", "key", "range", "prefix", "shard"]
 
 @dataclass(frozen=True, slots=True)
 class Relief:
-    """What lets the busiest unit fit: a split of its key into `parts`, or a key whose values have at most `share`.
+    """Two ways to relieve the busiest unit: split its key into `parts`, or use a key whose hottest value has `share`.
 
-    Both need `count` units, if these are counted.
+    Both require `count` units, if the number of units is fixed.
     """
 
     parts: int
@@ -55,7 +55,7 @@ class Busiest:
 
     @property
     def least(self) -> float:
-        """Return the share that the unit surely gets: that of its key, or an even one."""
+        """Return a lower bound on the unit's load share: its hot key's share, or an even share if that is higher."""
         return max(self.of_key, self.even)
 
     @property
@@ -71,7 +71,7 @@ class Busiest:
         return self.key is not None and (not self.count or self.of_key > self.even)
 
     def relief(self, room: float, most_units: float = math.inf) -> Relief:
-        """Return the changes with which the unit gets at most the share `room`, within `most_units` if that can be."""
+        """Return the changes that reduce the unit's load share to `room`, with at most `most_units` if possible."""
         if not self.count or room <= 0:
             return Relief(max(2, parts_needed(self.of_key, room) or 2), room, self.count)
         count = self.count
@@ -90,7 +90,10 @@ def with_other_keys(share: float, count: float | None) -> float:
 
 
 def key_share_at(share: float, count: float | None) -> float:
-    """Return the share of one key at which its unit has this share. It is not positive if even keys give more."""
+    """Return the hot key's share that gives its unit `share` of the load. This inverts `with_other_keys`.
+
+    The result isn't positive if evenly distributed keys already exceed `share`.
+    """
     if not count:
         return share
     if count == 1:  # the only unit has everything, whatever the key has
@@ -100,7 +103,7 @@ def key_share_at(share: float, count: float | None) -> float:
 
 
 def fewest_units(share: float, key_share: float) -> float:
-    """Return the count at which the unit of a key has this share. It is infinite if the key alone has as much."""
+    """Return how many units reduce the hot key's unit to `share` of the load, or infinity if no number does."""
     return (1 - key_share) / (share - key_share) if share > key_share else math.inf
 
 

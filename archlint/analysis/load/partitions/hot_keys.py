@@ -111,7 +111,7 @@ def keys_of_unknown_spread(component: Component, *, of_writes: bool) -> list[str
 
 
 def lacks_name_of_key(component: Component) -> bool:
-    """Return whether a key states that it `grows` and a `hottest` share, but no name that shows if both can hold."""
+    """Return whether a key sets `grows` and `hottest`, but lacks the name needed to check that they are consistent."""
     key = key_of(component)
     is_growing = key.grows == "each-period" or (key.rises and key.is_in_order)
     return is_growing and key.states_hottest and key.name is None
@@ -136,7 +136,7 @@ def _hot_key_of_writes(key: Key, component: Component) -> HotKey | None:
 
 
 def _with_skew_of_topics(hot: HotKey | None, key: Key, component: Component) -> HotKey | None:
-    """Return the hot key of the writes, or a hotter one of a topic whose messages get here under the same key."""
+    """Return `hot`, or a hotter value inherited from an upstream topic that is partitioned by the same key."""
     name = key.name
     if name is None or not isinstance(component, Datastore | Topic):
         return hot
@@ -166,28 +166,35 @@ def _with_skew_of_topics(hot: HotKey | None, key: Key, component: Component) -> 
 
 
 def shortfalls_of_key(component: Component, key: HotKey | None) -> list[Shortfall]:
-    """Return why the stated share, split and patterns of a key that fills its partition do not suffice."""
+    """Return why a key saturates its partition despite its declared share, split and patterns."""
     shortfalls = [] if key is None else list(key.shortfalls)
     if key is not None and key.parts > 1:
         shortfalls.append(SPLIT_TOO_SMALL.shortfall(parts=f"{key.parts:,.0f}"))
     if _is_split_by_pattern(component):
-        shortfalls += filter(None, [believe(Split(None, states_order(component.spec))).shortfall])
+        split = believe(Split(parts=None, keeps_order=states_order(component.spec)))
+        if split.shortfall is not None:
+            shortfalls.append(split.shortfall)
     return shortfalls
 
 
 def shortfall_of_name(topic: Component) -> Shortfall | None:
-    """Return the shortfall that the figures of a topic's `partition_key` are about a key that no publisher uses."""
+    """Return a shortfall if a topic's `partition_key` describes a key that none of its publishers uses."""
     if not isinstance(topic, Topic) or hot_key(topic) is None:
         return None
     described = stated(topic.spec, "partition_key.name")
-    used = dict.fromkeys(publish.spec.key or topic.spec.key or NONE for publish in topic.publishers)
-    if not described or not used or NONE in used or any(may_be_same_key(described, key) for key in used):
+    published_keys = dict.fromkeys(publish.spec.key or topic.spec.key or NONE for publish in topic.publishers)
+    if not described or not published_keys:
         return None
-    return OTHER_KEY.shortfall(described=described, used=listed_names(used, "or"))
+    if NONE in published_keys:
+        return None
+    for key in published_keys:
+        if may_be_same_key(described, key):
+            return None
+    return OTHER_KEY.shortfall(described=described, used=listed_names(published_keys, "or"))
 
 
 def shortfall_of_cache(store: Component, load: Load, *, of_reads: bool) -> Shortfall | None:
-    """Return why the caches in front of a store leave it too many reads or writes; None if none gets them."""
+    """Return why the caches in front of a datastore don't absorb enough reads or writes, or None if none apply."""
     access = "reads" if of_reads else "writes"
     caches = caches_in_front_of(store)
     if not of_reads:
@@ -236,7 +243,7 @@ def assumed_shards(component: Component) -> str:
 
 
 def follows(component: Component, patterns: frozenset[str]) -> bool:
-    """Return whether the component states one of the patterns, or all its senders do, who choose the keys."""
+    """Return whether one of the patterns is declared by the component, or by all its senders, which choose the keys."""
     if isinstance(component, Topic):
         holder: Component = component.broker
         senders = [publish.publisher for publish in component.publishers]
@@ -277,7 +284,7 @@ def most_consumers(topic: Topic) -> int:
 
 
 def is_split_somehow(component: Component) -> bool:
-    """Return whether a pattern may split hot keys, but no figure says over how many partitions."""
+    """Return whether a declared pattern may split hot keys, but the number of parts isn't set."""
     return _is_split_by_pattern(component) and not states_order(component.spec)
 
 

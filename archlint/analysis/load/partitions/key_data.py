@@ -29,7 +29,7 @@ _AS_THE_LOAD = "the key's share of the data equals its share of the load. If not
 
 
 class Inflow(NamedTuple):
-    """The bytes a second that are added to a store, the `share` of one value in them, and what that `assumes`."""
+    """A datastore's growth in bytes per second, one key value's `share` of it, and the assumption behind that."""
 
     rate: float
     share: float
@@ -81,11 +81,15 @@ def size_limits(store: Component) -> list[SizeLimit]:
 
 
 def most_under_one_key(store: Component) -> float | None:
-    """Return the bytes from which one key passes a limit, with its part of the other keys; None without a limit."""
+    """Return the size in bytes at which one key exceeds a limit, allowing for other keys in its shard, or None."""
     total = stated(store.spec, "size")
-    alone = [limit.size for limit in size_limits(store) if limit.shards is None]
-    shared = [limit for limit in size_limits(store) if limit.shards is not None and total]
-    return min((*alone, *(total * key_share_at(limit.size / total, limit.shards) for limit in shared)), default=None)
+    max_sizes = []
+    for limit in size_limits(store):
+        if limit.shards is None:
+            max_sizes.append(limit.size)
+        elif total:
+            max_sizes.append(total * key_share_at(limit.size / total, limit.shards))
+    return min(max_sizes, default=None)
 
 
 def has_local_index(store: Component) -> bool:
@@ -96,18 +100,22 @@ def has_local_index(store: Component) -> bool:
 
 
 def largest_values(store: Component, load: Load) -> list[KeyData]:
-    """Return each figure that is known of the largest value of the store's key. The highest counts."""
+    """Return every available estimate of the data under the largest key value. The highest one applies."""
     key = key_of(store)
-    figures: list[KeyData | None]
+    estimates: list[KeyData | None]
     if key.largest is not None:
-        figures = [_stated_largest(store, key, key.largest)]
+        estimates = [_stated_largest(store, key, key.largest)]
         if key.grows != "each-period":
-            figures += [_mean(store, key), _largest_after_growth(store, key, key.largest, load)]
+            estimates += [_mean_data_per_value(store, key), _largest_after_growth(store, key, key.largest, load)]
     elif key.grows == "each-period":
-        figures = [_added(store, key, load) or _mean(store, key)]
+        estimates = [_accumulated_data(store, key, load) or _mean_data_per_value(store, key)]
     else:
-        figures = [_by_share_of_load(store, key, load), _mean(store, key), _added(store, key, load)]
-    return [figure for figure in figures if figure is not None]
+        estimates = [
+            _by_share_of_load(store, key, load),
+            _mean_data_per_value(store, key),
+            _accumulated_data(store, key, load),
+        ]
+    return [estimate for estimate in estimates if estimate is not None]
 
 
 def largest_values_of_indexes(store: Component) -> list[KeyData]:
@@ -119,7 +127,7 @@ def largest_values_of_indexes(store: Component) -> list[KeyData]:
 
 
 def data_shared_by_load(store: Component, load: Load) -> float | None:
-    """Return the bytes of which the hottest value is assumed to hold its share of the load, or None."""
+    """Return the total bytes that are assumed to be distributed over key values like the load, or None."""
     key = key_of(store)
     if key.largest is not None or _is_mostly_read(store, load):
         return None
@@ -139,7 +147,7 @@ def lacks_largest_value(store: Component, load: Load) -> bool:
     if hot is None or hot.is_least:
         return True
     # With `hottest: 0%`, no value repeats.
-    return hot.share > 0 and (key.grows != "each-period" or _added(store, key, load) is None)
+    return hot.share > 0 and (key.grows != "each-period" or _accumulated_data(store, key, load) is None)
 
 
 def largest_shard(store: Component, load: Load) -> Busiest:
@@ -215,7 +223,7 @@ def _largest_after_growth(store: Component, key: Key, largest: float, load: Load
         return None
     even = Inflow(inflow.rate, 1 / key.count, inflow.assumes)
     size = largest / key.split.figure + even.rate * even.share * LONGEST_GROWTH
-    return KeyData("inflow", size, None, None, _unless_periodic(key, even.assumes), even, LONGEST_GROWTH)
+    return KeyData("inflow", size, None, None, _with_period_assumption(key, even.assumes), even, LONGEST_GROWTH)
 
 
 def _by_share_of_load(store: Component, key: Key, load: Load) -> KeyData | None:
@@ -227,10 +235,10 @@ def _by_share_of_load(store: Component, key: Key, load: Load) -> KeyData | None:
         share = min(share, most / stated(store.spec, "records"))
     if share <= (1 / key.values if key.values else 0.0):
         return None
-    return _share_of_all(store, "load", share / key.split.figure, _unless_periodic(key, _AS_THE_LOAD))
+    return _share_of_all(store, "load", share / key.split.figure, _with_period_assumption(key, _AS_THE_LOAD))
 
 
-def _mean(store: Component, key: Key) -> KeyData | None:
+def _mean_data_per_value(store: Component, key: Key) -> KeyData | None:
     if not key.count:
         return None
     assumes = "`cardinality` counts keys across all time periods. If not, set `growth`"
@@ -243,18 +251,18 @@ def _share_of_all(store: Component, origin: Literal["load", "mean"], share: floa
     return KeyData(origin, size and size * share, records and records * share, share, assumes)
 
 
-def _added(store: Component, key: Key, load: Load) -> KeyData | None:
-    """Return what the hottest value gets while its partition grows, or None if that is not known."""
+def _accumulated_data(store: Component, key: Key, load: Load) -> KeyData | None:
+    """Return the data that the hottest key value accumulates while its partition grows, or None if unknown."""
     seconds = _time_of_growth(store, key)
     inflow = None if seconds is None else inflow_of_hottest(store, load)
     if seconds is None or inflow is None:
         return None
     size = inflow.rate * inflow.share * seconds
-    return KeyData("inflow", size, None, None, _unless_periodic(key, inflow.assumes), inflow, seconds)
+    return KeyData("inflow", size, None, None, _with_period_assumption(key, inflow.assumes), inflow, seconds)
 
 
 def _time_of_growth(store: Component, key: Key) -> float | None:
-    """Return the seconds for which one partition grows; None if that is not known, or is stated as a growth."""
+    """Return how many seconds one partition keeps growing, or None if that is unknown or forecast elsewhere."""
     if key.grows == "each-write":
         return None
     if key.grows == "each-period":
@@ -262,12 +270,12 @@ def _time_of_growth(store: Component, key: Key) -> float | None:
     if stated(store.spec, "growth") is None:
         # Where each value of the key has one record, the writes replace these.
         return None if _most_records_of_value(store) == 1 else retention_of(store)
-    # From a stated size and its `growth`, the limits tell when the partition is full.
+    # If both `size` and `growth` are set, the limit checks forecast when the partition fills up.
     return None if stated(store.spec, "size") is not None else retention_of(store)
 
 
-def _unless_periodic(key: Key, assumes: str) -> str:
-    """Return the assumption, and also that a time in the key's name starts no new partition."""
+def _with_period_assumption(key: Key, assumes: str) -> str:
+    """Extend `assumes` to say that the key gets no new values each period, if its name suggests that it might."""
     if not key.may_rise:
         return assumes
     unbounded = f"'{key.name}' doesn't get new values each period. If it does, set `grows`"

@@ -25,7 +25,7 @@ from archlint.system.elements import (
 
 
 class _Work(NamedTuple):
-    """The work of these origins at a unit."""
+    """A unit of work, restricted to the origins in the `origins` bitmask."""
 
     unit: Unit
     origins: int
@@ -65,38 +65,49 @@ def _shares_by_component(topic: Topic) -> dict[Component, float]:
     reached = dict.fromkeys([Unit(topic), *(step.end for step, _ in steps)])
     ends = [_Work(unit, ANY_ORIGIN) for unit in reached if isinstance(unit.component, Datastore | Topic)]
     terms: Terms[_Work] = {}
-    for work in (to_visit := list(ends)):
-        if work not in terms:
-            terms[work] = [(None, 1.0)] if work.unit.component is topic else [*_parts_of(work, reached, load)]
-            to_visit += (source for source, _ in terms[work] if source is not None)
+    to_visit = list(ends)
+    for work in to_visit:
+        if work in terms:
+            continue
+        if work.unit.component is topic:
+            terms[work] = [(None, 1.0)]  # a constant term: the topic causes all of its own load
+        else:
+            terms[work] = list(_keyed_sources(work, reached, load))
+        to_visit += (source for source, _ in terms[work] if source is not None)
     shares = solve_sums(terms)
     return {end.unit.component: min(1.0, round(shares[end].value, 9)) for end in ends}
 
 
 def _passes_key_on(step: Step) -> bool:
-    """Return whether the step does its work for the message that its unit handles, and is no read."""
+    """Return whether the step carries the current message's key downstream. Reads and cache misses don't."""
     if step.link is None or step.kind != "link" or step.link.kind == "miss":
         return False
     return not isinstance(step.end.component, Datastore | Cache) or step.end.via == "write"
 
 
-def _parts_of(work: _Work, reached: Container[Unit], load: Load) -> Iterator[tuple[_Work, float]]:
-    """Yield the work at reached units that passes its key on to this work, each with its share of the known load."""
+def _keyed_sources(work: _Work, reached: Container[Unit], load: Load) -> Iterator[tuple[_Work, float]]:
+    """Yield each upstream work in `reached` that passes its key to `work`, with its share of the known load."""
     unit, origins = work
     units = units_of(unit.component.system)
     steps = [step for step, arriving in units.steps_into(unit).items() if arriving & origins and step.kind == "link"]
     keyed = [step for step in steps if step.source in reached and _passes_key_on(step)]
-    users = [flow for flow in unit.component.entered_by if unit.consume is None and units.origins.of(flow) & origins]
-    # Where all work has the key, the share is 100% whatever the rates are.
-    has_other_work = bool(users) or len(keyed) < len(steps)
-    rates = {step: _rate(step, load) for step in steps} if has_other_work or len(steps) > 1 else {}
+    entering_flows = []
+    if unit.consume is None:
+        entering_flows = [flow for flow in unit.component.entered_by if units.origins.of(flow) & origins]
+    has_other_work = bool(entering_flows) or len(keyed) < len(steps)
+    rates = {}
+    if has_other_work or len(steps) > 1:
+        rates = {step: _rate(step, load) for step in steps}
+    # If all work carries the key, the shares add up to 100% even when no rate is known.
     if not has_other_work and not any(rates.values()):
         rates = dict.fromkeys(steps, 1.0)
-    total = sum(rates.values()) + sum(flow.spec.peak or 0.0 for flow in users)
+    total = sum(rates.values()) + sum(flow.spec.peak or 0.0 for flow in entering_flows)
+    # The unit's overall load only applies if `origins` covers all of its work.
     if has_other_work and not units.work_at(unit) & ~origins:
         total = max(total, _load_of(unit, load))
-    for step in filter(rates.get, keyed):
-        yield _Work(step.source, origins & step.origins), rates[step] / total
+    for step in keyed:
+        if rates.get(step):
+            yield _Work(step.source, origins & step.origins), rates[step] / total
 
 
 def _load_of(unit: Unit, load: Load) -> float:
@@ -117,7 +128,7 @@ def _rate(step: Step, load: Load) -> float:
         of_source = load.at_least(link.source) if link.part == "total" else load.access_at_least(link.source, link.part)
         return of_source * (link.share or 0.0) / len(link.targets)
     rate = load.of_call_at_least(send) if isinstance(send, Call) else load.of_publish(send)
-    # Several units of the owner may make it, each by its own load.
+    # Several of the sender's units may cause this call or publish, so divide its rate in proportion to their loads.
     loads = {via: _load_of(Unit(send.owner, via), load) for via in causes_of(send).possible}
     is_shared = step.source.via != "timer" and any(loads.values())
     part = loads.get(step.source.consume, 0.0) / sum(loads.values()) if is_shared else 1.0

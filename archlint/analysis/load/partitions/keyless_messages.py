@@ -35,11 +35,18 @@ class StickyRun(NamedTuple):
 
 
 def sticky_publishes(topic: Component) -> list[Publish]:
-    """Return the publishes to a log with several partitions that state `key: none`, and may stay on a partition."""
-    if not isinstance(topic, Topic) or not behaves(topic, "keeps-partitions") or (partitions_of(topic) or 1) == 1:
+    """Return the keyless publishes to a multi-partition log whose producers may use the sticky partitioner."""
+    if not isinstance(topic, Topic) or not behaves(topic, "keeps-partitions"):
         return []
-    keyless = [publish for publish in topic.publishers if (publish.spec.key or topic.spec.key) == NONE]
-    return [publish for publish in keyless if _may_use_sticky_partitioner(publish.publisher)]
+    partitions = partitions_of(topic) or 1
+    if partitions == 1:
+        return []
+    sticky = []
+    for publish in topic.publishers:
+        key = publish.spec.key or topic.spec.key
+        if key == NONE and _may_use_sticky_partitioner(publish.publisher):
+            sticky.append(publish)
+    return sticky
 
 
 def sticky_runs(topic: Topic, load: Load) -> list[StickyRun]:

@@ -39,13 +39,13 @@ LaneAccess = Literal[
 
 @dataclass(frozen=True, slots=True)
 class Lane:
-    """One kind of load on a partitioned component, and the `limit` of one partition for it, both in `unit`.
+    """One kind of load on a partitioned component, and its per-partition `limit`, both in `unit`.
 
-    `field` states the limit. `consumer` is the service that reads the partition, if its pace is the limit. It does so
-    by `consume`, with so many `consumers`. With `is_of_key`, each key has the limit for itself. `shortfall` says why a
-    higher limit that is stated does not count.
+    `field` is where the limit is set. If the limit is a consumer's throughput, `consumer` names the service, `consume`
+    is its entry and `consumers` is the number of active consumers. With `is_of_key`, the limit applies per key.
+    `shortfall` explains why a higher declared limit was overridden.
 
-    `what` is only for sentences: decide by `access`. `surge` is the kind of surge that the load includes, if any.
+    `what` is display text, so branch on `access` instead. `surge` is the kind of surge included in the load, if any.
     """
 
     what: str
@@ -115,6 +115,7 @@ def lanes_of(component: Component, load: Load) -> tuple[list[Lane], tuple[str, .
             missing.append(f"capacity.{access}")
         if isinstance(rate, Unknown):
             missing.extend(rate.fields)
+    # Requests that may be reads or writes are compared with the higher of the two limits.
     if used_share := load.use_without_access(component):
         highest_limit = max(lane.limit for lane in lanes)
         requests = used_share * highest_limit * count
@@ -123,7 +124,7 @@ def lanes_of(component: Component, load: Load) -> tuple[list[Lane], tuple[str, .
 
 
 def _groups_of_nodes(store: Component) -> int:
-    """Return among how many groups of nodes a store that splits its ranges itself divides its capacity."""
+    """Return how many replica groups share a range-partitioned datastore's capacity, or 1 for other datastores."""
     nodes = stated(store.spec, "nodes")
     if not nodes or not splits_by_range(store) or behaves(store, "has-one-leader"):
         return 1
@@ -151,7 +152,7 @@ def _lanes_of_topic(topic: Topic, load: Load) -> tuple[list[Lane], tuple[str, ..
 
 
 def stated_throughput(topic: Topic, load: Load) -> Lane | None:
-    """Return the bytes that go into the topic, if its broker states what one partition was measured to take."""
+    """Return the topic's incoming bytes per second as a lane, if its broker sets a per-partition throughput."""
     field = "capacity.partition_throughput"
     limit = stated(topic.broker.spec, field)
     if limit is None:
@@ -160,7 +161,7 @@ def stated_throughput(topic: Topic, load: Load) -> Lane | None:
 
 
 def _consumer_lanes(consume: Consume, topic: Topic, load: Load) -> Iterator[Lane]:
-    """Yield the limit of a consumer with a known pace on one partition, and a lower one on a key in order."""
+    """Yield a consumer's throughput limits: per ordered key if that is lower, and per partition."""
     count = active_consumers(consume)
     # The key comes first: if both limits are equal, its order is the better explanation.
     for slowest, is_of_key in ((pace_of_key(consume), True), (pace_of(consume), False)):

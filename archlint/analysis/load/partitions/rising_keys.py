@@ -19,7 +19,7 @@ def value_with_most_writes(key: Key) -> HotKey | None:
 
 
 def place_with_most_writes(key: Key) -> HotKey | None:
-    """Return the value or the range that gets the most writes, or None. In order, new values are in the last range."""
+    """Return the most written value or range, or None. In sorted storage, increasing values all go to the last range."""
     if not key.is_in_order or not key.rises:
         return value_with_most_writes(key)
     if key.begins_with_rising_part and len(key.parts) > 1:
@@ -28,18 +28,20 @@ def place_with_most_writes(key: Key) -> HotKey | None:
 
 
 def unproven_part(key: Key) -> KeyPart | None:
-    """Return the part that may spread the writes of a key that rises, if only its name says so; else None."""
-    others = key.spreading_parts
-    if key.split.figure > 1:  # its figure is that of the salt
-        others = [part for part in others if part.kind != "salt"]
-    is_range_of_first = key.is_in_order and key.begins_with_rising_part
-    if not others or not key.rises or key.states_hottest or is_range_of_first or _is_spread_by(others, key):
+    """Return the part of an increasing key that may spread its writes, if the name is the only evidence for that."""
+    candidates = key.spreading_parts
+    if key.split.figure > 1:  # `split` already accounts for the salt
+        candidates = [part for part in candidates if part.kind != "salt"]
+    writes_to_last_range = key.is_in_order and key.begins_with_rising_part
+    if not candidates or not key.rises:
         return None
-    return others[0]
+    if key.states_hottest or writes_to_last_range or _is_spread_by(candidates, key):
+        return None
+    return candidates[0]
 
 
 def may_be_hashed(key: Key) -> bool:
-    """Return whether only the name says that a key in order is a hash, as in `hashed _id`."""
+    """Return whether a sorted, increasing key has a name that suggests a hash, such as `hashed _id`."""
     return key.is_in_order and key.grows == "each-write" and [part.kind for part in key.parts] == ["salt"]
 
 
@@ -54,20 +56,20 @@ def _newest_value(key: Key) -> HotKey | None:
     if part := unproven_part(key):
         field = "split" if part.kind == "salt" else "hottest"
         return all_writes.resting_on(f"all writes have the same '{part.name}'. If not, set `{field}`", 0.0)
-    others = [part for part in key.spreading_parts if part.kind != "salt" or key.split.figure == 1]
-    return None if others else all_writes
+    spreading_parts = [part for part in key.spreading_parts if part.kind != "salt" or key.split.figure == 1]
+    return None if spreading_parts else all_writes
 
 
-def _is_spread_by(others: list[KeyPart], key: Key) -> bool:
-    """Return whether it is stated, and no guess, that these parts give one moment many values."""
+def _is_spread_by(parts: list[KeyPart], key: Key) -> bool:
+    """Return whether the manifest explicitly shows that these key parts spread simultaneous writes."""
     if not lists_its_parts(key.name or ""):
         return False
     has_period = key.grows == "each-period" and any(part.kind == "period" for part in key.parts)
-    return (has_period and any(part.kind != "salt" for part in others)) or key.of_accesses() is not None
+    return (has_period and any(part.kind != "salt" for part in parts)) or key.of_accesses() is not None
 
 
 def _despite_hottest(key: Key, hottest: Believed) -> HotKey | None:
-    """Return all writes for a key of one rising field that states a lower share, or None if it states all."""
+    """Override a single-field increasing key's `hottest` share with 100%. Return None if it is already about that."""
     newest = believe(GrowingKey(hottest.figure, key.name or key.field))
     if newest.shortfall is None:
         return None

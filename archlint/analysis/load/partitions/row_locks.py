@@ -1,4 +1,4 @@
-"""Finds how many writes one row of a relational store takes: they hold its lock in turn, each until its commit."""
+"""Computes the write rate that one relational row supports, given that each write locks it until commit."""
 
 from __future__ import annotations
 
@@ -37,22 +37,22 @@ def _chooses_a_shard(store: Component) -> bool:
 
 
 def row_lane(store: Component, load: Load) -> Lane | None:
-    """Return the writes of a relational store with what one row takes.
+    """Return a relational database's write rate, with the limit for a single row.
 
-    Return None if the key names no row, or if a lock with a `rate` states how often it is needed.
+    Return None if the key doesn't identify a row, or if a lock declares its own `rate`.
     """
     return None if stated(store.spec, "partition_key") is None else lane_of_any_row(store, load)
 
 
 def lane_of_any_row(store: Component, load: Load) -> Lane | None:
-    """Return what `row_lane` does, also for a store that names no key."""
+    """Return the write rate with the limit for a single row, like `row_lane`, but without requiring a key."""
     if not locks_rows(store) or _chooses_a_shard(store):
         return None
     locks = [lock for lock in store.system.manifest.locks.values() if lock.store == store.name]
     locks = [lock for lock in locks if lock.scope in ("row", "key") and lock.hold]
     if any(lock.rate is not None for lock in locks):
         return None
-    hold, origin = _hold(store, [lock.hold for lock in locks if lock.hold])
+    hold, origin = _row_lock_time(store, [lock.hold for lock in locks if lock.hold])
     name = key_of(store).name
     key = f"'{name}'" if name else "key"
     assumes = f"each {key} value is one row, and a write locks it for {format_duration(hold)} ({origin})"
@@ -60,10 +60,10 @@ def lane_of_any_row(store: Component, load: Load) -> Lane | None:
     return Lane("writes", writes, 1 / hold, "/s", "", assumes, is_of_key=True, access="writes")
 
 
-def _hold(store: Component, of_locks: list[float]) -> tuple[float, str]:
+def _row_lock_time(store: Component, lock_holds: list[float]) -> tuple[float, str]:
     """Return the seconds for which a write holds its row, and where that figure is from."""
-    if of_locks:
-        return max(of_locks), "the lock's `hold`"
+    if lock_holds:
+        return max(lock_holds), "the lock's `hold`"
     holds = [stated(call.spec, "pool.hold") for call in calls_to(store) if call.writes]
     if known := [hold for hold in holds if isinstance(hold, int | float) and hold]:
         return min(known), "from `pool.hold`; override it under `locks`"

@@ -21,13 +21,13 @@ class CoincidingPeaks:
     """The origins of loads (flows, clients, timers, stated loads), and what each sends to a component."""
 
     def __init__(self, systems: Mapping[str, System], terms: Mapping[Component, Traffic] | None = None) -> None:
-        """Prepare the analysis. `terms` are those of the stated peak loads, if they are collected already."""
+        """Prepare the analysis. Pass `terms` to reuse peak traffic that has already been collected."""
         self._systems = systems
         self._terms = terms
         self._map = TrafficMap(systems)
 
     def reread(self) -> CoincidingPeaks:
-        """Return the analysis with the rates that are stated now. It reads only those that a question needs."""
+        """Return a new analysis that lazily reads the manifest's current rates."""
         terms = LazyMapping(self._traffic, lambda component: self._map.reread(self._traffic[component]))
         return CoincidingPeaks(self._systems, terms)
 

@@ -1,7 +1,7 @@
-"""Computes the load that partitions would get without the rate limits and stated loads that cannot be believed.
+"""Computes the load on partitions, ignoring implausible rate limits and declared loads.
 
-A rate limit that refuses the stated peak, and a stated load below what is surely sent, lower the load behind them.
-Neither makes a partition large enough.
+A rate limit that rejects part of the peak hides load from downstream components, as does a declared load below what
+callers are known to send. Neither makes a partition large enough.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ _FIELDS_OF_PARTITIONS = ("partition_key", "indexes.keys", "shards", "zipf")
 
 
 class HiddenLoad(NamedTuple):
-    """The `rate` that is sent to a component, whose `field` lets less of it count."""
+    """The `rate` that is really sent to a component, whose `field` declares or admits less."""
 
     component: Component
     field: str
@@ -112,7 +112,7 @@ class DemandedLoad(KnownLoad):
 
     @cached_property
     def _without_means(self) -> DemandedLoad:
-        """Return this load without a mean in place of an unknown peak, for questions while the means are solved."""
+        """Return a copy that doesn't use means for unknown peaks, so it can be queried while the means are solved."""
         load = copy.copy(self)
         load._states_means = False
         return load
@@ -135,7 +135,7 @@ class LoadProtections:
         self._protected = list(filter(_may_lower_load, self._components))
 
     def demanded_load(self, load: Load) -> DemandedLoad | None:
-        """Return the load without the protections that fall short; None if all that stand before a partition hold."""
+        """Return the load without implausible limits and declared loads, or None if no partition is behind one."""
         if not any(_counts_less_than_arrives(component, load) for component in self._protected):
             return None
         unlimited = DemandedLoad(self._assumed, {})
@@ -171,7 +171,7 @@ def _lets_messages_wait(component: Component, load: Load) -> bool:
 
 
 def _hidden_loads(component: Component, load: Load, peaks: CoincidingPeaks) -> Iterator[HiddenLoad]:
-    """Yield the load behind each protection of the component that falls short."""
+    """Yield the real load behind each implausible rate limit or declared load, unless that field was measured."""
     for field, protection in _protections(component, load, peaks):
         believed = believe(protection)
         if believed.shortfall is not None and not was_measured(component, field):

@@ -1,4 +1,4 @@
-"""Finds the load that links without a figure bring: subscriptions, streams, projections, replicas and steps."""
+"""Finds the load on links that have no declared rate: subscriptions, streams, projections, replicas and steps."""
 
 from __future__ import annotations
 
