@@ -55,10 +55,12 @@ class Accounts:
             subject = self._subject_of(component)
             if subject is not None:
                 members.setdefault(key, []).append(subject)
-        return {
-            key: Peers(tuple(subjects), len(subjects) == 1 or (isinstance(key[1], str) and key[2] is not None))
-            for key, subjects in members.items()
-        }
+        peers: dict[Key, Peers] = {}
+        for key, subjects in members.items():
+            _, account, region = key
+            has_known_scope = isinstance(account, str) and region is not None
+            peers[key] = Peers(tuple(subjects), certain=len(subjects) == 1 or has_known_scope)
+        return peers
 
     def _account(self, component: Component) -> str | None:
         """Return the account that the component states, else that of its region, else None."""

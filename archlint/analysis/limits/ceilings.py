@@ -45,14 +45,18 @@ def use_of(component: Component, ceiling: Any, analyses: HasLoad) -> Use | Unkno
     if largest is None or exceeds(today, float(ceiling.max)):
         return Use(today)
     if grows_with in DATA and not ceiling.at:
-        return Use(today)  # measured at the size that it has
+        return Use(today)  # assume it was measured at the current size
     if isinstance(largest, Unknown) or not ceiling.at:
         if exceeds(today, NEAR * float(ceiling.max)):
-            return Use(today)  # whatever it grows to
+            return Use(today)  # already near the ceiling, so growth doesn't matter
         missing = largest.fields if isinstance(largest, Unknown) else ()
         return Unknown(*missing, *(() if ceiling.at else ("ceilings.at",)))
     growth = max(1.0, largest.value / float(ceiling.at))
-    unit = "/s" if grows_with in LOAD else "B" if grows_with in DATA else ""
+    unit = ""
+    if grows_with in LOAD:
+        unit = "/s"
+    elif grows_with in DATA:
+        unit = "B"
     terms = (
         Term(f"{grows_with} then", float(ceiling.at), unit),
         Term(f"{grows_with} at most", largest.value, unit),
@@ -75,5 +79,8 @@ def _largest_scale(component: Component, grows_with: str, analyses: HasLoad) -> 
 def growth_of_use(component: Component, ceiling: Any) -> Growth | Unknown | None:
     """Return the growth of the data or load that the use of a ceiling follows; None if it follows neither."""
     grows_with = (ceiling.grows_with or "").lower()
-    is_data = grows_with in DATA or grows_with in ("records", "rows")
-    return growth_of(component, "total_size" if is_data else "request_rate" if grows_with in LOAD else "")
+    if grows_with in DATA or grows_with in ("records", "rows"):
+        return growth_of(component, "total_size")
+    if grows_with in LOAD:
+        return growth_of(component, "request_rate")
+    return None

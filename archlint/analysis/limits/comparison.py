@@ -88,7 +88,7 @@ class Breach(NamedTuple):
 
     @property
     def tightest(self) -> Breach:
-        """Return the breach whose limit allows the least: advice to use less aims at that."""
+        """Return the breach with the strictest limit, which a fix that reduces usage must satisfy."""
         return max((self, *self.tighter), key=lambda breach: breach.exposure / breach.aim)
 
     @property
@@ -136,8 +136,11 @@ class Breach(NamedTuple):
         needed = self.measured.value / self.aim + self.measured.reserved
         entries = technology.limits_named(limit.id)
         published = {other.condition: other for other in entries if not other.is_set_by_account}
-        larger = filter(None, (published.get(limit.condition._replace(tier=name)) for name in names))
-        return next((other for other in larger if other.amount_with(self.subject.stated_shards) >= needed), None)
+        for name in names:
+            larger = published.get(limit.condition._replace(tier=name))
+            if larger is not None and larger.amount_with(self.subject.stated_shards) >= needed:
+                return larger
+        return None
 
     @property
     def plan_without_the_limit(self) -> str | None:
@@ -241,8 +244,8 @@ class Measures:
             _compare_all(subject, rules_for(limits, subject), comparison)
             for cap in limits.caps:
                 _compare_configured(subject, cap, comparison)
-        is_judged = bool(subjects) or self._compare_key_limits_of_server(component, comparison)
-        return comparison if is_judged else None
+        is_checked = bool(subjects) or self._compare_key_limits_of_server(component, comparison)
+        return comparison if is_checked else None
 
     def _compare_key_limits_of_server(self, table: Component, comparison: Comparison) -> bool:
         """Compare a logical store with its server's limits on one key, and return whether the server has limits.
@@ -259,7 +262,7 @@ class Measures:
     def of(self, component: Component, measure: str) -> list[Figure | Unknown]:
         """Return the figures of one measure of a component; empty if the measure does not apply to it."""
         subject = self.subject(component)
-        return [] if subject is None else list(_figures_of_measure(subject, measure))
+        return [] if subject is None else list(_values_of_measure(subject, measure))
 
     @once
     def subject(self, component: Component) -> Subject | None:
@@ -274,20 +277,22 @@ class Measures:
         mode is not stated and each has a limit, the mildest counts.
         """
         for subject, limits in self._subjects(component):
-            empty_figure = Figure(0.0, component, None, "", owners=owners)
+            placeholder = Figure(0.0, component, None, "", owners=owners)
             rules = next((rules for rules in limits.rules_for(subject) if rules.measure == measure), None)
-            for rule in rules.decided if rules is not None else ():
-                limit = bound(subject, empty_figure, rule.limit, certain=True)
+            if rules is None:
+                continue
+            for rule in rules.decided:
+                limit = bound(subject, placeholder, rule.limit, certain=True)
                 if not isinstance(limit, Unknown):
                     yield limit
-            for group in rules.undecided if rules is not None else ():
-                alternatives = [bound(subject, empty_figure, rule.limit, certain=False) for rule in group.rules]
+            for group in rules.undecided:
+                alternatives = [bound(subject, placeholder, rule.limit, certain=False) for rule in group.rules]
                 known_bounds = [alternative for alternative in alternatives if not isinstance(alternative, Unknown)]
                 if group.one_binds and len(known_bounds) == len(alternatives):
                     yield min(known_bounds, key=lambda alternative: alternative.exposure(1.0))
 
     def limits_of_parts(self, component: Component) -> tuple[Limit, ...]:
-        """Return the rates that hold for a part of the component whose load no field states."""
+        """Return the rate limits on parts of the component whose load the manifest can't describe."""
         limits = self._limits_of(component)
         return () if limits is None else limits.of_parts
 
@@ -381,15 +386,11 @@ class Measures:
         owners = [component, component.host]
         owners += [host for host in platforms_of(component) if self._technology_of(host) is technology]
         set_keys = {key for owner in owners for key in self._settings.of(owner, technology)}
-        keys = (
-            [
-                limit.key
-                for limit in technology.limits
-                if limit.if_set and not set_keys.isdisjoint((limit.key, *limit.also))
-            ]
-            if set_keys
-            else []
-        )
+        # Some limits only apply once their configuration key is set.
+        keys = []
+        if set_keys:
+            conditional = [limit for limit in technology.limits if limit.if_set]
+            keys = [limit.key for limit in conditional if not set_keys.isdisjoint((limit.key, *limit.also))]
         tier = next(filter(None, (known_tier_in(owner, technology) for owner in dict.fromkeys(owners))), None)
         return _limits_in_setup(self.inputs.knowledge, running_as, tier, frozenset(filter(None, keys)))
 
@@ -453,12 +454,19 @@ def _compare_configured(subject: Subject, cap: Cap, comparison: Comparison) -> N
 
 
 def _is_recorded(breach: Breach, comparison: Comparison) -> bool:
-    """Return whether a configured value already has a breach: under another name, or as a measure of its field."""
-    measured = (other for other in comparison.breaches if other.level == "hard" and other.bound.limit.measure in FIXED)
-    if any(other.measured.value == breach.measured.value and other.exposure == breach.exposure for other in measured):
-        return True
-    same_owner = (other for other in comparison.configured if other.measured.at is breach.measured.at)
-    return any(other.measured.field == breach.measured.field or other.bound == breach.bound for other in same_owner)
+    """Return whether a configured value's breach is already recorded, as a measure or under another setting name."""
+    measured = breach.measured
+    for other in comparison.breaches:
+        if other.level != "hard" or other.bound.limit.measure not in FIXED:
+            continue
+        if other.measured.value == measured.value and other.exposure == breach.exposure:
+            return True
+    for other in comparison.configured:
+        if other.measured.at is not measured.at:
+            continue
+        if other.measured.field == measured.field or other.bound == breach.bound:
+            return True
+    return False
 
 
 def _is_proven(breach: Breach) -> bool:
@@ -466,15 +474,17 @@ def _is_proven(breach: Breach) -> bool:
     return breach.level != "near" and not breach.measured.assumes
 
 
-def _figures_of_measure(subject: Subject, measure: str) -> Iterator[Figure | Unknown]:
+def _values_of_measure(subject: Subject, measure: str) -> Iterator[Figure | Unknown]:
     if has_measure(subject, measure):
-        yield from MEASURE_FUNCTIONS[measure][1](subject)
+        _, compute = MEASURE_FUNCTIONS[measure]
+        yield from compute(subject)
 
 
 def _compare(subject: Subject, figure: Figure, rules: Rules, comparison: Comparison) -> None:
     """Record in `comparison` the most severe breach by one figure, and the fields missing to judge other limits."""
     breaches: list[Breach] = []
     for rule in rules.decided:
+        # A measured capacity overrides the technology's recommendation.
         if rule.levels[0] == "beyond" and is_measured(subject.component, rules.measure):
             continue
         bounds = bound(subject, figure, rule.limit, certain=True) if rule.movable or figure.reserved else rule.plain
@@ -484,7 +494,7 @@ def _compare(subject: Subject, figure: Figure, rules: Rules, comparison: Compari
         exposure = bounds.exposure(figure.value)
         level = _breach_level(rule, exposure, figure)
         measured = figure
-        if figure.sure and exceeds(exposure * figure.sure, 1):  # it is too much without its assumption
+        if figure.sure and exceeds(exposure * figure.sure, 1):  # over the limit even without the assumption
             measured = figure._replace(certain=True, assumes="")
         breach = Breach(level or rule.levels[0], bounds, measured, subject, warns_near=_warns_near(rule, figure))
         comparison.compared.append(breach)
@@ -524,7 +534,7 @@ def _compare_alternatives(
             bounds.append((rule, candidate))
         elif not rule.limit.is_set_by_account:
             comparison.needs(rule, candidate.fields)
-        elif rule is group.rules[0]:  # the smallest plan has no public figure, so it may be too small for any
+        elif rule is group.rules[0]:  # the smallest plan's limit isn't published, so any value may exceed it
             comparison.needs(rule, rule.missing)
             comparison.beyond_some_plan.append(Breach(rule.levels[0], rule.plain, figure, subject))
     if not bounds:
@@ -541,9 +551,11 @@ def _compare_alternatives(
         yield Breach(level, mildest, figure, subject, warns_near=_warns_near(rule, figure))
     if all(_is_far_below_limit(figure, candidate) for _, candidate in bounds):
         return
+    # If every alternative is exceeded, there is no need to ask which one applies.
     if all(exceeded) and group.one_binds and not (figure.missing and rule.limit.direction == "min"):
         return
-    if by_tier and any(exceeded) and rule.limit.measure not in FIXED:  # a chosen figure proves that its plan allows it
+    # A configured value (`FIXED`) shows that the plan in use allows it.
+    if by_tier and any(exceeded) and rule.limit.measure not in FIXED:
         largest_rule, largest = min(compress(bounds, exceeded), key=lambda pair: pair[1].exposure(figure.value))
         comparison.beyond_some_plan.append(Breach(largest_rule.levels[0], largest, figure, subject))
     deciding = (name for rule, _ in bounds for name in rule.missing) if any(exceeded) else ()
@@ -579,7 +591,7 @@ def _most_severe(breaches: list[Breach]) -> Breach:
     """Return the most severe breach, with `advised`, `tighter` and `sole` set from the others."""
     worst = min(breaches, key=lambda breach: (LEVELS.index(breach.level), -breach.exposure))
     advised = [breach.bound for breach in breaches if breach.level == "beyond"] if worst.level == "quota" else []
-    # Just below a hard limit, a lower recommendation is reported in place of the nearness.
+    # Just below a hard limit, an exceeded recommendation is reported instead of a near-limit warning.
     hides_near = worst.level == "hard" and any(breach.level == "beyond" for breach in breaches)
     return worst._replace(
         warns_near=worst.warns_near and not hides_near,

@@ -43,20 +43,7 @@ def fill_from_settings(configured: Iterable[Component], catalogue: Catalogue) ->
     for owner in owners:
         running_as = running(owner)
         if running_as is not None and (technology := catalogue.as_run(running_as)) is not None:
-            words_by_field: dict[str, list[str]] = {}
-            for key in technology.settings:
-                if key.field == "timeout" and _timeout_is_only_heartbeat(owner, technology, settings):
-                    continue
-                setting = settings.find(owner, technology, key.key) if key.field else None
-                if setting is not None and key.field == "retries.on":
-                    words_by_field.setdefault(key.field, [])  # it may name only failures that the field has no word for
-                if setting is not None and (value := _field_value(key, setting.value)) is not None:
-                    if key.field in _LIST_FIELDS:
-                        words_by_field.setdefault(key.field, []).extend(str(value).split())
-                    else:
-                        _apply_setting(owner, key, value)
-            for field, words in words_by_field.items():
-                _fill_if_missing(owner, field, list(dict.fromkeys(words)))
+            _fill_mapped_fields(owner, technology, settings)
         if keeps_data(owner):
             _fill_replicas_and_connections(owner)
         if isinstance(owner, Service) and does(owner, "pools-connections") and (pool_size := opened_by(owner)):
@@ -65,6 +52,30 @@ def fill_from_settings(configured: Iterable[Component], catalogue: Catalogue) ->
     for owner in owners:  # last, because settings may state the partitions
         if isinstance(owner, Service):
             _cap_replicas_at_partitions(owner)
+
+
+def _fill_mapped_fields(owner: Component, technology: Technology, settings: StatedSettings) -> None:
+    """Fill each field that the technology's catalogue entry maps to one of the owner's settings."""
+    words_by_field: dict[str, list[str]] = {}
+    for key in technology.settings:
+        if not key.field:
+            continue
+        if key.field == "timeout" and _timeout_is_only_heartbeat(owner, technology, settings):
+            continue
+        setting = settings.find(owner, technology, key.key)
+        if setting is None:
+            continue
+        if key.field == "retries.on":
+            words_by_field.setdefault(key.field, [])  # stays empty if the field can't express any listed failure
+        value = _field_value(key, setting.value)
+        if value is None:
+            continue
+        if key.field in _LIST_FIELDS:
+            words_by_field.setdefault(key.field, []).extend(str(value).split())
+        else:
+            _apply_setting(owner, key, value)
+    for field, words in words_by_field.items():
+        _fill_if_missing(owner, field, list(dict.fromkeys(words)))
 
 
 def _cap_replicas_at_partitions(consumer: Service) -> None:
@@ -100,13 +111,16 @@ def fill_from_logical_stores(hosted: Iterable[Component]) -> None:
     The stores get the latency of the server.
     """
     for server in dict.fromkeys(filter(None, map(server_of, hosted))):
-        server.hosted = stores = tuple(logical_stores(server))
+        stores = tuple(logical_stores(server))
+        server.hosted = stores
         for field, unit in (("size", "B"), ("growth", "B/s")):
             amounts = [stated(store.spec, field) for store in stores]
             if None not in amounts:
                 _fill_if_missing(server, field, f"{math.fsum(amounts):f}{unit}")
         for field in ("rpo", "rto"):
-            if times := [time for store in stores if isinstance(time := stated(store.spec, field), float)]:
+            declared = [stated(store.spec, field) for store in stores]
+            times = [time for time in declared if isinstance(time, float)]
+            if times:
                 _fill_if_missing(server, field, f"{min(times):f}s")
         for store in stores:
             store.spec = _with_field_added(store.spec, server.spec, ["latency"])
@@ -115,8 +129,10 @@ def fill_from_logical_stores(hosted: Iterable[Component]) -> None:
 def _fill_replicas_and_connections(store: Component) -> None:
     """Fill a store's replication factor and connection limits from its settings."""
     # Settings are found by their meaning, so that they count under any name, and without a technology.
-    for replicas in counts_for("replicas", store)[:1]:  # a replica for which there is no node is not made
-        _fill_if_missing(store, "replication.factor", min(replicas + 1, stated(store.spec, "nodes") or replicas + 1))
+    if replica_counts := counts_for("replicas", store):
+        factor = replica_counts[0] + 1  # the setting doesn't count the primary
+        nodes = stated(store.spec, "nodes") or factor
+        _fill_if_missing(store, "replication.factor", min(factor, nodes))  # each replica needs its own node
     if not isinstance(store, Broker):
         for max_connections in filter(None, counts_for("connections", store)):
             _fill_if_missing(store, "connections.max", max_connections)
@@ -136,11 +152,11 @@ def _apply_setting(owner: Component, key: Key, value: Value) -> None:
         _fill_if_missing(component, key.field, value)
     if key.field == "nodes" and key.when is not None and stated(owner.spec, "nodes") == 1:
         owner.spec = copy.copy(owner.spec)
-        vars(owner.spec)["nodes"] = value  # people count an instance without the standby of its provider
+        vars(owner.spec)["nodes"] = value  # `nodes: 1` usually omits the provider's standby
 
 
 def _for_whole_component(owner: Component, key: Key, value: Value) -> Value:
-    """Return the value of a setting that holds for each index or process, as the field counts it."""
+    """Convert a per-index or per-process setting to the total that its field represents."""
     if key.field == "shards" and key.key.startswith("index."):  # the field counts the shards of all indexes
         return int(value) * (stated(owner.spec, "indexes.count") or 1)
     if key.field == "capacity.concurrency" and "thread" in key.key.lower():  # each process has so many
@@ -149,7 +165,7 @@ def _for_whole_component(owner: Component, key: Key, value: Value) -> Value:
 
 
 def figures_of_settings(owner: Component) -> Iterator[tuple[Setting, str, float]]:
-    """Yield each setting that states a figure of the owner itself, with the field and the figure in its unit."""
+    """Yield each setting that maps to one of the owner's numeric fields, with the field and the converted value."""
     if keeps_data(owner) and not isinstance(owner, Broker):
         for setting in settings_for("connections", owner):
             if str(setting.value).isdecimal() and int(setting.value):
@@ -159,14 +175,19 @@ def figures_of_settings(owner: Component) -> Iterator[tuple[Setting, str, float]
     if technology is None:
         return
     for key in technology.settings:
-        found = settings.find(owner, technology, key.key) if key.field and key.when is None else None
-        if found is None or key.field is None or (value := _field_value(key, found.value)) is None:
+        if not key.field or key.when is not None:
+            continue
+        configured = settings.find(owner, technology, key.key)
+        if configured is None:
+            continue
+        value = _field_value(key, configured.value)
+        if value is None:
             continue
         if key.field == "timeout" and (is_proxy(owner) or _timeout_is_only_heartbeat(owner, technology, settings)):
             continue
-        figure = stated(_spec_with(owner, key.field, _for_whole_component(owner, key, value)), key.field)
-        if isinstance(figure, int | float):
-            yield found, key.field, figure
+        number = stated(_spec_with(owner, key.field, _for_whole_component(owner, key, value)), key.field)
+        if isinstance(number, int | float):
+            yield configured, key.field, number
 
 
 def setting_that_states(owner: Component, field: str, value: Value) -> Setting | None:
@@ -182,16 +203,22 @@ def setting_that_states(owner: Component, field: str, value: Value) -> Setting |
 
 
 def states_equal_fields(name: str, owner: Element, other: Element) -> bool:
-    """Return whether the owner's setting of this name states fields, and `other` has the same values in them."""
+    """Return whether the owner's setting `name` maps to fields that have the same values in `other`."""
     if not isinstance(owner, Component) or not isinstance(other, Component):
         return False
     fields = {field for setting, field, _ in figures_of_settings(owner) if setting.key == name}
-    if (technology := known_technology(owner)) is not None:
+    technology = known_technology(owner)
+    if technology is not None:
         settings = StatedSettings()
-        found = ((key.field, settings.find(owner, technology, key.key)) for key in technology.settings if key.field)
-        fields |= {field for field, setting in found if setting is not None and setting.key == name}
-    values = [(_values_of(owner, field), _values_of(other, field)) for field in fields]
-    return any(own for own, _ in values) and all(own == others for own, others in values)
+        for key in technology.settings:
+            if not key.field:
+                continue
+            setting = settings.find(owner, technology, key.key)
+            if setting is not None and setting.key == name:
+                fields.add(key.field)
+    owner_values = [_values_of(owner, field) for field in fields]
+    other_values = [_values_of(other, field) for field in fields]
+    return any(owner_values) and owner_values == other_values
 
 
 def _values_of(component: Component, field: str) -> list[Any]:
@@ -201,9 +228,9 @@ def _values_of(component: Component, field: str) -> list[Any]:
 
 
 def _field_value(key: Key, configured: Value) -> Value | None:
-    """Return the value of a setting as a manifest writes its field, or None if it states nothing.
+    """Convert a setting's value to the manifest's notation for its field, or return None if it doesn't set the field.
 
-    Zero and below give None too, because configurations mean a default or no limit by them.
+    Zero and negative values also give None, because configuration files use them for a default or no limit.
     """
     if key.when is not None:
         word = flag(configured)
@@ -214,12 +241,15 @@ def _field_value(key: Key, configured: Value) -> Value | None:
     if key.field == "voters" and "@" in str(configured):
         return str(configured).count("@")  # a list of id@address
     if key.field in _TEXT_FIELDS:
+        # A dual-stack setting lists an IPv4 and an IPv6 range. Skip the IPv6 one.
         return next((word.strip() for word in str(configured).lower().split(",") if ":" not in word), None)
     if key.unit == "%":
         return f"{str(configured).removesuffix('%')}%"
     unit = UNITS[key.unit] if key.unit else None
     if unit is None or unit.dimension not in ("seconds", "bytes"):
-        return int(configured) or None if str(configured).isdecimal() else None
+        if not str(configured).isdecimal():
+            return None
+        return int(configured) or None
     parse, symbol = (time, "s") if unit.dimension == "seconds" else (size, "B")
     amount = parse(configured, unit.factor)
     return f"{amount:f}{symbol}" if amount is not None and amount > 0 else None
@@ -246,7 +276,7 @@ def _spec_with(component: Component | Call, field: str, value: Any) -> object | 
     for step in reversed(field.split(".")):
         value = {step: value}
     if isinstance(component, Call):
-        value["to"] = "target"  # the reader asks for one, and only the field is taken
+        value["to"] = "target"  # a placeholder, because the reader requires `to`
     try:
         spec: object = section_reader(type(component.spec).__name__)(value)
     except (KeyError, ValueError):

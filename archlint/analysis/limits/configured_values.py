@@ -31,9 +31,12 @@ ENDED_BY_TIMEOUT: dict[str | None, tuple[type[Component], ...]] = {
 
 
 def capped_by(hard_limit: Limit, limits: Sequence[Limit]) -> tuple[Limit, ...]:
-    """Return the limits whose key a hard limit caps: itself, and the defaults and quotas on the same measure."""
-    capped = [limit for limit in limits if limit.raisable and limit.measure and limit.measure == hard_limit.measure]
-    if not hard_limit.movable:  # otherwise its key lifts or multiplies it
+    """Return the configurable limits that a hard limit caps: itself, and defaults and quotas on the same measure."""
+    capped = []
+    if hard_limit.measure:
+        capped = [limit for limit in limits if limit.raisable and limit.measure == hard_limit.measure]
+    # A movable limit doesn't cap its own setting, because that setting lifts or multiplies it.
+    if not hard_limit.movable:
         capped.append(hard_limit)
     return tuple(limit for limit in capped if limit.key and limit.lifted_by is None)
 
@@ -41,7 +44,9 @@ def capped_by(hard_limit: Limit, limits: Sequence[Limit]) -> tuple[Limit, ...]:
 def exceeds_a_cap(value: object, key: str, technology: Technology) -> bool:
     """Return whether the value is above a hard limit on the key, in at least one mode or plan."""
     for cap in technology.limits:
-        for limit in capped_by(cap, technology.limits) if cap.kind == "hard" else ():
+        if cap.kind != "hard":
+            continue
+        for limit in capped_by(cap, technology.limits):
             amount = configured(value, limit) if limit.key == key else None
             if amount is not None and cap.amount < amount < math.inf:
                 return True
@@ -91,6 +96,7 @@ def _setting_values(subject: Subject, limit: Limit) -> Iterator[Figure]:
             amount = configured(setting.value, limit, setting.unit)
             if amount is None or math.isinf(amount):
                 continue
+            # The value is one option inside a longer setting, such as a command line.
             if stated(owner.spec, "settings")[setting.key] != setting.value:
                 yield Figure(amount, owner, setting.field, CONFIGURED_OPTION, of=(str(limit.key),))
                 continue

@@ -95,24 +95,26 @@ def crowded(store: Component, load: Load, to: float, measures: Measures | None =
     limit = limit_or_default(store, measures if callers else None)
     if limit is None:
         return None
-    most = limit.usable
-    if _open_connections(callers, to) <= most:
+    usable = limit.usable
+    if _open_connections(callers, to) <= usable:
         return None
     opened_today = _open_connections(callers, 1.0)
-    if _open_connections(callers, 0.0) > most:
+    if _open_connections(callers, 0.0) > usable:
         largest = max(callers, key=lambda caller: caller.size * caller.least)
-        others = opened_today - largest.size * largest.replicas(1.0)
+        other_connections = opened_today - largest.size * largest.replicas(1.0)
+        fitting = max(0, usable - other_connections) // largest.size
         return Crowded(
-            most / opened_today,
-            most,
-            largest,
-            max(0, most - others) // largest.size,
-            others,
-            opened_today,
-            False,
-            callers,
+            at=usable / opened_today,
+            most=usable,
+            caller=largest,
+            replicas=fitting,
+            others=other_connections,
+            opened=opened_today,
+            by_load=False,
+            callers=callers,
         )
-    full_at = nearest_start(lambda multiple: _open_connections(callers, multiple) > most, step=2.0)
+    full_at = nearest_start(lambda multiple: _open_connections(callers, multiple) > usable, step=2.0)
+    # Attribute the limit to the largest caller among those that add a replica at exactly this load.
     before = full_at * (1 - 1e-6)
     after = full_at * (1 + 1e-6)
     largest = max(
@@ -120,15 +122,15 @@ def crowded(store: Component, load: Load, to: float, measures: Measures | None =
         key=lambda caller: (caller.replicas(after) > caller.replicas(before), caller.size * caller.replicas(after)),
     )
     replicas = largest.replicas(before)
+    other_connections = _open_connections(callers, before) - largest.size * replicas
     return Crowded(
-        full_at,
-        most,
-        largest,
-        replicas,
-        _open_connections(callers, before) - largest.size * replicas,
-        opened_today,
-        True,
-        callers,
+        at=full_at,
+        most=usable,
+        caller=largest,
+        replicas=replicas,
+        others=other_connections,
+        opened=opened_today,
+        callers=callers,
     )
 
 

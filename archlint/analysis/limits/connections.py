@@ -109,7 +109,7 @@ class ConnectionLimit:
 
 @dataclass(frozen=True, slots=True)
 class ConnectionRoom:
-    """A store with `accepted` connections has room for so many `instances` of a caller, which each open `size`."""
+    """How many `instances` of a caller fit in a datastore's `accepted` connections, if each opens `size`."""
 
     store: Component
     size: int
@@ -212,17 +212,30 @@ def pools_at(server: Component) -> list[Pool]:
 
 
 def connection_rooms(caller: Component) -> Iterator[ConnectionRoom]:
-    """Yield how many instances of a service fit into the connections of each of its stores, also during a deploy."""
-    targets = (call.target for call in (caller.calls if isinstance(caller, Service) else ()) if call.target)
-    for store in dict.fromkeys(server for target in targets for server in (target, server_of(target)) if server):
-        limit = connection_limit(store) if isinstance(store, Datastore) else None
-        pools = [pool for pool in pools_at(store) if not pool.is_unpooled] if limit else []
-        size = sum(pool.size for pool in pools if pool.holder is caller) * of_processes(caller)
-        if limit is not None and size:
-            others = sum(pool.deploying for pool in pools if pool.holder is not caller)
-            most = max(0, (limit.usable - others) // size - standbys(caller))
-            fitting = next(count for count in range(most, -1, -1) if count + surge(caller, count) <= most)
-            yield ConnectionRoom(store, size, limit.usable, fitting)
+    """Yield how many instances of a service fit in each of its datastores' connection limits, even in a deploy."""
+    if not isinstance(caller, Service):
+        return
+    stores: list[Component | None] = []
+    for call in caller.calls:
+        if target := call.target:
+            stores += (target, server_of(target))
+    for store in dict.fromkeys(stores):
+        if not isinstance(store, Datastore):
+            continue
+        limit = connection_limit(store)
+        if limit is None:
+            continue
+        pools = [pool for pool in pools_at(store) if not pool.is_unpooled]
+        per_instance = sum(pool.size for pool in pools if pool.holder is caller) * of_processes(caller)
+        if not per_instance:
+            continue
+        used_by_others = sum(pool.deploying for pool in pools if pool.holder is not caller)
+        max_instances = max(0, (limit.usable - used_by_others) // per_instance - standbys(caller))
+        # Leave room for the extra instances that a deploy starts.
+        fitting = max_instances
+        while fitting + surge(caller, fitting) > max_instances:
+            fitting -= 1
+        yield ConnectionRoom(store, per_instance, limit.usable, fitting)
 
 
 def peak_beyond_pools(server: Component) -> int | None:
@@ -262,20 +275,23 @@ def pool_of_caller(call: Call) -> Pool:
     processes = of_processes(call.caller)
     if isinstance(caller, Client):
         clients = caller.spec.concurrent
-        return Pool(call, caller, size or 1, int(clients or 0), missing=("clients.*.concurrent",) * (clients is None))
+        no_count = ("clients.*.concurrent",) if clients is None else ()
+        return Pool(call, caller, size or 1, int(clients or 0), missing=no_count)
     if call.spec.pool == NONE and (slots := _concurrency(caller)):
-        size, processes = int(min(slots, limit_in_flight(call))), 1  # the slots are those of all processes
+        size = int(min(slots, limit_in_flight(call)))
+        processes = 1  # the concurrency already covers all processes
     elif size and stated(call.spec, "pool.opens") == "on-demand":
         size = min(size, _in_flight_in_process(call) or size)
     count = Known(caller.spec.replicas or 1) if isinstance(caller, Job) else greatest(caller)
-    missing = [POOL_SIZE] if size is None and call.spec.pool != NONE else []
-    missing += ["services.*.capacity.concurrency"] if size is None and call.spec.pool == NONE else []
+    missing = []
+    if size is None:
+        missing.append("services.*.capacity.concurrency" if call.spec.pool == NONE else POOL_SIZE)
+    if isinstance(count, Unknown):
+        missing += [f"services.*.{field}" for field in count.fields]
     if size is None or isinstance(count, Unknown):
-        missing += [f"services.*.{field}" for field in count.fields] if isinstance(count, Unknown) else []
         return Pool(call, caller, missing=tuple(missing))
-    return Pool(
-        call, caller, size, processes * (count.value + standbys(caller)), processes * surge(caller, count.value)
-    )
+    instances = count.value + standbys(caller)
+    return Pool(call, caller, size, processes=processes * instances, surge=processes * surge(caller, count.value))
 
 
 def _concurrency(caller: Component) -> float | None:

@@ -79,7 +79,10 @@ def range_of(store: Component, counter: Any, now_if_unknown: float | None = None
 
 def width_of(counter: Any) -> int | None:
     """Return the bits of a counter without its sign bit, or None if the width is not stated."""
-    return None if counter.bits is None else int(counter.bits) - (1 if counter.signed else 0)
+    if counter.bits is None:
+        return None
+    bits = int(counter.bits)
+    return bits - 1 if counter.signed else bits
 
 
 def counts_only_signed(store: Component) -> bool:
@@ -133,7 +136,7 @@ def forced_at(store: Component, counter: Any, analyses: HasMeasures) -> float | 
 
 
 def allowed_age(forced: float) -> float:
-    """Return the largest ID age that is normal if vacuum starts at `forced`; never one at which the server warns."""
+    """Return the highest normal ID age if vacuum starts at age `forced`, capped where the server starts warning."""
     return min(forced + SLACK * (LAST - forced), WARNED)
 
 

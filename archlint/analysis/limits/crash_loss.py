@@ -77,10 +77,15 @@ def crash_loss(component: Component, analyses: HasMeasures) -> CrashLoss | Unkno
             component, analyses, off=append_only is not None
         )
     sync = analyses.measures.setting(component, "appendfsync")
-    how = "everysec" if sync is None else "no" if sync.value is False else str(sync.value).lower()
-    if how not in SYNCED:
+    if sync is None:
+        fsync_policy = "everysec"
+    elif sync.value is False:  # YAML 1.1 reads a bare `no` as false
+        fsync_policy = "no"
+    else:
+        fsync_policy = str(sync.value).lower()
+    if fsync_policy not in SYNCED:
         return Unknown("settings.appendfsync")
-    return CrashLoss(SYNCED[how], SYNCED[how], "appendfsync", how, said=sync is not None)
+    return CrashLoss(SYNCED[fsync_policy], SYNCED[fsync_policy], "appendfsync", fsync_policy, said=sync is not None)
 
 
 def _loss_with_provider_snapshots(component: Component, analyses: HasMeasures) -> CrashLoss | Unknown | None:
@@ -110,10 +115,11 @@ def _loss_with_save_snapshots(component: Component, analyses: HasMeasures, *, of
     text = SAVE if save is None else str(save.value).strip().strip("\"'")
     if save is not None and (text == "" or flag(save.value) is False or text.lower() == NONE):
         return CrashLoss(math.inf, math.inf, "appendonly")
-    figures = text.split()
-    if not figures or len(figures) % 2 or not all(figure.isdigit() for figure in figures):
+    # `save` lists pairs of seconds and change counts.
+    numbers = text.split()
+    if not numbers or len(numbers) % 2 or not all(number.isdigit() for number in numbers):
         return Unknown("settings.save")
-    seconds = [float(figure) for figure in figures[::2]]
+    seconds = [float(number) for number in numbers[::2]]
     return CrashLoss(min(seconds), max(seconds), "appendonly", said=off or save is not None)
 
 

@@ -187,7 +187,7 @@ class Figure(NamedTuple):
     key_share: float = 0.0
 
     def of_unit(self, busiest: Busiest) -> Figure:
-        """Return the figure as that of the busiest unit, with the assumption on the share of its key, if any."""
+        """Return a copy attributed to the busiest unit, including any assumption behind its key's share."""
         figure = self._replace(busiest=busiest)
         key = busiest.key
         if key is None or not key.assumes or not key.share:
@@ -195,7 +195,7 @@ class Figure(NamedTuple):
         return figure.assuming(key.assumes, key.stated_share / key.share)
 
     def assuming(self, assumes: str, sure: float) -> Figure:
-        """Return the figure with one more assumption, without which the share `sure` of it holds."""
+        """Return a copy with an added assumption. `sure` is the share of the value that holds without it."""
         if self.assumes:
             return self._replace(certain=False, assumes=f"{self.assumes}; {assumes}", sure=self.sure * sure)
         return self._replace(certain=False, assumes=assumes, sure=sure if self.certain else 0.0)
@@ -277,6 +277,7 @@ def divisor(subject: Subject, over: str) -> tuple[float, str, tuple[str, ...]]:
     nodes = greatest(subject.component)
     if isinstance(nodes, Unknown):
         return 1.0, field, nodes.fields
-    if not isinstance(stated(subject.component.spec, field), int):
-        field = f"{field}.max" if field == "replicas" else field
-    return float(nodes.value), field, () if nodes.value else (field,)
+    if field == "replicas" and not isinstance(stated(subject.component.spec, field), int):
+        field = f"{field}.max"
+    missing = () if nodes.value else (field,)
+    return float(nodes.value), field, missing

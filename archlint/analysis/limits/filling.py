@@ -15,9 +15,10 @@ def read_settings(workspace: Workspace, catalogue: Catalogue) -> None:
         from archlint.analysis.limits.configured_fields import fill_from_settings
 
         fill_from_settings(configured, catalogue)
-    if hosted := [
+    hosted = [
         component for component in components if isinstance(component, Datastore | Cache) and component.spec.runs_on
-    ]:
+    ]
+    if hosted:
         from archlint.analysis.limits.configured_fields import fill_from_logical_stores
 
         fill_from_logical_stores(hosted)

@@ -92,7 +92,7 @@ def growth_of(component: Component, measure: str) -> Growth | Unknown | None:
     if measure not in WITH_DATA or not isinstance(component, Datastore):
         return None
     if measure in OF_ONE_VALUE and key_of(component).grows == "each-period":
-        return None  # new data has new values
+        return None  # new data goes to new key values
     added = component.spec.growth
     size = component.spec.size
     if added is None or not size:

@@ -66,7 +66,15 @@ def kept_by(subject: Subject) -> Kept | Unknown | None:
     sized = inflow.certain and not _is_compressed(topic, subject.others)
     by_default = copy_count is None and factor > 1
     return Kept(
-        topic, bytes_per_copy * factor, rate, retention, factor, isinstance(mean, Known), sized, missing, by_default
+        topic,
+        bytes=bytes_per_copy * factor,
+        rate=rate,
+        retention=retention,
+        copies=factor,
+        mean=isinstance(mean, Known),
+        sized=sized,
+        missing=missing,
+        by_default=by_default,
     )
 
 

@@ -74,13 +74,13 @@ def key_ceilings(component: Component, measures: Measures, rise: Rise) -> Iterat
         # With a single partition or consumer, all keys share it, so no key is special.
         if parts != 1:
             is_of_record = _limits_one_record(component, lane)
-            # It is not known which reads use an index, but each write reaches it. It is no write of one record.
+            # Every write reaches an index, but its reads are unknown. Per-record limits don't apply to it.
             of_indexes = lane.is_of_writes and not is_of_record
             part: Literal["partition", "record"] = "record" if is_of_record else "partition"
             at_peak = KeyCeiling(lane.what, lane.unit, lane.load, lane.limit, parts, of_indexes, part)
             yield at_peak
             in_surge = replace(at_peak, what=f"{lane.what} in a {rise.name}", load=lane.load * rise.factor)
-            # A surge that overloads even keys leaves no threshold for a hot one.
+            # If the surge overloads evenly distributed keys too, there is no hot-key threshold.
             if lane.load and lane.rises_by(rise.factor) and in_surge.share > 0:
                 yield in_surge
     if isinstance(component, Datastore) and (size := data_shared_by_load(component, measures.load)):
@@ -89,19 +89,25 @@ def key_ceilings(component: Component, measures: Measures, rise: Rise) -> Iterat
 
 def lanes_of_keys(component: Component, measures: Measures) -> Iterator[Lane]:
     """Yield the stated and the documented limits that one key of the component can reach."""
-    count = partitions_of(component)
-    if count or (isinstance(component, Topic) and is_read_in_sequence(component)):
-        lanes, _ = lanes_of(component, measures.load)
-        yield from (lane for lane in lanes if count != 1 or lane.is_of_key)
-    if (of_row := row_lane(component, measures.load)) and not may_have_many_rows(component):
-        yield of_row
-    for lane in documented_lanes(component, measures):
-        if lane.is_of_key or (count != 1 and (count or lane.measure not in _OF_STATED_SHARDS)):
-            yield lane
+    partitions = partitions_of(component)
+    # All keys share a single partition, so only per-key limits are relevant there.
+    is_single_partition = partitions == 1
+    if partitions or (isinstance(component, Topic) and is_read_in_sequence(component)):
+        declared_lanes, _ = lanes_of(component, measures.load)
+        for lane in declared_lanes:
+            if lane.is_of_key or not is_single_partition:
+                yield lane
+    row_limit = row_lane(component, measures.load)
+    if row_limit and not may_have_many_rows(component):
+        yield row_limit
+    for documented in documented_lanes(component, measures):
+        lacks_shards = not partitions and documented.measure in _OF_STATED_SHARDS
+        if documented.is_of_key or not (is_single_partition or lacks_shards):
+            yield documented
 
 
 def unit_uses(component: Component, measures: Measures, surge: float) -> list[float]:
-    """Return how much of each limit the busiest unit uses: by its key alone and with the others, also in a surge."""
+    """Return the busiest unit's utilisation of each limit, with and without other keys, at peak and in a surge."""
     count = partitions_of(component)
     uses = []
     lanes = [*lanes_of_keys(component, measures), *_lanes_without_count(component, measures)]
@@ -124,7 +130,7 @@ def _lanes_without_count(component: Component, measures: Measures) -> list[Lane]
 
 
 def _uses_of_advice(component: Component, measures: Measures) -> list[float]:
-    """Return how much a row, range or prefix uses of each rate that its technology recommends."""
+    """Return the utilisation of each recommended rate limit on a row, range or prefix."""
     comparison = measures.compare(component)
     compared = () if comparison is None else (*comparison.compared, *comparison.mildest)
     of_units = [breach for breach in compared if breach.measured.busiest or breach.measured.field == "hottest_key"]
@@ -164,6 +170,7 @@ def documented_lanes(component: Component, measures: Measures) -> Iterator[Docum
 
 
 def _has_unit_for_each_key(component: Component, measure: str) -> bool:
+    """Return whether the limit on this measure applies to each key separately, instead of to a shared partition."""
     if measure in _OF_STATED_SHARDS:
         return keeps_objects(component) and (partitions_of(component) or 1) == 1
     return "key" in measure or mode_of(component) == "on-demand"
@@ -199,11 +206,13 @@ def _request_rate(subject: Subject) -> float:
 
 
 def _peak_read_rate(subject: Subject) -> float:
-    return at_peak(subject, "reads")[0]
+    rate, _ = at_peak(subject, "reads")
+    return rate
 
 
 def _peak_write_rate(subject: Subject) -> float:
-    return at_peak(subject, "writes")[0]
+    rate, _ = at_peak(subject, "writes")
+    return rate
 
 
 def _bytes_written_per_second(subject: Subject) -> float:

@@ -277,8 +277,10 @@ def _throttled(pace: Pace | None, service: Component, count: int) -> Pace | None
 def pace_of(consume: Consume) -> Pace | None:
     """Return one consumer's throughput, capped by its concurrency and by message ordering, or None if unknown."""
     pace = _stated_pace(consume)
-    work = None if pace is None else work_at_once(consume)
-    if pace is None or work is None:
+    if pace is None:
+        return None
+    work = work_at_once(consume)
+    if work is None:
         return pace
     believed = believe(ConsumerRate(pace.rate, work.slots, work.time, work.in_calls))
     return replace(pace, rate=believed.figure, shortfall=believed.shortfall)

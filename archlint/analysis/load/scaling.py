@@ -86,8 +86,13 @@ def measured_fall(service: Service, instances: int) -> tuple[tuple[int, float], 
     """
     points = stated(service.spec, "capacity.measured") or ()
     tests = sorted((point.replicas, float(point.rate)) for point in points if point.replicas <= instances)
-    best = max(tests, key=lambda test: test[1], default=None)
-    return (best, tests[-1]) if best is not None and tests[-1][1] < (1 - NOISE) * best[1] else None
+    if not tests:
+        return None
+    best = max(tests, key=lambda test: test[1])
+    largest = tests[-1]
+    _, best_rate = best
+    _, largest_rate = largest
+    return (best, largest) if largest_rate < (1 - NOISE) * best_rate else None
 
 
 def best_size(service: Service, model: Model, rate: float, most: int) -> tuple[int, float]:
@@ -113,7 +118,10 @@ def capacity_with_contention(service: Component, most: int) -> float | None:
     except Unknown:
         return None
     replica_rate = rate_of_one(service) if model.fitted is None else Known(model.fitted.rate_of_one)
-    return best_size(service, model, replica_rate.value, most)[1] if isinstance(replica_rate, Known) else None
+    if not isinstance(replica_rate, Known):
+        return None
+    _, capacity = best_size(service, model, replica_rate.value, most)
+    return capacity
 
 
 def has_cells(component: Component) -> bool:

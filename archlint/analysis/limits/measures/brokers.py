@@ -164,16 +164,21 @@ def _total_inflow(subject: Subject, *, of_bytes: bool, each_node: bool, with_cop
     count = nodes.value if nodes is not None else 1
     if not count:
         return
+    certain = not of_bytes or all(inflow.certain for _, inflow in inflows)
+    if not each_node:
+        means = "topic_bytes" if of_bytes else "topic_messages"
+        yield Figure(
+            total / count, broker, "topics", means, formula="sum over topics", missing=tuple(missing), certain=certain
+        )
+        return
     unit = "B/s" if of_bytes else "/s"
-    in_total = "in total" + ", copies included" * with_copies
-    node = "node_bytes" if with_copies else "node_client_bytes"
+    in_total = "in total, copies included" if with_copies else "in total"
+    times_replicas = " x replicas" if with_copies else ""
     yield Figure(
-        total / count, broker, "nodes" if each_node else "topics",
-        node if each_node else "topic_bytes" if of_bytes else "topic_messages",
-        terms=(Term(in_total, total, unit), Term("nodes", count)) if each_node else (),
-        formula=f"sum of rate x size{' x replicas' * with_copies} / nodes" if each_node else "sum over topics",
-        missing=tuple(missing), certain=all(inflow.certain for _, inflow in inflows) or not of_bytes,
-        relation=Relation(factor=total, inverse=True) if each_node else None,
+        total / count, broker, "nodes", "node_bytes" if with_copies else "node_client_bytes",
+        terms=(Term(in_total, total, unit), Term("nodes", count)),
+        formula=f"sum of rate x size{times_replicas} / nodes",
+        missing=tuple(missing), certain=certain, relation=Relation(factor=total, inverse=True),
     )  # fmt: skip
 
 

@@ -168,7 +168,8 @@ def transaction_time(subject: Subject) -> Found:
         yield Figure(hold, call, "pool.hold", "connection_hold", relation=Relation(unit="s"),
                      certain=False, assumes=assumes)  # fmt: skip
     if writes and not holds and (slowest := slowest_answer(subject.component)):
-        yield Figure(slowest[0], subject.component, slowest[1], "request_time", relation=Relation(unit="s"),
+        seconds, field = slowest
+        yield Figure(seconds, subject.component, field, "request_time", relation=Relation(unit="s"),
                      certain=False, assumes=assumes)  # fmt: skip
 
 

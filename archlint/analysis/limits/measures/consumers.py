@@ -49,12 +49,14 @@ def batch_size(subject: Subject) -> Found:
 def batch_bytes(subject: Subject) -> Found:
     """Yield for each consumer the most bytes in a batch, if all its messages have the largest size."""
     largest = next(message_size(subject), None)
-    for consume in as_topic(subject).consumers if largest is not None else ():
+    if largest is None:
+        return
+    for consume in as_topic(subject).consumers:
         size, noun = batch_of(subject, consume)
         if isinstance(largest, Unknown) or size is None:
             yield Unknown(*(largest.fields if isinstance(largest, Unknown) else ()),
                           *missing_if(size is None, "services.*.consumes.batch"))  # fmt: skip
-        elif largest is not None:
+        else:
             yield Figure(
                 largest.value * size, consume, "batch", "batch_bytes", of=(consume.consumer,),
                 terms=(Term("largest message", largest.value, "B"), Term(noun, size)),

@@ -61,7 +61,7 @@ def replicas(subject: Subject) -> Found:
 
 
 def memory_use(subject: Subject) -> Found:
-    """Yield the bytes that an instance needs for one request, and those that it is to get if they are more."""
+    """Yield the bytes that an instance needs for one request, and its memory limit if that is higher."""
     used = used_memory(subject.component)
     if used is not None:
         yield used

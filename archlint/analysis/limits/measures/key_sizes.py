@@ -48,15 +48,15 @@ def _of_largest_value(subject: Subject, field: str, unit: str) -> Found:
         value = data.size if field == "size" else data.records
         if value is not None:
             is_known = is_known or data.origin != "inflow" or key_of(store).period is not None
-            yield _figure(store, data, value, Term("in total", total or 0.0, unit))
+            yield _with_derivation(store, data, value, Term("in total", total or 0.0, unit))
     if not is_known:
         has_values = bool(key_of(store).values)
         missing = (*missing_if(total is None, field), *missing_if(not has_values, "partition_key.cardinality"))
         yield Unknown(*(missing or ("partition_key.largest",)))
 
 
-def _figure(store: Component, data: KeyData, value: float, total: Term) -> Figure:
-    """Return the figure of a value with its arithmetic."""
+def _with_derivation(store: Component, data: KeyData, value: float, total: Term) -> Figure:
+    """Return one key value's size as a `Figure`, with the terms and formula that derive it."""
     figure = Figure(value, store, "partition_key", "held_by_largest", assumes=data.assumes, data=data)
     if data.inflow is not None:
         terms = (

@@ -72,10 +72,11 @@ def voters(subject: Subject) -> Found:
             count = max(1, nodes.value // groups)
         elif (listed := subject.others.setting(component, "initial-cluster")) is not None:
             count = len({member.partition("=")[0] for member in str(listed.value).split(",")})
-        elif does(component, "lets-each-node-vote") and isinstance(
-            copies := stated(component.spec, "replication.factor"), int
-        ):
-            count, field = copies, "replication.factor"
+        elif does(component, "lets-each-node-vote"):
+            factor = stated(component.spec, "replication.factor")
+            if isinstance(factor, int):
+                count = factor
+                field = "replication.factor"
     if count is None:
         yield Unknown(field)
         return
@@ -248,10 +249,10 @@ def replication_slots(subject: Subject) -> Found:
     store = subject.component
     readers = change_readers(subject)
     nodes = greatest(subject.component)
-    standbys_use_slots = _uses_replication_slot(store, subject)
+    has_slot_per_standby = _uses_replication_slot(store, subject)
     standbys = (
         max(0, math.ceil(nodes.value / shards_of(subject)) - 1)
-        if standbys_use_slots and isinstance(nodes, Known)
+        if has_slot_per_standby and isinstance(nodes, Known)
         else 0
     )
     standbys += sum(
@@ -261,7 +262,7 @@ def replication_slots(subject: Subject) -> Found:
         len(readers) + standbys, store, None, "replication_slots",
         terms=(Term("change-data readers", len(readers)), Term("standbys with a slot", standbys)),
         formula="CDC readers + standbys with a slot",
-        missing=nodes.fields if standbys_use_slots and isinstance(nodes, Unknown) else (),
+        missing=nodes.fields if has_slot_per_standby and isinstance(nodes, Unknown) else (),
     )  # fmt: skip
 
 
@@ -290,9 +291,8 @@ def change_readers(subject: Subject) -> list[str]:
     for call in calls_to(store):
         publishes: list[Publish] = call.caller.publishes
         # A publisher's changes are known to come from this store only if it writes to no other.
-        captures = any(publish.spec.via == "cdc" for publish in publishes) and _stores_written_by(call.caller) == [
-            store
-        ]
+        publishes_changes = any(publish.spec.via == "cdc" for publish in publishes)
+        captures = publishes_changes and _stores_written_by(call.caller) == [store]
         if captures or _captures_changes(call.caller):
             readers[call.caller.name] = None
     dependants = (edge.source for edge in store.incoming if edge.kind == "depends_on")

@@ -50,6 +50,7 @@ def route_request_rate(subject: Subject) -> Found:
     for flow in flows:
         routes[flow.entry, flow.spec.operation] += flow.spec.peak or 0.0
     for call in routes_of(network) or calls_at(network):
+        # The flows already count the clients' requests.
         is_counted = flows and isinstance(call.caller, Client)
         if not is_counted and isinstance(rate := load.of_call_at_least(call), Known):
             routes[call.target, None] += rate.value

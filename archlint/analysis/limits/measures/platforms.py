@@ -119,7 +119,7 @@ def _account_total(
     subject: Subject, means: str, known: Sequence[tuple[Subject, Figure]], missing: tuple[str, ...], *, certain: bool
 ) -> Figure:
     """Return one figure that sums those of the components, with a remedy at the largest of them."""
-    largest = max(known, key=lambda pair: pair[1].value)[1]
+    largest = max([figure for _, figure in known], key=lambda figure: figure.value)
     total = sum(figure.value for _, figure in known)
     terms = [Term(f"of {member.component.label}", figure.value) for member, figure in known[:_MOST_NAMED]]
     if len(known) > _MOST_NAMED:
@@ -140,11 +140,12 @@ def _relation_of_total(largest: Figure, total: float) -> Relation | None:
 
     Returns None if that figure has no relation, or an inverse one, which does not hold for a sum.
     """
-    if largest.relation is None or (largest.relation.inverse and total != largest.value):
+    relation = largest.relation
+    if relation is None:
         return None
-    return largest.relation if largest.relation.inverse else largest.relation._replace(
-        rest=largest.relation.rest + total - largest.value
-    )  # fmt: skip
+    if relation.inverse:
+        return relation if total == largest.value else None
+    return relation._replace(rest=relation.rest + total - largest.value)
 
 
 def _executions_on(subject: Subject) -> Found:
@@ -163,9 +164,10 @@ def _count_as_one(subject: Subject) -> Found:
 def _node_count(subject: Subject) -> Found:
     nodes = greatest(subject.component)
     field = instances_field(subject.component)
-    yield nodes if isinstance(nodes, Unknown) else Figure(
-        nodes.value, subject.component, field, "count", relation=Relation()
-    )  # fmt: skip
+    if isinstance(nodes, Unknown):
+        yield nodes
+    else:
+        yield Figure(nodes.value, subject.component, field, "count", relation=Relation())
 
 
 def _topic_count(subject: Subject) -> Found:

@@ -124,14 +124,15 @@ def _rate_at_provider(subject: Subject, call: Call) -> tuple[float, tuple[str, .
 
 
 def answer_time(subject: Subject) -> Found:
-    """Yield the slowest stated answer of the provider for each caller that leaves the timeout to its client."""
+    """Yield the provider's highest declared latency for each caller that uses the client library's default timeout."""
     provider = _provider(subject)
     slowest = slowest_answer(provider)
     if slowest is None:
         return
     callers = dict.fromkeys(call.caller for call in provider.incoming_calls if call.timeout is None)
+    seconds, _ = slowest
     for caller in callers:
-        yield Figure(slowest[0], provider, None, "answer_time", of=(caller,), owners=(caller,))
+        yield Figure(seconds, provider, None, "answer_time", of=(caller,), owners=(caller,))
 
 
 PROVIDER_MEASURES: MeasureTable = {

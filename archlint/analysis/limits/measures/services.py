@@ -155,11 +155,13 @@ def response_time(subject: Subject) -> Found:
 
 def longest_wait(calls: Iterable[Call]) -> Figure | None:
     """Return a lower bound of the caller's latency: that of the slowest target that it waits for, up to a timeout."""
-    waits = {
-        call: min(slowest[0], call.timeout) if isinstance(call.timeout, float) else slowest[0]
-        for call in calls
-        if call.follows_request and call.target is not None and (slowest := slowest_answer(call.target))
-    }
+    waits: dict[Call, float] = {}
+    for call in calls:
+        if not call.follows_request or call.target is None:
+            continue
+        if slowest := slowest_answer(call.target):
+            seconds, _ = slowest
+            waits[call] = min(seconds, call.timeout) if isinstance(call.timeout, float) else seconds
     if not waits:
         return None
     call = max(waits, key=waits.__getitem__)
@@ -220,7 +222,7 @@ def memory_share(subject: Subject) -> Found:
     names = ("memory.working_set", "memory.limit", "memory.per_request", "capacity.concurrency")
     working_set, limit, per_request, slots = (stated(component.spec, name) for name in names)
     if working_set is None or not limit:
-        yield Unknown(*missing_if(working_set is None, names[0]), *missing_if(not limit, names[1]))
+        yield Unknown(*missing_if(working_set is None, "memory.working_set"), *missing_if(not limit, "memory.limit"))
         return
     requests = per_request * slots if per_request is not None and slots is not None else 0.0
     yield Figure(
@@ -240,17 +242,19 @@ def sockets_per_instance(subject: Subject) -> Found:
     component = subject.component
     missing = set[str]()
     pooled = 0
-    seen: set[str] = set()
+    counted_pools: set[str] = set()
     for call in component.calls if isinstance(component, Caller) else ():
         size = stated(call.spec, "pool.size")
         name = stated(call.spec, "pool.name")
         missing.update(missing_if(size is None, "calls.pool.size"))
-        if isinstance(size, int) and name not in seen:
+        if isinstance(size, int) and name not in counted_pools:
             pooled += size * of_processes(component)
-        seen.update({name} if name is not None else ())
+        if name is not None:
+            counted_pools.add(name)
     slots = stated(component.spec, "capacity.concurrency")
     depth = stated(component.spec, "queue.depth")
     missing.update(missing_if(slots is None, "capacity.concurrency"))
+    # Only a finite depth counts (`depth == depth` excludes NaN).
     waiting = depth if isinstance(depth, int | float) and depth == depth and depth != float("inf") else 0
     total = pooled + (slots or 0) + waiting
     if not total:

@@ -357,9 +357,8 @@ class Amplification:
                     entries[flow.entry] = None
         retried: dict[Flow, Call] = {}
         for entry in entries:
-            for flow, call in ways_in(entry).items():
-                if self.relayed(call) > 1:
-                    retried[flow] = call
+            calls_by_flow = ways_in(entry)
+            retried |= {flow: call for flow, call in calls_by_flow.items() if self.relayed(call) > 1}
         return retried
 
     def _calls_to(self, component: Component) -> list[Call]:

@@ -19,7 +19,7 @@ def value_with_most_writes(key: Key) -> HotKey | None:
 
 
 def place_with_most_writes(key: Key) -> HotKey | None:
-    """Return the most written value or range, or None. In sorted storage, increasing values all go to the last range."""
+    """Return the most written value or range, or None. In sorted storage, new values all go to the last range."""
     if not key.is_in_order or not key.rises:
         return value_with_most_writes(key)
     if key.begins_with_rising_part and len(key.parts) > 1:

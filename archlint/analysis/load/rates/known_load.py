@@ -1,6 +1,6 @@
 """Treats the known part of each load as if it were the whole load.
 
-A load that exceeds a ceiling then does so whatever the rest is. That a load fits proves nothing.
+If the known part exceeds a limit, so does the whole load. If it fits, the whole load still may not.
 """
 
 from __future__ import annotations
@@ -25,15 +25,17 @@ from archlint.system.naming import name_targets
 
 
 def open_publishes(load: Load) -> dict[Publish, float]:
-    """Return the publishes that state no frequency, each with the messages assumed for one request."""
-    publishes = (publish for system in load.systems.values() for publish in system.publishes)
-    unstated = [publish for publish in publishes if _has_unstated_frequency(publish, load)]
-    # Dead letters are exceptions: no default fits them.
-    dead_letters = set(filter(is_dead_letter, {publish.topic for publish in unstated if publish.topic}))
-    return {publish: _default_share(publish, load) for publish in unstated if publish.topic not in dead_letters}
+    """Return the assumed messages per request for each publish that has no declared rate or share."""
+    without_rate: list[Publish] = []
+    for system in load.systems.values():
+        without_rate += [publish for publish in system.publishes if _needs_default_share(publish, load)]
+    topics = {publish.topic for publish in without_rate if publish.topic}
+    # Only failed messages are dead-lettered, so a default per request doesn't apply.
+    dead_letters = set(filter(is_dead_letter, topics))
+    return {publish: _default_share(publish, load) for publish in without_rate if publish.topic not in dead_letters}
 
 
-def _has_unstated_frequency(publish: Publish, load: Load) -> bool:
+def _needs_default_share(publish: Publish, load: Load) -> bool:
     """Return whether a publish states no rate or share, so that a default per request is assumed."""
     topic = publish.topic
     service = publish.publisher
@@ -41,7 +43,7 @@ def _has_unstated_frequency(publish: Publish, load: Load) -> bool:
         return False
     if not load.states_no_frequency(publish):
         return False
-    # Messages that a worker puts back are exceptions: no default fits them.
+    # A worker only requeues messages to its own topic occasionally, so a default per request doesn't apply.
     is_worker = isinstance(service, Service) and load.only_consumes(service)
     return not (is_worker and any(consume.topic is topic for consume in service.consumes))
 
@@ -61,16 +63,16 @@ def calls_after_batches(systems: Mapping[str, System]) -> dict[Call, None]:
 
 
 def calls_with_two_rates(systems: Mapping[str, System]) -> dict[Call, None]:
-    """Return the calls after a batch, and those on a timer that may also be made for requests."""
+    """Return the calls with an ambiguous rate: per batch or per message, and per timer or also per request."""
     calls = (call for system in systems.values() for call in system.calls)
     return calls_after_batches(systems) | dict.fromkeys(filter(has_timer_and_share, calls))
 
 
 def assumed_load(load: Load, *, for_each_message: bool = False) -> KnownLoad:
-    """Return the known load, with the defaults of publishes and with what providers forward.
+    """Return the known load, plus default publish rates and the load that providers forward.
 
-    A call after a batch counts once for each batch, and one with a timer only for that. With `for_each_message`, they
-    count for each message or request.
+    By default, a batch consumer's call counts once per batch, and a periodic call only counts for its timer. With
+    `for_each_message`, they count per message and per request.
     """
     calls = calls_with_two_rates(load.systems) if for_each_message else ()
     return KnownLoad(load.systems, open_publishes(load), tuple(find_forwards(load.systems)), calls, splits_evenly=True)
@@ -149,7 +151,7 @@ class LowerBoundLoad(Load):
 
 
 class KnownMeans(Load):
-    """The known part of each mean of another load, as if it were the whole mean."""
+    """A view of another load that treats the known part of each mean as the whole mean."""
 
     def __init__(self, load: Load) -> None:
         super().__init__(load.systems)
@@ -189,7 +191,7 @@ class AssumedLoad(Load):
         return AssumedTraffic(self, on_average=on_average)
 
     def assumptions(self, has_load: Callable[[Component], object]) -> Iterator[str]:
-        """Yield in words each default whose sender has a load."""
+        """Yield a description of each assumed default whose sender has any load."""
         for forward in self.forwards:
             if has_load(forward.target if forward.paced_transactions else forward.source):
                 yield f"'{forward.target.label}' receives every {forward.unit} from '{forward.source.label}'"
@@ -209,7 +211,7 @@ class AssumedLoad(Load):
                 )
 
     def even_splits(self, items: Iterable[Call | Publish]) -> Iterator[str]:
-        """Yield in words each share or rate before these calls and publishes that is split evenly among flows."""
+        """Yield a description of each upstream link whose traffic is assumed to be split proportionally by flow."""
         for link in (link for item in items for link in self.open_links[item] if not self.traffic.assumes(link)):
             yield (
                 f"traffic from '{link.source.label}' to '{link.targets[0].label}' is split proportionally across flows"
@@ -224,10 +226,16 @@ class KnownLoad(AssumedLoad, LowerBoundLoad):
 
     def assumed_for(self, components: Iterable[Component]) -> list[Publish]:
         """Return the publishes with an assumed share whose messages reach any of the components; busiest first."""
-        topics = (topic for topic in self._upstream(components) if isinstance(topic, Topic))
-        publishes = (publish for topic in topics for publish in topic.publishers)
-        rates = ((publish, self.of_publish(publish)) for publish in publishes if publish in self.shares)
-        known_rates = {publish: rate.value for publish, rate in rates if isinstance(rate, Known)}
+        known_rates: dict[Publish, float] = {}
+        for upstream in self._upstream(components):
+            if not isinstance(upstream, Topic):
+                continue
+            for publish in upstream.publishers:
+                if publish not in self.shares:
+                    continue
+                rate = self.of_publish(publish)
+                if isinstance(rate, Known):
+                    known_rates[publish] = rate.value
         return sorted(known_rates, key=lambda publish: (-known_rates[publish], publish.publisher.name, publish.name))
 
     def forwarded_to(self, components: Iterable[Component]) -> list[Forward]:
@@ -243,12 +251,12 @@ class KnownLoad(AssumedLoad, LowerBoundLoad):
         return [call for call in calls if not upstream.isdisjoint(_receivers(call))]
 
     def open_before(self, components: Iterable[Component]) -> list[Call | Publish]:
-        """Return the calls and publishes of flows whose rate rests on a default, and reaches any of the components."""
+        """Return the flow-specific calls and publishes upstream of the components whose rate depends on a default."""
         upstream = set(self.peak_equations.upstream_of(components))
         return [item for item in self.open_links if not upstream.isdisjoint(_receivers(item))]
 
     def _upstream(self, components: Iterable[Component]) -> list[Component]:
-        """Return the components, all that send them load, and the ends of links that their flows pass by a default."""
+        """Return the components, their upstream senders, and the targets of links where a flow's share is assumed."""
         upstream = self.peak_equations.upstream_of(components)
         links = (link for item in self.open_before(upstream) for link in self.open_links[item])
         return list(dict.fromkeys([*upstream, *(target for link in links for target in link.targets)]))
@@ -274,7 +282,7 @@ def _receivers(item: Call | Publish) -> list[Component]:
 
 
 def as_whole_solution(solved: Solution) -> Solution:
-    """Return the loads without the unknown rest of each part of which something is known."""
+    """Return the solution with every nonzero partial sum marked as complete."""
     return Solution(
         LazyMapping(solved.arriving, lambda component: as_whole(solved.arriving[component])),
         LazyMapping(solved.handled, lambda component: as_whole(solved.handled[component])),
@@ -282,7 +290,7 @@ def as_whole_solution(solved: Solution) -> Solution:
 
 
 def as_whole(amount: Amount) -> Amount:
-    """Return the amount without the unknown rest of each part of which something is known."""
+    """Return the amount with every nonzero partial sum marked as complete."""
 
     def drop_unknown_rest(part: RunningSum) -> RunningSum:
         return RunningSum(part.value) if part.value else part

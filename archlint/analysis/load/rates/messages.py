@@ -37,7 +37,7 @@ def may_be_for_batch(call: Call) -> bool:
     batching = filter(may_batch, call.caller.consumes)
     if not any(may_be_for(call, consume) for consume in batching) or call.trigger != "request":
         return False
-    # The spec cannot tell, because it also has the defaults of the language.
+    # Read the raw document, because the spec has default values filled in.
     written = call.system.document.data
     return all(value_at(written, (*call.path, field)) is ABSENT for field in ("share", "per_request"))
 

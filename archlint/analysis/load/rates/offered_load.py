@@ -64,11 +64,9 @@ class Load:
     def at_least(self, component: Component) -> float:
         """Return a lower bound of the peak requests per second: as stated, or the known part of the peak or mean."""
         stated_peak = self._stated_peak(component)
-        return (
-            stated_peak
-            if stated_peak is not None
-            else self._lower_bound_of_part(component, self._handled(component), "total")
-        )
+        if stated_peak is not None:
+            return stated_peak
+        return self._lower_bound_of_part(component, self._handled(component), "total")
 
     def _lower_bound_of_part(self, component: Component, at_peak: Amount, part: str) -> float:
         """Return a lower bound of one part of the peak load: its known share, or the mean if that is higher."""
@@ -121,14 +119,12 @@ class Load:
     def access_at_least(self, store: Component, part: str) -> float:
         """Return a lower bound of the "reads" or "writes" per second of a store or cache."""
         stated_rate = self._stated(store, f"load.{part}")
-        return (
-            float(stated_rate)
-            if stated_rate is not None
-            else self._lower_bound_of_part(store, self._arriving(store), part)
-        )
+        if stated_rate is not None:
+            return float(stated_rate)
+        return self._lower_bound_of_part(store, self._arriving(store), part)
 
     def taken_by_writes(self, store: Component) -> float:
-        """Return the least share of a store's `capacity.reads` that its writes take from the reads."""
+        """Return a lower bound on the share of a datastore's `capacity.reads` that its writes use up."""
         writes = stated(store.spec, "capacity.writes")
         if not writes or "capacity.writes" not in capacities_shared_with(store, "capacity.reads"):
             return 0.0
@@ -170,7 +166,7 @@ class Load:
         return stated_peak > MORE * sum(self._messages_of(topic) * copies_read(consume) for consume, topic in consumed)
 
     def _messages_of(self, topic: Topic) -> float:
-        """Return the known messages of a topic, and one for each request of a publisher that states no frequency."""
+        """Return a topic's known message rate, assuming one message per request for publishers without a rate."""
         if states_peak(topic):
             return self.at_least(topic)
         unstated = (publish for publish in topic.publishers if self.states_no_frequency(publish))
@@ -295,12 +291,13 @@ class Load:
 
     @property
     def open_links(self) -> Mapping[Call | Publish, Iterable[Link]]:
-        """Return for the calls and publishes of flows the earlier links of which the flow's part needs a default."""
+        """Return, for each flow-specific call or publish, the upstream links where the flow's share is assumed."""
         return self._map.open_links if self.terms else {}
 
     @property
     def stated_terms(self) -> Mapping[Component, Traffic] | None:
         """Return the terms if they rest on no default, or else None."""
+        # Subclasses of `TrafficMap` add assumptions, so compare the exact type.
         return self.terms if type(self._map) is TrafficMap else None
 
     @cached_property
@@ -384,7 +381,7 @@ def stated_requests(component: Component) -> float | None:
     if load is None:
         return None
     if isinstance(component, Topic) and load.peak is not None:
-        # The load of a topic is for producers that state no rate. It does not lower what they state.
+        # A topic's `load` covers publishers without a `rate`, and never lowers the rates that are declared.
         return float(max(load.peak, sum(publish.spec.rate or 0.0 for publish in component.publishers)))
     if not isinstance(component, STORES):
         return load.peak  # type: ignore[no-any-return]
@@ -402,14 +399,14 @@ def states_mean(component: Component) -> bool:
 def handled(component: Component, arriving: Amount) -> Amount:
     """Return the peak load that a component handles: as stated, or else what arrives and is admitted."""
     load = getattr(component.spec, "load", None)
-    if not isinstance(component, STORES) and (load is None or load.peak is None):
-        limit = admitted(component)
-        return arriving if arriving.total.value <= limit else Amount(RunningSum(limit), MISSING, MISSING, sources=1)
-    if load is None:
-        return arriving
     if not isinstance(component, STORES):
-        return Amount(RunningSum(given(stated_requests(component))), MISSING, MISSING, sources=1)
-    if load.reads is None and load.writes is None:
+        if load is not None and load.peak is not None:
+            return Amount(RunningSum(given(stated_requests(component))), MISSING, MISSING, sources=1)
+        limit = admitted(component)
+        if arriving.total.value <= limit:
+            return arriving
+        return Amount(RunningSum(limit), MISSING, MISSING, sources=1)
+    if load is None or (load.reads is None and load.writes is None):
         return arriving
     amount = Amount(
         reads=arriving.part("reads") if load.reads is None else RunningSum(load.reads),

@@ -30,7 +30,7 @@ def has_rate_and_share(item: Call | Publish) -> bool:
 
 
 def has_timer_and_share(call: Call) -> bool:
-    """Return whether the `share` of a call on a timer may mean that requests make the call too."""
+    """Return whether a periodic call sets `share`, which may mean that requests make the call too."""
     spec = call.spec
     if spec.every is None or spec.rate is not None or spec.share == 1 or spec.phase != "runtime":
         return False
@@ -63,7 +63,7 @@ def is_for_requests_alone(call: Call) -> bool:
 
 
 def is_rate_of_clients(call: Call) -> bool:
-    """Return whether clients make the call at their own pace. A flow at its target then means the same requests."""
+    """Return whether clients make the call at their own rate, so a flow at its target counts the same requests."""
     return isinstance(call.caller, Client) and (call.is_periodic or not is_started_by_requests(call.caller))
 
 
@@ -81,13 +81,13 @@ def stated_or_default_per_request(item: Call | Publish) -> float | None:
         isinstance(owner, Service) and len(owner.entered_by) == len(owner.publishes) == 1 and not owner.calls
     )
     if isinstance(item, Publish) and item.spec.mean is not None:
-        # Only next to another mean of the requests does a mean of the messages show a share.
+        # If the flow's mean differs from the publish's mean, there isn't one message per request.
         return 1.0 if only_publishes and owner.entered_by[0].spec.mean in (None, item.spec.mean) else None
     return 1.0 if only_publishes else count_of_named_work(item)
 
 
 def count_of_named_work(item: Call | Publish) -> float | None:
-    """Return share x per_request as stated; else 1 for a publish that names its work, and None for another."""
+    """Return share x per_request. If neither is set, return 1 if the item names the work it is for, or None."""
     count = stated_per_request(item.spec)
     return 1.0 if count is None and item.made_for else count
 
@@ -114,14 +114,12 @@ def periodic_rate(item: Call | Publish) -> Known[float] | Unknown | None:
     Such an item has a `rate` or `every`, or belongs to a job or a client that no request starts. `rate` is for the
     whole owner, and `every` for each of its instances. A control call that states neither has an unknown rate.
     """
-    if isinstance(item, Publish) and item.call is not None:
-        return part_for_one_target(periodic_rate(item.call), item.call)
     if isinstance(item, Publish):
-        return (
-            Known(item.spec.rate)
-            if item.spec.rate is not None
-            else _rate_of_job(item.owner, stated_per_request(item.spec))
-        )
+        if item.call is not None:
+            return part_for_one_target(periodic_rate(item.call), item.call)
+        if item.spec.rate is not None:
+            return Known(item.spec.rate)
+        return _rate_of_job(item.owner, stated_per_request(item.spec))
     spec = item.spec
     owner = item.owner
     if spec.rate is not None:
@@ -157,7 +155,10 @@ def calls_per_request(spec: CallSpec) -> float:
 
 
 def _rate_of_job(owner: Component, per_run: float | None) -> Known[float] | Unknown | None:
-    """Return the rate over the usual gap between runs, if each instance sends `per_run`; None for no scheduled job."""
+    """Return a job's rate averaged over the typical interval between runs, or None if it isn't a scheduled job.
+
+    `per_run` is how many calls or messages each instance sends in a run.
+    """
     if not isinstance(owner, Job) or is_started_by_requests(owner):
         return None
     period = usual_gap(owner)
@@ -174,7 +175,10 @@ class Run(NamedTuple):
 
 
 def run_of(item: Call | Publish) -> Run | None:
-    """Return the least rate of a job's call or publish during a run; None if it has its own, or the run has no time."""
+    """Return the minimum rate of a job's call or publish during a run.
+
+    Return None if the item has its own rate, or if the run's duration is unknown.
+    """
     job = item.owner
     if not isinstance(job, Job) or item.spec.rate is not None or is_started_by_requests(job):
         return None

@@ -146,7 +146,7 @@ def solve(traffic: Mapping[Component, Traffic], handled: Handled, cut: Cut) -> S
 
 
 def solve_sums(terms: Terms[N]) -> dict[N, RunningSum]:
-    """Return for nodes of any kind the sum of their terms."""
+    """Solve node = constants + sum(factor x source) for nodes of any type, and return each node's value."""
     # The solver only compares its components, so it takes any node in their place.
     traffic = {cast(Component, node): Traffic([(0.0, None)]) for node in terms}
     for arriving, of_node in zip(traffic.values(), terms.values(), strict=True):
@@ -221,7 +221,7 @@ class Propagation:
         """Return the members of a cycle in the order in which load reaches them, from where most of it enters."""
         in_cycle = set(members)
         edges = ((inflow.source, member) for member in members for inflow in self.traffic[member].inflows)
-        graph = Graph(members, (edge for edge in edges if edge[0] in in_cycle))
+        graph = Graph(members, ((source, target) for source, target in edges if source in in_cycle))
         first = max(members, key=lambda member: self._sum_arriving(member, without=in_cycle).total.value)
         return list(dict.fromkeys([*reversed(postorder([first], graph.successors)), *members]))
 
@@ -233,13 +233,15 @@ class Propagation:
             for member in members:
                 self.settle(member)
             after = self._snapshot(members)
-            steps = [new[0] - old[0] for new, old in zip(after, before, strict=True)]
-            same_flags = all(new[1] == old[1] for new, old in zip(after, before, strict=True))
-            if same_flags and all(step <= SETTLED * new[0] for step, new in zip(steps, after, strict=True)):
+            steps = [new - old for (new, _), (old, _) in zip(after, before, strict=True)]
+            same_completeness = all(new == old for (_, new), (_, old) in zip(after, before, strict=True))
+            if same_completeness and all(
+                step <= SETTLED * value for step, (value, _) in zip(steps, after, strict=True)
+            ):
                 return True
             # A step that is nowhere smaller than the one before shows that the spectral radius is at least 1 (Collatz
             # 1942), so no further round can converge.
-            if last_steps is not None and same_flags and _is_diverging(last_steps, steps):
+            if last_steps is not None and same_completeness and _is_diverging(last_steps, steps):
                 return False
             before, last_steps = after, steps
         return False

@@ -31,13 +31,15 @@ def pace_of(send: Send) -> Hashable:
 
 def comparable_totals(old: Mapping[_Send, float], new: Mapping[_Send, float]) -> tuple[float, float]:
     """Return the totals of two versions of the sends to one target, given the count of each send."""
-    # Dividing all work by `in` is a split. But next to a send for some work, one for other work is an addition.
+    # Replacing an unrestricted send with several that use `in` only splits it, so compare per request. If both
+    # versions already use `in`, a send for other work is extra load.
     if any(counts and not any(map(restriction_of, counts)) for counts in (old, new)):
         return _most_per_request(old), _most_per_request(new)
     return sum(old.values()), sum(new.values())
 
 
 def _most_per_request(counts: Mapping[_Send, float]) -> float:
+    """Return the highest total that one request can cause, counting only sends that can occur together."""
     by_owner: dict[Component, list[_Send]] = defaultdict(list)
     for send in counts:
         by_owner[send.owner].append(send)

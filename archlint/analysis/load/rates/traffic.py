@@ -158,7 +158,7 @@ class TrafficMap:
 
     def _add(self, item: Call | Publish, traffic: Traffic, split: float, access: str | None) -> None:
         """Add the load of a call or publish, divided by `split`, to the terms of one target."""
-        if isinstance(item, Call) and is_for_requests_alone(item):  # most calls, and none of the rest applies to them
+        if isinstance(item, Call) and is_for_requests_alone(item):  # fast path for the common case
             traffic.inflows.append(Inflow(item.owner, calls_per_request(item.spec) / split, access))
             return
         rate = self.constant_rate(item)
@@ -174,11 +174,14 @@ class TrafficMap:
             traffic.inflows.append(replace(inflow, factor=factor, access=access))
 
     def known_flows_rate(self, item: Call | Publish) -> float:
-        """Return the rate that flows are known to cause for a restricted item, beyond what its other terms count."""
+        """Return the extra rate that flows cause for a call or publish with `in`, beyond its other load terms."""
         if not restriction_of(item) or periodic_rate(item) is not None:
             return 0.0
         by_flows = self._rate_of_own_flows(item)
-        if not by_flows or isinstance(total := self.constant_rate(item), Known):
+        if not by_flows:
+            return 0.0
+        total = self.constant_rate(item)
+        if isinstance(total, Known):
             return 0.0
         factor = self.factor(item) if total is None else None
         # A flow that names its operation sends its whole rate there, whatever the `share` of that operation is.
@@ -186,14 +189,14 @@ class TrafficMap:
         return by_flows - by_share if exceeds(by_flows, by_share) else 0.0
 
     def known_rate_of_requests(self, item: Call | Publish, requests: float) -> float:
-        """Return the least rate that so many requests to its owner cause for the item, whatever `rate` it states."""
+        """Return the item's minimum rate when its owner gets `requests` per second, ignoring its declared `rate`."""
         if not restriction_of(item):
             return requests * (self.factor(item) or 0.0)
         by_share = requests * (self.factor(item) or 0.0) if causes_of(item).operations else 0.0
         return max(by_share, self._rate_of_own_flows(item))
 
     def _rate_of_own_flows(self, item: Call | Publish) -> float:
-        """Return the known rate that the flows cause which a restricted item is made for."""
+        """Return the known rate of a call or publish with `in` that is caused by the flows it applies to."""
         causes = causes_of(item)
         flows = dict.fromkeys((*causes.flows, *causes.entering_flows))
         rates = ((self._of_flow(flow) or 0.0) * self.visits(flow, item).value for flow in flows)
@@ -234,6 +237,7 @@ class TrafficMap:
         return list(self._inflows_of_messages(item, service, per_message * self.serving(service)))
 
     def _inflows_of_messages(self, item: Call | Publish, service: Service, per_message: float) -> Iterator[Inflow]:
+        """Yield the load that each topic the service consumes adds to one of its calls or publishes."""
         named = causes_of(item).consumes if restriction_of(item) else ()
         for consume in named or service.consumes:
             topic = consume.topic
@@ -241,7 +245,7 @@ class TrafficMap:
                 continue
             batch = self.batch_of(item, consume)
             yield inflow_of(consume, topic, per_message / batch)
-            if batch > 1:  # once for each batch is only the least
+            if batch > 1:  # once per batch is a lower bound, so add an unknown term
                 yield Inflow(topic, None, None)
 
     def may_be_for_batch(self, item: Call | Publish) -> bool:
@@ -267,7 +271,7 @@ class TrafficMap:
                     traffic[entry].add_constant(self.arriving(flow), access_at(entry), Sender(flow))
             for flow in flows:
                 for network in flow.through:
-                    if not traffic[network].inflows:  # else its clients count
+                    if not traffic[network].inflows:  # otherwise its callers already count this load
                         traffic[network].add_constant(self._of_flow(flow), None, Sender(flow))
 
     def _callers_represent_flows(self, entry: Component) -> bool:
@@ -338,10 +342,12 @@ class TrafficMap:
             return Known(float(item.spec.mean))
         if self.on_average and has_rate_and_share(item):
             periodic = None
-        if periodic is not None and self.on_average:
+        if periodic is None:
+            return None
+        if self.on_average:
             return mean_of_periodic(item, periodic)
-        run = None if periodic is None else run_of(item)
-        return periodic if run is None else Known(run.rate, "derived")
+        job_run = run_of(item)
+        return periodic if job_run is None else Known(job_run.rate, "derived")
 
     def factor(self, item: Call | Publish) -> float | None:
         """Return the calls or messages per request of the owner; None if that or an operation's share is unknown."""
@@ -355,6 +361,7 @@ class TrafficMap:
             return factor
         operations = item.owner.operations
         shares = [operations[name].share for name in causes.operations]
+        # A service's only operation gets all of its requests.
         if len(operations) == 1 and shares[0] is None:
             return factor
         return None if any(share is None for share in shares) else factor * sum(map(given, shares))
@@ -377,7 +384,10 @@ class TrafficMap:
         return 1.0
 
     def visits(self, flow: Flow, item: Call | Publish) -> RunningSum:
-        """Return how often one request of the flow starts work that makes the item, beyond what `for_messages` has."""
+        """Return how often one request of the flow triggers the work that makes the item.
+
+        Messages that `for_messages` already counts are excluded.
+        """
         causes = causes_of(item)
         units = units_of(item.system)
         total = RunningSum()
@@ -388,11 +398,12 @@ class TrafficMap:
             visits, open_links = self._visits_of_unit(flow, unit)
             batch = self.batch_of(item, via)
             total.add(visits, 1 / batch)
-            total.complete &= batch == 1  # once for each batch is only the least
+            total.complete &= batch == 1  # once per batch is only a lower bound
             if open_links:
                 self.open_links[item] |= dict.fromkeys(open_links)
-        # The request may come as a message of a publisher that the manifest does not have.
-        return total if units.reaches(flow, item.owner) or not getattr(item.owner, "consumes", None) else MISSING
+        if not units.reaches(flow, item.owner) and getattr(item.owner, "consumes", None):
+            return MISSING  # the request may arrive as a message from a publisher that isn't in the manifest
+        return total
 
     def _visits_of_unit(self, flow: Flow, unit: Unit) -> tuple[RunningSum, list[Link]]:
         if unit == Unit(given(flow.entry)):
@@ -404,7 +415,7 @@ class TrafficMap:
         return self._visits[flow, unit]
 
     def assumes(self, link: Link) -> bool:
-        """Return whether a default says how much work takes the link: never, unless a subclass says otherwise."""
+        """Return whether the link's traffic comes from an assumed default. Only subclasses assume any."""
         return False
 
     def rate_of_flows(self, item: Call | Publish) -> float | None:
@@ -422,7 +433,7 @@ class TrafficMap:
         return is_counted_already(consume.topic, item, self.links)
 
     def batch_of(self, item: Call | Publish, consume: Consume | None) -> float:
-        """Return the most messages of the consume for which the item may be made only once."""
+        """Return how many consumed messages may share one call or publish: the batch size, or 1."""
         return messages_in_batch(consume) if consume is not None and self.may_be_for_batch(item) else 1
 
     def _only_flows_enter(self, component: Component) -> bool:
@@ -457,32 +468,36 @@ def _accesses_passed_by_pooler(call: Call) -> tuple[str, ...]:
         return ()
     if pooler.spec.load or pooler.spec.rate_limit or pooler.entered_by:
         return ()
-    all_state_access = all(incoming.access for incoming in pooler.incoming_calls)
-    return (
-        (READ, WRITE) if all_state_access and calls_per_request(call.spec) == 1 and periodic_rate(call) is None else ()
-    )
+    if not all(incoming.access for incoming in pooler.incoming_calls):
+        return ()
+    forwards_each_request = calls_per_request(call.spec) == 1 and periodic_rate(call) is None
+    return (READ, WRITE) if forwards_each_request else ()
 
 
 @once
 def beyond_misses(call: Call) -> float:
-    """Return the share of a call's rate that a cache's `backed_by` does not already count as misses.
+    """Return the share of a call's rate that isn't already counted as cache misses through `backed_by`.
 
-    A read with a `share`, of the store behind a cache that the same requests read, is how the caller reads what the
-    cache misses. So the store gets the larger of both rates, not their sum.
+    In the cache-aside pattern, a read with a `share` is how the caller fetches what the cache misses. The datastore
+    therefore gets the larger of the two rates, not their sum.
     """
-    if call.spec.share == 1 or (store := call.target) is None or not is_cached(store):
+    if call.spec.share == 1:
         return 1.0
+    store = call.target
+    if store is None or not is_cached(store):
+        return 1.0
+    # Comparing the call with itself only tests that it reads its target, and not a replica.
     if not _is_read_by_same_requests(call, call):
         return 1.0
     calls = call.caller.calls
-    misses = math.fsum(
-        calls_per_request(read.spec) * (1 - cache.spec.hit_ratio)
-        for read in calls
-        if isinstance(cache := read.target, Cache)
-        and cache.backed_by is store
-        and _is_read_by_same_requests(read, call)
-        if cache.spec.hit_ratio is not None and cache.spec.strategy in (None, "aside")
-    )
+    misses_per_read = []
+    for read in calls:
+        cache = read.target
+        if not isinstance(cache, Cache) or cache.backed_by is not store or not _is_read_by_same_requests(read, call):
+            continue
+        if cache.spec.hit_ratio is not None and cache.spec.strategy in (None, "aside"):
+            misses_per_read.append(calls_per_request(read.spec) * (1 - cache.spec.hit_ratio))
+    misses = math.fsum(misses_per_read)
     if not misses:
         return 1.0
     reads = (
@@ -496,9 +511,6 @@ def _is_read_by_same_requests(read: Call, call: Call) -> bool:
     """Return whether the same requests make `read` as `call`, and it reads its target itself, not a replica."""
     if not read.reads or read.served_by(read.targets[0]) != read.targets:
         return False
-    return (restriction_of(read), read.spec.phase, read.spec.rate, read.spec.every) == (
-        restriction_of(call),
-        call.spec.phase,
-        call.spec.rate,
-        call.spec.every,
-    )
+    read_trigger = (restriction_of(read), read.spec.phase, read.spec.rate, read.spec.every)
+    call_trigger = (restriction_of(call), call.spec.phase, call.spec.rate, call.spec.every)
+    return read_trigger == call_trigger

@@ -37,18 +37,20 @@ class LinkRates(Protocol):
 def visits_per_request(flow: Flow, unit: Unit, traffic: LinkRates) -> tuple[RunningSum, list[Link]]:
     """Return how often the unit works on one request of the flow, and the links on the way that need a default."""
     units = units_of(flow.system)
-    bit = units.origins.of(flow)
+    flow_bit = units.origins.of(flow)
     first = first_unit(given(flow.entry))
     terms: Terms[Unit] = {first: [(None, traffic.serving(first.component))]}
     open_links: list[Link] = []
-    with_rate: set[tuple[Link, Unit]] = set()
+    counted_rates: set[tuple[Link, Unit]] = set()
     branches = 0
-    for end in (to_visit := [unit]):
+    # Walk upstream to the flow's entry, building one linear equation per unit.
+    to_visit = [unit]
+    for end in to_visit:
         if end in terms:
             continue
         terms[end] = []
         serving = traffic.serving(end.component)
-        steps = [(step, origins) for step, origins in units.steps_into(end).items() if origins & bit]
+        steps = [(step, origins) for step, origins in units.steps_into(end).items() if origins & flow_bit]
         branches += len(steps[1:])
         if branches > MOST_BRANCHES:
             return MISSING, []
@@ -56,21 +58,23 @@ def visits_per_request(flow: Flow, unit: Unit, traffic: LinkRates) -> tuple[Runn
             link = step.link
             if link is None:
                 continue
-            is_mixed = _is_mixed(link, flow, origins != bit, traffic)
+            is_mixed = _is_mixed(link, flow, origins != flow_bit, traffic)
             if is_mixed or traffic.assumes(link):
                 open_links.append(link)
-            for factor in [None] if is_mixed and not traffic.splits_evenly else _factors(step, link, bit, traffic):
+            is_unknown = is_mixed and not traffic.splits_evenly
+            factors = [None] if is_unknown else _factors(step, link, flow_bit, traffic)
+            for factor in factors:
                 if not isinstance(factor, Known):
                     terms[end].append((step.source, None if factor is None else factor * serving))
                     to_visit.append(step.source)
-                elif (link, end) not in with_rate:  # one rate is for all units of its sender
-                    with_rate.add((link, end))
+                elif (link, end) not in counted_rates:  # one rate is for all units of its sender
+                    counted_rates.add((link, end))
                     terms[end].append((None, factor.value * serving))
     return solve_sums(terms)[unit], open_links
 
 
 def _is_mixed(link: Link, flow: Flow, has_other_work: bool, traffic: LinkRates) -> bool:
-    """Return whether a share or a rate is stated for the flow together with other work."""
+    """Return whether the link's declared share or rate covers other work too, so the flow's part of it is unknown."""
     item = link.item
     if not isinstance(item, Call | Publish):
         return has_other_work and link.share not in (None, 1)
@@ -80,9 +84,10 @@ def _is_mixed(link: Link, flow: Flow, has_other_work: bool, traffic: LinkRates) 
 
 
 def _factors(step: Step, link: Link, flow_bit: int, traffic: LinkRates) -> Sequence[float | Known[float] | None]:
-    """Return how often the work at a unit takes the step; None for a part that is not known.
+    """Return the terms that add up to how often the step is taken.
 
-    A `Known` is for each request of the flow instead: it follows from a rate, whatever the unit gets.
+    A float is a count per visit of the step's source, and None is an unknown term. A `Known` is a count per request of
+    the flow, derived from a declared rate and independent of the source's visits.
     """
     item = link.item
     consume = step.source.consume
@@ -103,5 +108,5 @@ def _factors(step: Step, link: Link, flow_bit: int, traffic: LinkRates) -> Seque
     if count is None or not causes_of(item).sure.get(consume, 0) & flow_bit:
         return [None]
     batch = traffic.batch_of(item, consume)
-    # Once for each batch is only the least.
+    # Once per batch is a lower bound, so add an unknown term.
     return [count * part] if batch == 1 else [count * part / batch, None]

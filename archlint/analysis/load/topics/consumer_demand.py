@@ -32,7 +32,7 @@ def must_handle(consume: Consume, load: Load) -> float:
 
 
 def rate_within_lag(topic: Topic, load: Load, lag: float) -> float:
-    """Return the least messages a second that keep the lag so short, in the busy hour and in each run of a job."""
+    """Return the minimum messages per second that keep lag within `lag` seconds, in the busy hour and job runs."""
     return max(messages / (seconds + lag) for seconds, messages in _peaks(topic, load))
 
 
@@ -42,7 +42,7 @@ def longest_wait(topic: Topic, load: Load, rate: float) -> float:
 
 
 def rate_within_length(topic: Topic, load: Load, length: float) -> float:
-    """Return the least messages a second that keep the backlog so short, in the busy hour and in each run of a job."""
+    """Return the minimum messages per second that keep the backlog within `length`, in the busy hour and job runs."""
     return max((messages - length) / seconds for seconds, messages in _peaks(topic, load) if seconds)
 
 
@@ -55,7 +55,7 @@ def _peaks(topic: Topic, load: Load) -> Iterator[tuple[float, float]]:
 
 
 def peak_for_consumer(topic: Topic, load: Load, lag: float | None) -> float:
-    """Return the topic's peak, in which the messages of a job may wait: for `lag` seconds, or else for its next run."""
+    """Return the topic's peak rate with job bursts smoothed over `lag` seconds, or until the job's next run."""
     peak = load.at_least(topic)
     runs = _runs_into(topic)
     if not runs:

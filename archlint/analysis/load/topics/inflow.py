@@ -37,20 +37,20 @@ class TopicInflow:
 
 
 def _rates_and_sizes(topic: Topic, load: Load) -> list[_RateAndSize]:
-    """Return the rate and message size of each publisher.
+    """Return each publisher's rate and message size.
 
-    Publishers without a rate get the rest of the topic's own peak, or of its mean. If there are none, the rest is from
-    publishers that the manifest does not have, and counts with the smallest size.
+    Publishers without a rate share the remainder of the topic's peak or mean. If all have a rate, the remainder comes
+    from publishers outside the manifest. It uses the smallest message size.
     """
     parts: list[_RateAndSize] = [(load.of_publish(publish), publish.spec.size) for publish in topic.publishers]
     known = [(rate, size) for rate, size in parts if isinstance(rate, Known)]
     known_rate = sum(rate.value for rate, _ in known)
-    is_whole = bool(parts) and len(known) == len(parts)
-    if is_whole and not exceeds(load.at_least(topic), known_rate):
+    all_rates_known = bool(parts) and len(known) == len(parts)
+    if all_rates_known and not exceeds(load.at_least(topic), known_rate):
         return parts
-    sizes = [size for rate, size in parts if is_whole or isinstance(rate, Unknown)]
+    sizes = [size for rate, size in parts if all_rates_known or isinstance(rate, Unknown)]
     size = None if None in sizes else min(filter(None, sizes), default=None)
-    rest = Known(max(0.0, load.at_least(topic) - known_rate))
-    if is_whole or stated(topic.spec, "load.peak") is not None:
-        return [*known, (rest, size)]
-    return [*known, (rest, size), (Unknown("rate"), size)]
+    remainder = Known(max(0.0, load.at_least(topic) - known_rate))
+    if all_rates_known or stated(topic.spec, "load.peak") is not None:
+        return [*known, (remainder, size)]
+    return [*known, (remainder, size), (Unknown("rate"), size)]

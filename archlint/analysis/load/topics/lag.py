@@ -26,14 +26,14 @@ def allowed_lag(consume: Consume, objectives: Objectives) -> AllowedLag | None:
     This is the shorter of what the consumer states and the `completion` of a flow that starts its work.
     """
     own_lag = _own_lag(consume)
-    promise = objectives.completion_of_messages(consume)
-    if promise is None:
+    completion_slo = objectives.completion_of_messages(consume)
+    if completion_slo is None:
         return own_lag
-    # Of several groups, one with a lag of its own may be no part of the flow.
+    # If the topic has several consumer groups, one that declares its own lag may not be part of the flow.
     has_other_groups = consume.topic is not None and len(consume.topic.consumers) > len(sharing(consume))
-    if own_lag is not None and (has_other_groups or own_lag.seconds <= promise.value):
+    if own_lag is not None and (has_other_groups or own_lag.seconds <= completion_slo.value):
         return own_lag
-    return AllowedLag(promise.value, promise.flow, "slo.completion")
+    return AllowedLag(completion_slo.value, completion_slo.flow, "slo.completion")
 
 
 def seconds_of_allowed_lag(consume: Consume) -> float | None:
