@@ -51,22 +51,21 @@ def keeps_partitions(component: Component, analyses: HasKnowledge) -> bool:
 def waits_for_in_sync(component: Component, analyses: HasKnowledge) -> bool:
     """Return whether the technology has `min.insync.replicas`, as not every server with Kafka's protocol does."""
     running_as = running(component)
-    technologies = (
-        [analyses.knowledge.technology(slug) for slug in running_as.lineage] if running_as is not None else []
-    )
-    return any(
-        entry.field == "min_insync_replicas"
-        for technology in technologies
-        if technology
-        for entry in technology.defaults
-    )
+    if running_as is None:
+        return False
+    for slug in running_as.lineage:
+        technology = analyses.knowledge.technology(slug)
+        if technology and any(entry.field == "min_insync_replicas" for entry in technology.defaults):
+            return True
+    return False
 
 
 def runs_version(component: Component, versions: str) -> bool | None:
     """Return whether the component's version is in a range such as `>=3.7`; None if not stated precisely enough."""
     from archlint.knowledge.technology import VersionRange
 
-    return VersionRange(versions).admits((technology_of(component) or "").partition("@")[2] or None)
+    _, _, version = (technology_of(component) or "").partition("@")
+    return VersionRange(versions).admits(version or None)
 
 
 def setting(
@@ -110,6 +109,7 @@ def default(component: Component, key: str, analyses: HasKnowledge) -> Known[Any
     for entry in entries:
         if entry.condition.holds(state):
             return Known(entry.value, "default", (key,))
+    # The mode or version doesn't matter if every possible setup has the same default.
     setups = technology.ways(state) if technology.usual_modes else ()
     values = {next((entry.value for entry in entries if entry.condition.holds(setup)), None) for setup in setups}
     if len(values) == 1 and None not in values:
@@ -124,10 +124,10 @@ def copies(topic: Topic, settings: HasSettings | None = None) -> SettingValue | 
     if topic.as_written.replication_factor is not None:
         return SettingValue(given(topic.spec.replication_factor), topic, "replication_factor")
     configured = _as_integer(setting(topic, "replication.factor", REPLICATION_KEY, settings=settings))
-    of_broker = stated(topic.broker.spec, "replication.factor")
-    return configured or (
-        SettingValue(of_broker, topic.broker, "replication.factor") if isinstance(of_broker, int) else None
-    )
+    if configured is not None:
+        return configured
+    broker_factor = stated(topic.broker.spec, "replication.factor")
+    return SettingValue(broker_factor, topic.broker, "replication.factor") if isinstance(broker_factor, int) else None
 
 
 def least_in_sync(topic: Topic, analyses: HasMeasures) -> SettingValue | None:
@@ -202,8 +202,12 @@ def acks(publish: Publish, analyses: HasMeasures) -> SettingValue | None:
 def unclean(component: Broker | Topic, settings: HasSettings | None = None) -> SettingValue | None:
     """Return whether the component's own settings let an out-of-sync copy become leader; None if not stated."""
     configured = setting(component, UNCLEAN_KEY, settings=settings)
-    value = "" if configured is None or configured.at is not component else str(configured.value).lower()
-    return configured._replace(value=value in _TRUE) if configured is not None and value in _TRUE | _FALSE else None
+    if configured is None or configured.at is not component:
+        return None
+    value = str(configured.value).lower()
+    if value not in _TRUE | _FALSE:
+        return None
+    return configured._replace(value=value in _TRUE)
 
 
 def tolerates_loss(publish: Publish, analyses: HasMeasures | None = None) -> bool:

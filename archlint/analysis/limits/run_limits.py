@@ -25,5 +25,5 @@ def run_limit(component: Component, measures: Measures) -> RunLimit | None:
     bounds = [bound for bound in measures.limits_on(component, "execution_time") if bound.limit.kind != "recommended"]
     limits = [RunLimit(bound.amount, bool(bound.said)) for bound in bounds]
     finite = (limit for limit in limits if limit.seconds < math.inf)
-    # Many state the most that the platform allows.
+    # On a tie, prefer the declared limit, because users often set the platform's maximum.
     return min(finite, key=lambda limit: (limit.seconds, not limit.is_stated), default=None)

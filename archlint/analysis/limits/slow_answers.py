@@ -30,29 +30,42 @@ def slow_answers(component: Component, asked: Container[str | None] = (None,)) -
     `asked` are the operations that count. If it contains None, all of them do.
     """
     operations = getattr(component.spec, "operations", None) or {}
-    of_operations = [
-        (latency[0], f"{key_route('operations', name)}.{latency[1]}")
-        for name, spec in operations.items()
-        if (None in asked or name in asked) and (latency := _stated_latency(spec))
-    ]
-    of_component = _stated_latency(component.spec) if None in asked or not of_operations else None
-    of_operations.sort(key=lambda answer: -answer[0])
-    if of_component is None or (of_operations and of_operations[0][0] > of_component[0]):
-        return of_operations
-    return [of_component, *of_operations]
+    latencies = []
+    for name, spec in operations.items():
+        if None not in asked and name not in asked:
+            continue
+        if latency := _stated_latency(spec):
+            seconds, field = latency
+            latencies.append((seconds, f"{key_route('operations', name)}.{field}"))
+    latencies.sort(key=lambda latency: -latency[0])
+    overall = _stated_latency(component.spec) if None in asked or not latencies else None
+    if overall is None:
+        return latencies
+    if latencies:
+        slowest_seconds, _ = latencies[0]
+        overall_seconds, _ = overall
+        if slowest_seconds > overall_seconds:
+            return latencies
+    return [overall, *latencies]
 
 
 def _stated_latency(spec: object) -> tuple[float, str] | None:
-    """Return the highest stated quantile of latency, or a mean above it, in seconds and with its field; or None."""
-    times = {
-        field: value for field in (*_QUANTILE_FIELDS, *_OTHER_FIELDS) if isinstance(value := stated(spec, field), float)
-    }
-    fields = [
-        *[field for field in _QUANTILE_FIELDS if field in times][:1],
-        *(field for field in _OTHER_FIELDS if field in times),
-    ]
+    """Return the declared tail latency in seconds, with its field, or None.
+
+    This is the p99 or the nearest lower percentile, unless the p99.9, mean or service time is longer.
+    """
+    candidates = []
+    for field in _QUANTILE_FIELDS:
+        seconds = stated(spec, field)
+        if isinstance(seconds, float):
+            candidates.append((seconds, field))
+            break
     # Some requests take at least as long as the mean.
-    return max(((times[field], field) for field in fields), key=lambda pair: pair[0], default=None)
+    for field in _OTHER_FIELDS:
+        seconds = stated(spec, field)
+        if isinstance(seconds, float):
+            candidates.append((seconds, field))
+    return max(candidates, key=lambda candidate: candidate[0], default=None)
 
 
 def flows_through(network: Component) -> list[Flow]:

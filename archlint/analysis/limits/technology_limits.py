@@ -75,13 +75,13 @@ class Rules(NamedTuple):
         for rule in rules:
             if rule.missing:
                 by_id.setdefault(rule.limit.id, []).append(rule)
-        return cls(
-            measure,
-            MEASURE_FUNCTIONS[measure][1],
-            tuple(rule for rule in rules if not rule.missing),
-            tuple(Alternatives(tuple(group), _one_applies_in_every_setup(group, ways)) for group in by_id.values()),
-            frozenset(level for rule in rules for level in rule.levels),
+        _, function = MEASURE_FUNCTIONS[measure]
+        decided = tuple(rule for rule in rules if not rule.missing)
+        undecided = tuple(
+            Alternatives(tuple(group), _one_applies_in_every_setup(group, ways)) for group in by_id.values()
         )
+        levels = frozenset(level for rule in rules for level in rule.levels)
+        return cls(measure, function, decided, undecided, levels)
 
 
 class Cap(NamedTuple):
@@ -153,9 +153,10 @@ def has_measure(subject: Subject, measure: str) -> bool:
     """Return whether this measure is defined for the subject's kind of component, its protocol or its platform."""
     if subject.platform is not None and MEASURES[measure].subject not in ("service", "call"):
         return False  # the others are figures of the platform itself
-    return isinstance(subject.component, MEASURE_FUNCTIONS[measure][0]) and (
-        not subject.protocol or measure in CALL_MEASURES
-    )
+    if subject.protocol and measure not in CALL_MEASURES:
+        return False
+    component_kinds, _ = MEASURE_FUNCTIONS[measure]
+    return isinstance(subject.component, component_kinds)
 
 
 def _levels_of(limit: Limit) -> tuple[Level, ...]:

@@ -36,7 +36,10 @@ class PartCeiling(NamedTuple):
 
 
 def uncompared_settings(component: Component, measures: Measures) -> Iterator[str]:
-    """Yield the keys of estimates that no stated `capacity` replaces, and of ceilings whose value is not known."""
+    """Yield the settings that cap throughput but can't be compared with the load.
+
+    These are sizing settings such as IOPS, if no `capacity` is declared, and limits whose value is unreadable.
+    """
     if isinstance(component, Datastore) and component.spec.capacity is None:
         estimate = named_setting(component, *ESTIMATES)
         if estimate is not None:

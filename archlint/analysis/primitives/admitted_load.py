@@ -41,14 +41,24 @@ def _counts_by_tenant(component: Component) -> bool:
 def _incoming_paths(component: Component) -> Iterator[tuple[Component | None, tuple[Component, ...]]]:
     """Yield each sender of user work to the component (None for a flow), with the networks that it passes."""
     client_networks = [call.through for call in calls_to(component) if isinstance(call.caller, Client) and call.through]
-    for flow in component.entered_by:  # a flow is the requests of the clients: one of both names the way
-        yield from ((None, networks) for networks in ([flow.through] if flow.through else client_networks or [()]))
+    # A flow and its clients describe the same requests, and either may name the networks.
+    for flow in component.entered_by:
+        if flow.through:
+            yield None, flow.through
+        elif client_networks:
+            for networks in client_networks:
+                yield None, networks
+        else:
+            yield None, ()
     for edge in component.incoming:
+        if edge.kind not in ("call", "publish", "backed_by") or isinstance(edge.source, Job):
+            continue
         repeats_a_flow = isinstance(edge.source, Client) and bool(component.entered_by)
-        if edge.kind in ("call", "publish", "backed_by") and not isinstance(edge.source, Job) and not repeats_a_flow:
+        if not repeats_a_flow:
             yield edge.source, getattr(edge.item, "through", ())
     if isinstance(component, Caller):
-        yield from ((consume.topic, ()) for consume in component.consumes)
+        for consume in component.consumes:
+            yield consume.topic, ()
 
 
 def limits_before(service: Component) -> dict[Component, float]:

@@ -121,7 +121,10 @@ def serving_misses(cache: Cache, reads: Known[float] | Unknown, capacity: Capaci
     store = call and call.target and _holder_of_read_capacity(call.target)
     if call is None or not isinstance(store, Datastore) or stated(store.spec, "capacity.reads") is None:
         return origin
-    is_full = isinstance(origin_limit, Known) and isinstance(reads, Known) and origin_limit.value[1] < reads.value
+    is_full = False
+    if isinstance(origin_limit, Known) and isinstance(reads, Known):
+        _, max_reads = origin_limit.value
+        is_full = max_reads < reads.value
     is_limited = is_full or _is_limited(call) or call.spec.pool not in (None, NONE)
     passes_each_read = call.spec.share == call.spec.per_request == 1 and call.spec.rate is None
     return store if passes_each_read and not is_limited else origin
@@ -234,11 +237,12 @@ def pools_of_misses(cache: Cache, lost: float, capacity: Capacity) -> Iterator[F
         count = capacity.most_at_peak(reader)
         if not isinstance(reader, Service) or not isinstance(count, Known) or not count.value:
             continue
-        demand = healthy = Demand.healthy(reader, count.value, load)
+        healthy = Demand.healthy(reader, count.value, load)
+        demand = healthy
         for read in (call for call in healthy.rates if call.target is cache and call.may_read):
             demand = demand.adding((read, store), healthy.rates[read] * hits * lost)
         pools = occupancy(demand).pools
-        if pools and not occupancy(replace(healthy, strained=True)).pools:  # else they are too small on any day
+        if pools and not occupancy(replace(healthy, strained=True)).pools:  # skip if already too small when warm
             yield from pools
 
 

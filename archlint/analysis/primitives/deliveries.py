@@ -69,7 +69,9 @@ def _settings(consume: Consume, meaning: Meaning) -> Iterator[Setting]:
 def _setting_as_count(setting: Setting | None) -> float | None:
     """Return the setting's value as a number; infinity for -1, None if it is absent or no number."""
     text = "" if setting is None else str(setting.value)
-    return math.inf if text == "-1" else float(text) if text.isdecimal() else None
+    if text == "-1":
+        return math.inf
+    return float(text) if text.isdecimal() else None
 
 
 def usual(consume: Consume, field: str, measures: Measures) -> float | None:
@@ -85,10 +87,10 @@ def usual_deliveries(consume: Consume, measures: Measures) -> float | None:
     Some brokers have one only for a kind of queue, and only from a version on.
     """
     counting_setting = _first_setting(consume, "counts-deliveries")
-    running_as = (
-        running(consume.topic) if consume.topic is not None and counting_setting and counting_setting.value else None
-    )
-    technology = None if consume.topic is None or running_as is None else known_technology(consume.topic)
+    if consume.topic is None or not counting_setting or not counting_setting.value:
+        return usual(consume, "max_deliveries", measures)
+    running_as = running(consume.topic)
+    technology = None if running_as is None else known_technology(consume.topic)
     if running_as is None or technology is None:
         return usual(consume, "max_deliveries", measures)
     from archlint.knowledge import conditions

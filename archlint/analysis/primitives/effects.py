@@ -54,15 +54,19 @@ def sent_for_message(consume: Consume) -> list[Call | Publish]:
     consumer = consume.consumer
     sends: list[Call | Publish] = [*effects_of(consumer), *consumer.publishes]
     has_other_work = consumer.entered_by or consumer.incoming_calls or len(consumer.consumes) > 1
-    possible = (send for send in sends if may_be_for(send, consume))
-    return [send for send in possible if is_always_made(send) or _is_named_for(send, consume) or not has_other_work]
+    possible = [send for send in sends if may_be_for(send, consume)]
+    if not has_other_work:
+        return possible
+    return [send for send in possible if is_always_made(send) or _is_named_for(send, consume)]
 
 
 def _is_named_for(send: Call | Publish, consume: Consume) -> bool:
+    """Return whether the call or publish has an `in` that definitely includes this consumer's messages."""
     return bool(restriction_of(send) and causes_of(send).sure.get(consume))
 
 
 def _is_caused_by(effect: Call | Publish, call: Call) -> bool:
+    """Return whether the incoming `call` is known to cause `effect` in its target."""
     if is_always_made(effect):
         return True
     if restriction_of(effect) and (causes_of(effect).flows or not causes_of(effect).operations):
@@ -106,14 +110,19 @@ def ends_before(first: Call, second: Call) -> bool:
 
 
 def stated_duplicates(call: Call) -> str | None:
-    """Return `duplicates` of the call, else the worst that its targets state."""
-    words = {stated(target.spec, "duplicates") for target in call.targets}
-    word: str | None = call.spec.duplicates or ("harmful" if "harmful" in words else min(words, key=bool, default=None))
-    return word
+    """Return the call's `duplicates`, or otherwise its targets' worst: harmful, then unset, then harmless."""
+    if call.spec.duplicates:
+        return call.spec.duplicates
+    declared: set[str | None] = {stated(target.spec, "duplicates") for target in call.targets}
+    if "harmful" in declared:
+        return "harmful"
+    if None in declared:
+        return None
+    return next(iter(declared), None)
 
 
 def may_do_harm(call: Call) -> bool:
-    """Return whether a second write is neither stated to be harmless, nor usually so, as a mail is."""
+    """Return whether a duplicate write may be harmful, according to `duplicates` or the target's technology."""
     if word := stated_duplicates(call):
         return word == "harmful"
     technologies = map(known_technology, call.targets)

@@ -21,12 +21,13 @@ def reads_for(call: Call) -> list[Call]:
 
     Such a read is judged separately, and is not included.
     """
-    seen = {call: None}
-    while (
-        (next_read := only_call(call.target, "read")) and next_read not in seen and next_read.spec.max_staleness is None
-    ):
-        seen[call := next_read] = None
-    return list(seen)
+    chain = {call: None}
+    while True:
+        next_read = only_call(call.target, "read")
+        if next_read is None or next_read in chain or next_read.spec.max_staleness is not None:
+            return list(chain)
+        chain[next_read] = None
+        call = next_read
 
 
 def last_read(call: Call) -> Call:

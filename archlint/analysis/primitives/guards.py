@@ -41,7 +41,9 @@ def verdict_of_guards(write: Call | Publish, guards: list[Call], flow: Flow | No
     """
     stated_first = sorted((guard for guard in guards if guard is not write), key=lambda guard: not guard.spec.guard)
     shortfalls = {guard: _shortfall(guard, write, flow) for guard in stated_first}
-    for guard in (guard for guard, shortfall in shortfalls.items() if shortfall is None):
+    for guard, shortfall in shortfalls.items():
+        if shortfall is not None:
+            continue
         if guard.spec.guard:
             return GUARD
         return GUARD_IS_NOT_STATED.shortfall(caller=guard.caller.label, store=name_targets(guard))
@@ -64,7 +66,7 @@ def suggested_guard(write: Call | Publish) -> Call | None:
 
 
 def shortfall_of_unstated_guard(write: Call) -> Shortfall | None:
-    """Return the shortfall of a write with `idempotency: none` that only the order of calls puts behind a guard."""
+    """Return a shortfall if a write with `idempotency: none` follows a likely guard that lacks `guard: true`."""
     guard = suggested_guard(write) if write.spec.idempotency == NONE else None
     if guard is None:
         return None
@@ -77,11 +79,16 @@ def _guards_of_same_work(write: Call | Publish) -> list[Call]:
         return guards_of(write.publisher)
     if write.trigger == "request":
         return guards_of(write.caller)
-    calls = (call for call in write.caller.calls if call.may_write and call.trigger == write.trigger)
-    return [call for call in calls if call.spec.every == write.spec.every and _may_guard(call)]
+    guards = []
+    for call in write.caller.calls:
+        has_same_trigger = call.trigger == write.trigger and call.spec.every == write.spec.every
+        if has_same_trigger and call.may_write and _may_guard(call):
+            guards.append(call)
+    return guards
 
 
 def _shortfall(guard: Call, write: Call | Publish, flow: Flow | None) -> Shortfall | None:
+    """Return why the guard doesn't stop duplicate work before the write, or None if it does."""
     store = name_targets(guard)
     if not is_guard(guard):
         return GUARD_HAS_NO_KEY.shortfall()

@@ -49,8 +49,12 @@ def idempotency_of(call: Call) -> IdempotencySpec | str | None:
     if call.spec.idempotency is not None:
         return call.spec.idempotency
     steps = _idempotent_steps(call.system)
-    keys = ((orchestrator, call.name) for orchestrator in (None, NONE, call.caller.name))
-    return next((steps[key] for key in keys if key in steps), None) if steps else None
+    if not steps:
+        return None
+    for orchestrator in (None, NONE, call.caller.name):
+        if (orchestrator, call.name) in steps:
+            return steps[orchestrator, call.name]
+    return None
 
 
 @once
@@ -82,10 +86,11 @@ def shortfall_of_idempotency(call: Call) -> Shortfall | None:
     idempotency = idempotency_of(call)
     if idempotency in (None, NONE):
         return None
-    return next(filter(None, _doubts_of_call(call, idempotency)), None)
+    return next(filter(None, _idempotency_shortfalls(call, idempotency)), None)
 
 
-def _doubts_of_call(call: Call, idempotency: IdempotencySpec | str) -> Iterator[Shortfall | None]:
+def _idempotency_shortfalls(call: Call, idempotency: IdempotencySpec | str) -> Iterator[Shortfall | None]:
+    """Yield each reason why the call's idempotency may not hold, or None for a test that it passes."""
     if idempotency == "natural":
         yield contradicting_write(call)
         return
@@ -95,7 +100,7 @@ def _doubts_of_call(call: Call, idempotency: IdempotencySpec | str) -> Iterator[
         if not works(idempotency):
             yield HAS_FAILED.shortfall(protection=f"the idempotency check in {name_targets(call)}")
         yield shortfall_of_id(idempotency.key, _consumes_with_second_copies(call))
-    yield _rival_leaders(call)
+    yield _multi_leader_shortfall(call)
     if write := _WRITES_BEFORE_KEY_IS_SAVED.first_behind(call):
         yield _unsaved_key(write)
 
@@ -111,7 +116,9 @@ def shortfall_of_dedupe(consume: Consume) -> Shortfall | None:
     if shortfall := shortfall_of_id(stated(dedupe, "by") or "", [consume]):
         return shortfall
     writes = (call for call in effects_of_message(consume) if call.writes)
-    return next(filter(None, (_rival_leaders(write) for write in writes if write.spec.idempotency != "natural")), None)
+    return next(
+        filter(None, (_multi_leader_shortfall(write) for write in writes if write.spec.idempotency != "natural")), None
+    )
 
 
 def verdict_of_transaction(write: Call) -> Protection | Shortfall | None:
@@ -144,13 +151,13 @@ def skips_resent_messages(consume: Consume) -> bool:
 
 
 def _consumes_with_second_copies(call: Call) -> list[Consume]:
-    """Return the consumes by which a message that is published again gets to the call, as no saved ID stops it."""
+    """Return the `consumes` entries through which a republished message reaches the call despite deduplication."""
     consumes = consumes_causing(call)
     return [consume for consume in consumes if consume.spec.dedupe == "natural" or not skips_resent_messages(consume)]
 
 
-def _rival_leaders(call: Call) -> Shortfall | None:
-    """Return the shortfall of a key or condition in a store in which no one place decides on both tries."""
+def _multi_leader_shortfall(call: Call) -> Shortfall | None:
+    """Return a shortfall if the key or condition is checked in a multi-leader store, where both attempts can win."""
     for store in servers_of(call):
         if idempotency_of(call) == "compare-and-set" and behaves(store, "agrees-on-conditions"):
             continue
@@ -186,6 +193,7 @@ def _unguarded_sends(sent: Sent) -> list[Sent]:
 
 
 def _is_stopped(sent: Sent) -> bool:
+    """Return whether a guard, a transaction or deduplication stops a duplicate of this call or publish."""
     if isinstance(sent, Call):
         return _follows_a_guard(sent)
     # A manifest does not say when a publish is made, so any guard may come first.
@@ -202,16 +210,16 @@ def is_unsafe(write: Call) -> bool:
 
 
 UNSAFE_WRITES = Trail(_unguarded_sends, _lets_repeats_pass, is_unsafe)
-# Behind a queue, the service that takes the key has answered, and has saved it or not.
+# This search stops at queues, because by then the service that received the key has already responded.
 _WRITES_BEFORE_KEY_IS_SAVED = Trail(
     _unguarded_effects, _lets_repeats_pass, lambda write: is_unsafe(write) and _unsaved_key(write) is not None
 )
 
 
 def is_guard(call: Call) -> bool:
-    """Return whether the call writes a store that refuses a second write, and is not stated to let the caller continue.
+    """Return whether the call writes to a datastore that rejects duplicates, and doesn't set `guard: false`.
 
-    A service of the system counts only if the call is stated to be a guard.
+    A call to a service only counts with `guard: true`.
     """
     if call.spec.guard is False or call.spec.idempotency in (None, NONE, "natural"):
         return False
@@ -229,7 +237,7 @@ def _is_done_before(first: Call, write: Call) -> bool:
 
 
 def _unsaved_key(write: Call) -> Shortfall | None:
-    """Return why the caller of this write is known to have no key safely saved by then, or None."""
+    """Return why the write's caller hasn't durably saved the idempotency key before the write, or None."""
     service = write.caller
     is_stateful = stated(service.spec, "stateful")
     if stays_in_a_store(write):

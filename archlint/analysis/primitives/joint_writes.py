@@ -121,14 +121,21 @@ def separate_writes(call: Call) -> list[Call]:
     """
     records = filter(_writes_store_of_record, call.caller.calls)
     writes = [write for write in records if write is call or in_one_request(write, call)]
-    if len(writes) < 2 or call not in writes or _are_completed_after_failure(writes):
+    if len(writes) < 2 or call not in writes:
         return []
-    write_by_store = {reached_by(write)[0]: write for write in writes}
-    return [*(write for write in write_by_store.values() if write is not writes[-1]), writes[-1]]
+    if _are_completed_after_failure(writes):
+        return []
+    final_write = writes[-1]
+    last_write_by_store = {reached_by(write)[0]: write for write in writes}
+    earlier = [write for write in last_write_by_store.values() if write is not final_write]
+    return [*earlier, final_write]
 
 
 def writes_before(call: Call, writes: list[Call]) -> list[Call]:
-    """Return those of the `separate_writes` to report with the call: all others for the last, else the previous one."""
+    """Return the earlier `separate_writes` to report with the call.
+
+    The final write is reported with all the others, and any other write only with its predecessor.
+    """
     if call not in writes[1:]:
         return []
     if call is writes[-1]:
@@ -151,7 +158,7 @@ def may_keep_only_keys(call: Call) -> bool:
 def _writes_store_of_record(call: Call) -> bool:
     """Return whether the call is a required write of a request to a store of record."""
     spec = call.spec
-    # What a job or a timer missed, its next run makes up for.
+    # Jobs and timers are excluded, because their next run makes up for a missed write.
     if not call.writes or not spec.required or not call.follows_request or isinstance(call.caller, Job):
         return False
     if len(call.targets) != 1 or not isinstance(reached_by(call)[0], Datastore):
@@ -231,7 +238,7 @@ def _gets_requests(caller: Caller) -> bool:
 
 
 def _polls(call: Call) -> bool:
-    """Return whether the call reads a store constantly: on a short timer, or as nothing else starts the work."""
+    """Return whether the call polls its datastore: it has a short timer, or nothing else triggers its caller."""
     caller = call.caller
     system = call.system
     interval = caller.spec.every if isinstance(caller, Job) else call.spec.every

@@ -35,7 +35,7 @@ _USUAL_LOSSES = frozenset({"instance", "host", "zone"})
 
 
 def shortfall_of_key_store(record: Call, write: Call | Publish) -> Shortfall | None:
-    """Return why the store that `record` saves a key in can forget or miss it, while the later `write` stays done."""
+    """Return why the key that `record` saves can be lost or missed while the later `write` persists, or None."""
     stores = _stores_of(record)
     if share_no_keys(record.targets) or any(map(_has_keys_on_each_node, stores)):
         return GUARD_IN_SEVERAL_STORES.shortfall(store=name_targets(record))
@@ -43,7 +43,7 @@ def shortfall_of_key_store(record: Call, write: Call | Publish) -> Shortfall | N
         return KEYS_ARE_EVICTED.shortfall(store=name_targets(record))
     for store in stores:
         if _is_lost_with_key(write, store):
-            continue  # it must then be done again
+            continue  # repeating a lost write is correct
         if record.spec.idempotency != "compare-and-set" and _quorums_miss(store):
             return QUORUMS_MISS.shortfall(store=name_targets(record))
         if _keeps_only_in_memory(store):
@@ -89,6 +89,7 @@ def _has_keys_on_each_node(store: Datastore | Cache) -> bool:
 
 
 def _is_lost_with_key(write: Call | Publish, store: Component) -> bool:
+    """Return whether the write is in the same store as its key, so that a failure loses both together."""
     if isinstance(write, Publish):
         # An outbox is in this store only if its publisher writes to no other.
         records = filter(stays_in_a_store, effects_of(write.publisher))
@@ -121,7 +122,7 @@ def _is_known_to_evict(store: Datastore | Cache, *, expires: bool) -> bool | Non
 
 
 def _quorums_miss(store: Datastore | Cache) -> bool:
-    """Return whether any node of the store takes a write, and a read may ask only copies that do not have it."""
+    """Return whether a leaderless datastore's read and write quorums don't overlap (R + W <= N)."""
     copies = replication_factor(store)
     if not isinstance(store, Datastore) or not copies or not behaves(store, "writes-on-every-node"):
         return False
@@ -159,7 +160,10 @@ def _usual_failover_loses_writes(store: Datastore | Cache) -> bool:
 
 
 def share_no_keys(targets: Sequence[Component]) -> bool:
-    """Return whether one of the targets is a vendor, two are separate stores, or two write to different vendors."""
+    """Return whether the targets can't see each other's idempotency keys.
+
+    That is so if one is a vendor, two are separate datastores, or two write to different vendors.
+    """
     if any(isinstance(target, External) for target in targets) or len(_separate_stores(targets)) > 1:
         return True
     vendors_by_target = filter(None, map(_vendors_behind, targets))

@@ -66,7 +66,7 @@ def is_deduplicated(publish: Publish) -> bool:
 
 
 def _has_own_id(publish: Publish) -> bool:
-    """Return whether a deduplication ID holds that the publisher does not take from the broker of its messages."""
+    """Return whether the publish has a working deduplication ID that isn't copied from a broker-assigned ID."""
     key = stated(publish.spec, "idempotency.key") or ""
     return not (publish.publisher.consumes and is_given_by_broker(key)) and is_deduplicated(publish)
 
@@ -77,6 +77,7 @@ def _takes_ids(topic: Topic) -> bool:
 
 
 def _is_published_again(publish: Publish, key: str) -> bool:
+    """Return whether the message may be published twice, with a different broker-assigned `key` each time."""
     if publish.is_relayed:
         # A relay sends again after a crash. The ID of its row may be the message ID, but never the position.
         return bool(_POSITION.fullmatch(key))

@@ -30,12 +30,10 @@ def expiry_of(topic: Topic, measures: Others) -> SettingValue | None:
     retention = retention_of(topic, measures)
     if retention is None and topic.spec.retention is not None:
         retention = SettingValue(topic.spec.retention, topic, "retention")
-    if (
-        retention is None
-        and topic.spec.max_age is None
-        and (default := _technology_default(topic, "retention", measures))
-    ):
-        retention = SettingValue(default, topic, "retention", by_default=True)
+    if retention is None and topic.spec.max_age is None:
+        default = _technology_default(topic, "retention", measures)
+        if default:
+            retention = SettingValue(default, topic, "retention", by_default=True)
     limits = (retention, SettingValue(topic.spec.max_age, topic, "max_age"))
     return min(
         (limit for limit in limits if limit and isinstance(limit.value, int | float)),

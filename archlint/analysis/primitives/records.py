@@ -27,11 +27,14 @@ def verdict_of_earlier_writes(
     shortfalls = [_shortfall(write, effect, later) for write in earlier]
     if None in shortfalls:
         return EARLIER_RECORD
-    doubts = [shortfall for shortfall in shortfalls if shortfall and shortfall.gap is RECORD_OF_SOMETHING_ELSE]
-    return next(iter((*doubts, *shortfalls)), None)
+    for shortfall in shortfalls:
+        if shortfall and shortfall.gap is RECORD_OF_SOMETHING_ELSE:
+            return shortfall
+    return shortfalls[0] if shortfalls else None
 
 
 def _shortfall(write: Call, effect: Call, later: Sequence[Call]) -> Shortfall | None:
+    """Return why the earlier `write` doesn't record that the external effect has started, or None if it does."""
     store = name_targets(write)
     if not write.is_required or write.has_fallback or write.spec.share < effect.spec.share:
         return RECORD_IS_NOT_AWAITED.shortfall(store=store)

@@ -16,10 +16,11 @@ Sent = Call | Publish
 
 
 class Trail(NamedTuple):
-    """A search behind a call, over any number of links.
+    """A search downstream of a call, over any number of links.
 
-    `following` gives what a call or publish causes next. The search ends at a call that `is_goal`, and continues behind
-    what it `passes`. Of a call, `following` may use only what `_work_key` tells apart.
+    `following` returns what a call or publish causes next. The search stops at a call for which `is_goal` is true, and
+    only continues past those for which `passes` is true. `following` must give the same result for calls with the same
+    `_work_key`.
     """
 
     following: Callable[[Sent], Iterable[Sent]]
@@ -31,7 +32,7 @@ class Trail(NamedTuple):
         goal = _search(self, ANY_ORIGIN).behind(call)
         if goal is not None:
             flows = causes_of(call).origins
-            # The way there may join the work of different flows at a service that they share.
+            # At a shared service, the path may switch to another flow's work. If so, search only the call's flows.
             if flows and not flows & (NO_FLOW | causes_of(goal).origins):
                 goal = _search(self, flows).behind(call)
         return goal if isinstance(goal, Call) else None
@@ -39,7 +40,7 @@ class Trail(NamedTuple):
 
 @once
 def _search(trail: Trail, flows: int) -> Nearest[Sent]:
-    """Return the search of the trail for a goal that one of these flows makes."""
+    """Return the trail's cached search, restricted to goals caused by the flows in the `flows` bitmask."""
 
     def is_goal(sent: Sent) -> bool:
         is_of_flows = flows == ANY_ORIGIN or bool(causes_of(sent).origins & flows)
@@ -61,7 +62,7 @@ def _work_key(sent: Sent) -> Hashable:
 
 @once
 def _works_by_caller(worker: Service | Job) -> bool:
-    """Return whether it may depend on the incoming call which calls and publishes it is known to cause."""
+    """Return whether the worker's known calls and publishes may depend on which incoming call it serves."""
     return len(worker.incoming_calls) == 1 or any(map(restriction_of, (*worker.calls, *worker.publishes)))
 
 

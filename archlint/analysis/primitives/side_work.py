@@ -1,4 +1,4 @@
-"""Finds messages whose loss leaves no record of another store wrong: they start only notices, files and indexes."""
+"""Finds messages that only trigger notifications, files and indexing, so losing one corrupts no other datastore."""
 
 from __future__ import annotations
 
@@ -33,12 +33,20 @@ def _critical_flows(system: System) -> list[Flow]:
 
 @once
 def _records_written_behind(topic: Topic, objectives: Objectives) -> frozenset[Component] | None:
-    """Return what the consumers write, except notices, buckets and indexes. None if their work may matter anyway."""
-    if not topic.consumers or any(_may_matter(consume, objectives) for consume in topic.consumers):
+    """Return the components that the topic's consumers write to, excluding notifications, buckets and indexes.
+
+    Return None if the topic has no consumers, or their work may matter for another reason.
+    """
+    if not topic.consumers:
         return None
-    effects = (call for consume in topic.consumers for call in effects_of_message(consume))
-    targets = (target for call in effects if not _sends_notice(call) for target in reached_by(call))
-    return frozenset(target for target in targets if not keeps_objects(target) and not is_search_index(target))
+    if any(_may_matter(consume, objectives) for consume in topic.consumers):
+        return None
+    written: list[Component] = []
+    for consume in topic.consumers:
+        for call in effects_of_message(consume):
+            if not _sends_notice(call):
+                written += reached_by(call)
+    return frozenset(target for target in written if not keeps_objects(target) and not is_search_index(target))
 
 
 def _may_matter(consume: Consume, objectives: Objectives) -> bool:

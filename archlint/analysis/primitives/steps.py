@@ -29,6 +29,8 @@ _READ_ONLY_VERBS = frozenset({
 })  # fmt: skip
 """First words of steps that change nothing: there is nothing to compensate."""
 _READ_ONLY_NOUNS = frozenset({"calculation", "lookup", "scoring", "screening", "validation", "verification"})
+_CHECKED_SUBJECTS = frozenset({"address", "availability", "balance", "credit", "fraud", "inventory", "risk", "stock"})
+"""First words of step names that put the action second, as in "credit check"."""
 _DECLINABLE_VERBS = frozenset({"authorise", "authorize", "book", "charge", "debit", "reserve", "withdraw"})
 """First words of steps that ask for money or stock: no retry helps when there is none."""
 
@@ -48,20 +50,16 @@ def changes(transaction: Transaction, step: Any) -> bool:
     if {call.access for call in calls_for(transaction, step)} == {"read"}:
         return False
     words = _words_of_name(step)
-    if len(words) == 2 and words[0] in (
-        "address",
-        "availability",
-        "balance",
-        "credit",
-        "fraud",
-        "inventory",
-        "risk",
-        "stock",
-    ):
-        return words[1] not in _READ_ONLY_VERBS | _READ_ONLY_NOUNS
-    if len(words) == 2 and words[1] in _READ_ONLY_NOUNS:
-        return False
-    return not words or words[0] not in _READ_ONLY_VERBS or words[1:2] in (["out"], ["in"], ["and"])
+    if len(words) == 2:
+        subject, action = words
+        if subject in _CHECKED_SUBJECTS:
+            return action not in _READ_ONLY_VERBS | _READ_ONLY_NOUNS
+        if action in _READ_ONLY_NOUNS:
+            return False
+    if not words or words[0] not in _READ_ONLY_VERBS:
+        return True
+    # "check out", "check in" and "check and reserve" write, despite their first word.
+    return len(words) > 1 and words[1] in ("out", "in", "and")
 
 
 def _words_of_name(step: Any) -> list[str]:
@@ -119,7 +117,9 @@ def total_time(transaction: Transaction, *, with_endless: bool = False) -> float
         if time is None or (time == math.inf and not with_endless):
             continue
         has_stage = len(calls) == 1 and calls[0].spec.stage is not None
-        time_by_target = stages.setdefault((calls[0].operation, calls[0].spec.stage) if has_stage else index, {})
+        # A step without a `stage` is a stage of its own.
+        stage = (calls[0].operation, calls[0].spec.stage) if has_stage else index
+        time_by_target = stages.setdefault(stage, {})
         time_by_target[step.on or ""] = time_by_target.get(step.on or "", 0.0) + time
     return sum(max(time_by_target.values()) for time_by_target in stages.values())
 

@@ -79,12 +79,12 @@ def is_sent_once(publish: Publish) -> bool:
 
 
 def is_exposed(call: Call) -> bool:
-    """Return whether nothing stated keeps a second call from counting."""
+    """Return whether the call has no working protection against duplicates."""
     return not isinstance(verdict_of_write(call), Protection)
 
 
 def verdict_of_write(call: Call) -> Protection | Shortfall | None:
-    """Return what keeps a second call to the same target from counting, or why it does not; None if nothing may."""
+    """Return the protection against a duplicate of this call, why it falls short, or None if there is none."""
     idempotency = idempotency_of(call)
     if idempotency is None:
         return verdict_of_transaction(call) or _verdict_of_targets(call)
@@ -127,7 +127,7 @@ def _stated_harm(call: Call) -> Shortfall | None:
 
 
 def _keeps_copies(target: Component) -> bool:
-    """Return whether the target is a cache whose writes are no jobs, and are not passed on to its store."""
+    """Return whether the target is a plain cache: it holds no jobs, and doesn't forward writes to its store."""
     if not isinstance(target, Cache) or target.spec.backed_by == NONE or target.spec.holds_jobs:
         return False
     return target.spec.strategy not in ("write-through", "write-back")
@@ -219,13 +219,18 @@ _WRITES_AT_VENDORS = Trail(_effects_of_unprotected_target, _states_no_idempotenc
 
 
 def beyond_saved_ids(writes: Sequence[Call]) -> list[Call]:
-    """Return the writes that cannot commit with the ID of a message, which is saved in the first store among them."""
+    """Return the writes that can't commit atomically with the message ID, which is saved by the first store write."""
     stored = [write for write in writes if stays_in_a_store(write) and not write.spec.asynchronous]
     if not stored:
         return list(writes)
-    joined = [other for transaction, other in commits_with(stored[0]) if shortfall_of_commit(transaction) is None]
-    with_id = [write for write in stored if servers_of(write) == servers_of(stored[0]) or write in joined]
-    return [write for write in writes if write not in with_id]
+    id_write = stored[0]
+    in_transaction = []
+    for transaction, other in commits_with(id_write):
+        if shortfall_of_commit(transaction) is None:
+            in_transaction.append(other)
+    id_servers = servers_of(id_write)
+    atomic = [write for write in stored if servers_of(write) == id_servers or write in in_transaction]
+    return [write for write in writes if write not in atomic]
 
 
 def keys_of_consumers(queue: Component | None) -> list[str]:

@@ -106,9 +106,9 @@ def _store_usages(store: Component, amount: Amount, loss: Scenario) -> Iterator[
         kinds.append(_spread(Usage(store, "capacity", "capacity.reads", "/s", amount.reads.value, reads), store, loss))
     if writes := stated(store.spec, "capacity.writes"):  # every replica applies all writes, so a loss changes nothing
         kinds.append(Usage(store, "capacity", "capacity.writes", "/s", amount.writes.value, writes))
-    if reads and (others := without_access(amount)):  # these count as the cheaper kind
-        cheaper = 1 if writes and writes > reads else 0
-        kinds[cheaper] = replace(kinds[cheaper], peak=kinds[cheaper].peak + others)
+    if reads and (unknown_access := without_access(amount)):  # these count as the cheaper kind
+        cheaper_index = 1 if writes and writes > reads else 0
+        kinds[cheaper_index] = replace(kinds[cheaper_index], peak=kinds[cheaper_index].peak + unknown_access)
     for fields in shared_capacities(store) if kinds else ():
         shares = [(kind, kind.used) for kind in kinds if kind.field in fields]
         total = sum(share for _, share in shares)

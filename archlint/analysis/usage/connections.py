@@ -66,17 +66,20 @@ def connections_held(
 ) -> float:
     """Return the connections that the calls hold at a server, within each caller's pools, bulkheads and slots."""
     total = 0.0
+    # Each `pools` is one caller's pools, and each pool is a list of calls.
     for pools in _group_by(_group_by(in_flight, pool_of), lambda calls: calls[0].caller):
         caller = pools[0][0].caller
         count = instances(caller) or math.inf
         slots = (stated(caller.spec, "capacity.concurrency") or math.inf) * count
-        busy = idle = 0.0
+        busy = 0.0
+        idle = 0.0
         for calls in pools:
             first = calls[0]
             size = present(stated(first.spec, "pool.size"))
             most = connections_of_one(first, size) * count if size else math.inf
             used = min(most, math.fsum(min(in_flight[call], limit_in_flight(call) * count) for call in calls))
             if counts_idle and not connects_on_demand(first) and most < math.inf:
+                # A pool that doesn't connect on demand keeps all its connections open.
                 idle += most
             else:
                 busy += used

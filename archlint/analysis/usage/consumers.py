@@ -55,7 +55,7 @@ def usage_with_even_keys(consume: Consume, load: Load) -> Usage | None:
 
 
 def worker_usage(service: Component, load: Load) -> Usage | None:
-    """Return the usage of a worker's replicas by all its topics, if that is above each of its consumer groups'."""
+    """Return a worker's replica usage across all its topics, if it is higher than that of each consumer group."""
     usage = replica_usage(service, load)
     if usage is None:
         return None
@@ -108,7 +108,7 @@ def _cases(consume: Consume, loss: Scenario) -> list[Scenario]:
 def _group_usage(consume: Consume, group: Group, load: Load, hot: float) -> Usage:
     pace = given(pace_in_group(consume))
     sustained = must_handle(consume, load)
-    limit = _limit(consume, group, hot)
+    limit = _saturation_rate(consume, group, hot)
     is_counted = all(isinstance(consumers(member), Known) for member in sharing(consume))
     return Usage(
         element=consume,
@@ -120,24 +120,25 @@ def _group_usage(consume: Consume, group: Group, load: Load, hot: float) -> Usag
         each=group.rate_of_one,
         serving=group.active,
         imbalance=group.rate / limit if limit and exceeds(group.rate, limit) else 1.0,
-        basis=Basis(pace.proves_room and is_counted, pace.assumes, _limit(consume, group, hot, at_best=True)),
+        basis=Basis(pace.proves_room and is_counted, pace.assumes, _saturation_rate(consume, group, hot, at_best=True)),
     )
 
 
-def _limit(consume: Consume, group: Group, hot: float, *, at_best: bool = False) -> float:
+def _saturation_rate(consume: Consume, group: Group, hot: float, *, at_best: bool = False) -> float:
     """Return the topic's messages per second that saturate the group, its busiest consumer or its hottest key."""
     if not group.rate:
         return 0.0
     limit = min(group.rate, _rate_alone(consume, group) / busiest_share(consume, group.active, hot, at_best=at_best))
     if at_best and (pace := pace_in_group(consume)):
         limit *= quotient(pace.fastest.rate, pace.rate)
-    if hot and (of_key := pace_of_key(consume)) and (of_key.is_exact or not at_best):
-        return min(limit, of_key.rate / hot)
+    key_pace = pace_of_key(consume) if hot else None
+    if key_pace and (key_pace.is_exact or not at_best):
+        return min(limit, key_pace.rate / hot)
     return limit
 
 
 def _rate_alone(consume: Consume, group: Group) -> float:
-    """Return the messages per second of one consumer, which can use what the others leave of a shared rate limit."""
+    """Return one consumer's maximum rate, given that it can use the others' unused part of a shared rate limit."""
     if admitted(consume.consumer) == math.inf or is_per_instance(consume.consumer):
         return group.rate_of_one
     pace = pace_of(consume)
@@ -194,7 +195,7 @@ def has_hot_key(consume: Consume) -> bool:
 
 
 def busiest_share(consume: Consume, serving: int, hot: float = 0.0, *, at_best: bool = False) -> float:
-    """Return the share of the messages that the busiest of `serving` consumers gets, with a key of the share `hot`.
+    """Return the message share of the busiest of `serving` consumers, if the hottest key has the share `hot`.
 
     The key is on a consumer with the most partitions, or `at_best` on one with the fewest.
     """
@@ -207,7 +208,7 @@ def busiest_share(consume: Consume, serving: int, hot: float = 0.0, *, at_best: 
 
 
 def share_of_other_keys(lane: Lane, partitions: int) -> float:
-    """Return the share of the other keys that are with the hot one: on its consumer, or else in its partition."""
+    """Return the share of the remaining keys that land on the hot key's consumer, or otherwise its partition."""
     if lane.consume is None or not lane.consumers or partitions == 1:
         return 1 / partitions
     return busiest_share(lane.consume, lane.consumers)
@@ -230,7 +231,7 @@ def consumers_needed(usage: Usage, loss: Scenario, target: float = 1.0) -> int |
         else:
             left = surviving_consumers(consume, count, loss)
         group = Group(left if limit is None else min(left, limit.consumers), usage.each)
-        return not exceeds(usage.demand / target, _limit(consume, group, hot_share(consume)))
+        return not exceeds(usage.demand / target, _saturation_rate(consume, group, hot_share(consume)))
 
     return fewest(is_enough, int(usage.serving) + 1)
 
@@ -258,17 +259,23 @@ def consumers_for(consume: Consume, busy: float, hot: float = 0.0) -> float:
     partitions = _assigned_partitions(consume)
     if not partitions or not 0 < busy <= partitions:
         return busy
-    return math.ceil(partitions / math.floor(partitions / busy + 1e-9))
+    # Each consumer reads a whole number of partitions.
+    per_consumer = math.floor(partitions / busy + 1e-9)
+    return math.ceil(partitions / per_consumer)
 
 
 def replicas_that_relieve(consume: Consume, replicas: int) -> int | None:
-    """Return the fewest replicas that take a partition off the busiest of these, or None if partitions don't decide."""
+    """Return the lowest replica count at which the busiest replica reads fewer partitions than with `replicas`.
+
+    Return None if partition assignment isn't the bottleneck.
+    """
     partitions = _assigned_partitions(consume)
     count = consumers(consume)
     is_one_each = consume.spec.instances is None and isinstance(count, Known) and count.value == replicas
     if not partitions or not is_one_each or len(sharing(consume)) > 1 or not 0 < replicas < partitions:
         return None
-    return math.ceil(partitions / (math.ceil(partitions / replicas) - 1))
+    per_replica = math.ceil(partitions / replicas)
+    return math.ceil(partitions / (per_replica - 1))
 
 
 def _assigned_partitions(consume: Consume) -> int | None:

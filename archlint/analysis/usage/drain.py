@@ -90,9 +90,12 @@ def drain(consume: Consume, load: Load, latencies: Latencies, ceilings: Ceilings
         at_peak_only = (*_held_resources(component, work, load, latencies), *ceilings(component, work))
         limits = _declared_limits(component, work, amounts, load)
         limits += (limit if at_peak else _at_mean(limit, component, part, load) for part, limit in at_peak_only)
-        for limit in (limit for limit in limits if limit.costs):
+        for limit in limits:
+            if not limit.costs:
+                continue
             spare = _rate_within(limit, counted)
-            best_rate = min(best_rate, spare) if limit.is_firm else best_rate
+            if limit.is_firm:
+                best_rate = min(best_rate, spare)
             if exceeds(rate, spare):
                 rate = spare
                 limited_by = component
@@ -100,7 +103,7 @@ def drain(consume: Consume, load: Load, latencies: Latencies, ceilings: Ceilings
 
 
 def _rate_within(limit: Limit, counted: float) -> float:
-    """Return the messages per second that fit beside all other load."""
+    """Return the messages per second that fit next to other load. `limit.used` already includes `counted` of them."""
     if limit.costs == math.inf:
         return 0.0
     taken = max(0.0, limit.used - limit.costs * counted)
@@ -113,6 +116,7 @@ def _mean_amount(load: Load, component: Component) -> Amount:
 
 
 def _at_mean(limit: Limit, component: Component, part: str, load: Load) -> Limit:
+    """Return the limit with its usage scaled from the peak load to the mean load."""
     peak = load.solution.handled[component].part(part).value
     mean = _mean_amount(load, component).part(part).value
     return limit._replace(used=limit.used * mean / peak if peak else 0.0)
@@ -139,8 +143,10 @@ def _held_resources(component: Component, work: Work, load: Load, latencies: Lat
 
 
 def _work_per_message(consume: Consume, load: Load) -> Work:
+    """Return the calls and downstream requests that one consumed message has to wait for."""
     terms: Terms[_Node] = {consume: [(None, copies_read(consume))]}
-    for node in (to_visit := list(terms)):
+    to_visit = list(terms)
+    for node in to_visit:
         for following, count in _next_nodes(node, consume, load):
             if not count:
                 continue
@@ -155,7 +161,8 @@ def _work_per_message(consume: Consume, load: Load) -> Work:
     amounts[service].add(counts[consume], None, float(is_worker))
     for node, requests in counts.items():
         if isinstance(node, tuple):
-            amounts[node[0]].add(requests, node[1])
+            component, access = node
+            amounts[component].add(requests, access)
     return Work(dict(amounts), {node: count.value for node, count in counts.items() if isinstance(node, Call)})
 
 
@@ -168,14 +175,19 @@ def _next_nodes(node: _Node, consume: Consume, load: Load) -> Iterator[tuple[_No
     elif isinstance(node, Call):
         yield from (((target, node.access), 1 / split) for target, split in load.traffic.reached(node))
         yield from (((network, node.access), 1.0) for network in node.through)
-    elif isinstance(component := node[0], Caller):
-        sends = (send for send in _awaited(component, load) if _is_for_all_flows(send, consume))
-        yield from ((send, load.traffic.factor(send) or 0.0) for send in sends)
-    elif (server := served_at(component)) is not component:
-        yield (server, node[1]), 1.0
-    elif isinstance(component, Cache):
-        links = (link for link in stated_links_from(component) if link.kind != "shadow" and link.access == node[1])
-        yield from (((link.targets[0], link.access), link.share or 0.0) for link in links)
+    else:
+        component, access = node
+        if isinstance(component, Caller):
+            sends = (send for send in _awaited(component, load) if _is_for_all_flows(send, consume))
+            yield from ((send, load.traffic.factor(send) or 0.0) for send in sends)
+            return
+        server = served_at(component)
+        if server is not component:
+            yield (server, access), 1.0
+        elif isinstance(component, Cache):
+            for link in stated_links_from(component):
+                if link.kind != "shadow" and link.access == access:
+                    yield (link.targets[0], link.access), link.share or 0.0
 
 
 def _awaited(caller: Caller, load: Load) -> Iterator[Call | Publish]:
@@ -184,6 +196,7 @@ def _awaited(caller: Caller, load: Load) -> Iterator[Call | Publish]:
 
 
 def _count_per_message(send: Call | Publish, consume: Consume, load: Load) -> float:
+    """Return how often one consumed message causes the call or publish, on average."""
     count = (load.traffic.per_request(send) or 0.0) / load.traffic.batch_of(send, consume)
     if is_for_each_message(send, consume):
         return count
@@ -191,7 +204,8 @@ def _count_per_message(send: Call | Publish, consume: Consume, load: Load) -> fl
         return count if _is_for_all_flows(send, consume, via=consume) else 0.0
     # Only the messages of some flows make it.
     rate = load.of_call_at_least(send) if isinstance(send, Call) else load.of_publish(send)
-    return min(count, quotient(lower_bound_sum([rate])[0].value, load.at_least(given(consume.topic))))
+    known_rate, _ = lower_bound_sum([rate])
+    return min(count, quotient(known_rate.value, load.at_least(given(consume.topic))))
 
 
 def _is_for_all_flows(send: Call | Publish, consume: Consume, via: Consume | None = None) -> bool:

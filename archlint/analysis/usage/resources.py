@@ -42,7 +42,7 @@ def usages(component: Component, load: Load, latencies: Latencies, new_connectio
 
     `new_connections` is how many connections one instance can open per second.
     """
-    found: list[Usage | None] = [
+    candidates: list[Usage | None] = [
         consumer_usage(consume, load)
         for consume in getattr(component, "consumes", ())
         if consume is first_in_group(consume)
@@ -52,17 +52,18 @@ def usages(component: Component, load: Load, latencies: Latencies, new_connectio
         growth = _growth(component, load) if isinstance(component, Service) else None
         running = most.value if growth is None else growth.count(1.0)
         if getattr(component.spec, "capacity", None) is not None:
-            found[:0] = _throughput_usage(component, load, running, growth)
+            candidates = [*_throughput_usage(component, load, running, growth), *candidates]
         if isinstance(component, Service):
-            template = Usage(component, "", "", "", 0.0, 0.0, running, running, growth=growth)
-            found += _slot_usage(template, component, load, latencies)
-            found += _memory_usage(template, component, load)
-            found += (
+            # Each helper fills in its own resource, field, demand and limit.
+            template = Usage(component, "", "", "", 0.0, 0.0, serving=running, running=running, growth=growth)
+            candidates += _concurrency_usage(template, component, load, latencies)
+            candidates += _memory_usage(template, component, load)
+            candidates += (
                 usage for call in component.calls for usage in _call_usages(template, call, load, new_connections)
             )
         elif isinstance(component, Network) and is_pooler(component):
-            found += _pooler_usages(component, load, running)
-    return [usage for usage in found if usage is not None and usage.demand]
+            candidates += _pooler_usages(component, load, running)
+    return [usage for usage in candidates if usage is not None and usage.demand]
 
 
 def after_loss(usage: Usage, load: Load, loss: Scenario) -> Usage:
@@ -91,7 +92,10 @@ def shortages(healthy: Iterable[Usage], load: Load, loss: Scenario) -> list[Shor
 
 
 def before_and_after(healthy: Usage, load: Load, loss: Scenario) -> tuple[Usage, Usage]:
-    """Return the usages to compare: at the sustained demand, or if that fits, at the peak of a hot key's consumer."""
+    """Return the usage before and after a loss.
+
+    Consumers are compared at their sustained demand. If that still fits, a hot key's consumer is compared at peak.
+    """
     after = after_loss(healthy, load, loss)
     if after.sustained is None or after.is_overloaded:
         return healthy, after
@@ -105,10 +109,10 @@ def is_short(healthy: Usage, after: Usage) -> bool:
 
 def throughput_used(component: Component, load: Load) -> float | None:
     """Return the share of its capacity or consumers that the component uses at peak and full scale, or None."""
-    found = peak_usages(component, load)
+    candidates = peak_usages(component, load)
     groups = (consumer_usage(consume, load) for consume in getattr(component, "consumes", ()))
-    found += (group for group in groups if group is not None and group.basis.proves_room)
-    return max((usage.used_at_peak for usage in found if usage.peak and usage.limit), default=None)
+    candidates += (group for group in groups if group is not None and group.basis.proves_room)
+    return max((usage.used_at_peak for usage in candidates if usage.peak and usage.limit), default=None)
 
 
 def share_used(component: Component, load: Load, latencies: Latencies) -> float | None:
@@ -138,7 +142,8 @@ def may_lack_spare_instance(component: Component) -> bool:
 def _throughput_usage(component: Component, load: Load, running: int, growth: Growth | None) -> list[Usage]:
     """Return the fullest declared capacity that shrinks with the component's instances, if it has one."""
     if isinstance(component, Service) and load.only_consumes(component):
-        return list(filter(None, [worker_usage(component, load)]))
+        worker = worker_usage(component, load)
+        return [] if worker is None else [worker]
     declared = peak_usages(component, load, running)
     shrinking = [usage for usage in declared if usage.running and usage.peak and usage.field != "rate_limit"]
     return [replace(fullest(shrinking), growth=growth)] if shrinking else []
@@ -169,7 +174,7 @@ def _growth(service: Service, load: Load) -> Growth | None:
     return Growth(service, size.value, requests.value, rate.value)
 
 
-def _slot_usage(template: Usage, service: Service, load: Load, latencies: Latencies) -> Iterator[Usage]:
+def _concurrency_usage(template: Usage, service: Service, load: Load, latencies: Latencies) -> Iterator[Usage]:
     """Yield the usage of the service's workers, unless a service time makes them part of a replica's rate."""
     slots = stated(service.spec, "capacity.concurrency")
     if slots and stated(service.spec, "capacity.service_time") is None and not load.only_consumes(service):
@@ -189,8 +194,8 @@ def _memory_usage(template: Usage, service: Service, load: Load) -> Iterator[Usa
     time = usual_time(service)
     if not isinstance(limit, float) or working_set is None or not per_request or not time or limit <= working_set:
         return
-    places = places_of(service)
-    if not isinstance(places, Known) or exceeds(places.value * per_request, limit - working_set):
+    max_in_flight = places_of(service)
+    if not isinstance(max_in_flight, Known) or exceeds(max_in_flight.value * per_request, limit - working_set):
         demand = load.at_least(service) * time * per_request
         yield replace(template, resource="memory", field=field, unit="B", peak=demand, each=limit - working_set)
 
@@ -200,14 +205,16 @@ def _call_usages(template: Usage, call: Call, load: Load, new_connections: float
     if call.spec.phase != "runtime":
         return
     size = stated(call.spec, "pool.size")
-    if isinstance(size, int) and size and (pooled := sharing_pool(call))[0] is call:
+    pooled = sharing_pool(call) if isinstance(size, int) and size else []
+    if pooled and pooled[0] is call:  # report a shared pool once, at its first call
         demand = _connections_in_use_by(pooled, load)
         per_instance = connections_of_one(call, size)
         yield replace(template, element=call, resource="pool", field="pool.size", peak=demand, each=per_instance)
-    places = present(stated(call.spec, "bulkhead.max_concurrent"))
-    if places and (hold_seconds := time_in_bulkhead(call)) and isinstance(rate := load.of_call(call), Known):
+    max_concurrent = present(stated(call.spec, "bulkhead.max_concurrent"))
+    hold_seconds = time_in_bulkhead(call) if max_concurrent else None
+    if hold_seconds and isinstance(rate := load.of_call(call), Known):
         bulkhead = replace(template, element=call, resource="bulkhead", field="bulkhead.max_concurrent")
-        yield replace(bulkhead, peak=rate.value * hold_seconds, each=places)
+        yield replace(bulkhead, peak=rate.value * hold_seconds, each=max_concurrent)
     takes_ports = stated(call.spec, "connections.reuse") is False and not reuses_ports(call.caller)
     if takes_ports and isinstance(rate := load.of_call(call), Known):
         ports = replace(template, element=call, resource="ports", field="connections.reuse", unit="/s")

@@ -46,7 +46,7 @@ def total_size(subject: Subject) -> Found:
 
 
 def database_size(subject: Subject) -> Found:
-    """Yield the bytes of data in one shard of the store: the mean, or more where one key has more than that."""
+    """Yield the bytes in the datastore's largest shard: the mean shard size, or more if one key exceeds that."""
     store = subject.component
     shard = largest_shard(store, subject.load)
     size = stated(store.spec, "size")
@@ -204,8 +204,10 @@ def hottest_key_rate(subject: Subject) -> Found:
     """Yield the requests a second of one record or entry: as a cache states them, or by the share of its key."""
     store = subject.component
     is_stated = stated(store.spec, "hottest_key") is not None
-    # A distribution is that of the readers, before a pattern spreads it.
-    reads = None if follows(store, NEAR_CACHE | SPLIT) else at_peak(subject, "reads")[0]
+    # A near cache or key splitting changes the distribution, so the readers' one no longer applies.
+    reads = None
+    if not follows(store, NEAR_CACHE | SPLIT):
+        reads, _ = at_peak(subject, "reads")
     of_entry = hottest_entry_reads(store, reads or None)
     if of_entry is not None and (is_stated or key_of(store).of_accesses() is None):
         yield Figure(of_entry, store, "hottest_key", "hottest_requests", relation=Relation(unit="/s"))
@@ -279,7 +281,7 @@ def _with_key_share(even_shares: Found, busiest: Busiest) -> Found:
 
 
 def _rate_of_uncounted_prefix(subject: Subject, access: Access, busiest: Busiest) -> Found:
-    """Yield the rate of the busiest prefix of a bucket. If nothing states how names spread, it is that of all."""
+    """Yield the rate of a bucket's busiest prefix. Without a key distribution, assume that there is one prefix."""
     rates = _rate_per_shard(subject, access, 1)
     if busiest.key is not None:
         yield from _rates_of_key(rates, busiest, access)

@@ -42,10 +42,9 @@ def message_size(subject: Subject) -> Found:
         if publish.spec.size is not None
     ]
     stated_size = topic.spec.message_size
-    candidates: list[tuple[float, Element, str]] = [
-        *sizes,
-        *([(float(stated_size), topic, "message_size")] if stated_size is not None else []),
-    ]
+    candidates: list[tuple[float, Element, str]] = list(sizes)
+    if stated_size is not None:
+        candidates.append((float(stated_size), topic, "message_size"))
     incomplete = stated_size is None and (len(sizes) < len(topic.publishers) or not topic.publishers)
     if not candidates:
         if not is_dead_letter(topic):
@@ -113,7 +112,7 @@ def aggregates_records(topic: Topic) -> bool:
 
 
 def key_write_throughput(subject: Subject) -> Found:
-    if as_topic(subject).spec.ordering != NONE:  # without an order, the key binds a message to no server
+    if as_topic(subject).spec.ordering != NONE:  # without ordering, a key isn't pinned to one server
         yield from _inflow_share(subject, of_bytes=True, scope="key")
 
 
@@ -124,7 +123,9 @@ def key_message_rate(subject: Subject) -> Found:
 def partition_read_throughput(subject: Subject) -> Found:
     """Yield the bytes a second that all consumer groups read from the busiest partition."""
     groups = count_polling_groups(as_topic(subject))
-    for written in _inflow_share(subject, of_bytes=True, scope="partition") if groups else ():
+    if not groups:
+        return
+    for written in _inflow_share(subject, of_bytes=True, scope="partition"):
         if isinstance(written, Unknown):
             yield written
             continue
@@ -252,14 +253,8 @@ def messages_in_flight(subject: Subject) -> Found:
     topic = as_topic(subject)
     inflow = Inflow(subject, topic)
     for name, members in groups_of(topic).items():
-        mean = next(
-            (
-                seconds
-                for seconds in (stated(member.spec, "processing.mean") for member in members)
-                if seconds is not None
-            ),
-            None,
-        )
+        means = (stated(member.spec, "processing.mean") for member in members)
+        mean = next((seconds for seconds in means if seconds is not None), None)
         if mean is None or (inflow.lacks_messages and not inflow.messages):
             yield Unknown(*inflow.lacks_messages, *missing_if(mean is None, "services.*.consumes.processing.mean"))
             continue
@@ -289,7 +284,7 @@ def topic_consumers(subject: Subject) -> Found:
         if counts:
             yield Unknown("services.*.consumes.instances")
         return
-    largest = max(known, key=lambda pair: pair[1])[0]
+    largest, _ = max(known, key=lambda consume_and_count: consume_and_count[1])
     yield Figure(
         sum(count for _, count in known), largest, "instances", "topic_readers", of=(topic,),
         formula="sum of consumers over groups",

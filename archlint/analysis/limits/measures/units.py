@@ -76,7 +76,7 @@ class _Tariff(NamedTuple):
 
 
 def _block_tariff(block: float) -> _Tariff:
-    """Return a tariff of one unit for each started block of so many bytes."""
+    """Return a tariff that charges one unit per `block` bytes, rounded up."""
     return _Tariff(lambda size: max(1, math.ceil(size / block)), lambda mean: max(1.0, mean / block))
 
 
@@ -86,9 +86,9 @@ def _cosmos_tariff(access: Access) -> _Tariff:
 
     def units(size: float) -> float:
         """Return the request units for an item of this size, interpolated between the documented sizes."""
-        for (small, few), (large, many) in pairwise(points):
+        for (small, small_units), (large, large_units) in pairwise(points):
             if size <= large:
-                return few + (many - few) * max(0.0, size - small) / (large - small)
+                return small_units + (large_units - small_units) * max(0.0, size - small) / (large - small)
         return points[-1][1]
 
     return _Tariff(units, units)
@@ -102,24 +102,27 @@ def _access_load(subject: Subject, access: Access, tariff: _Tariff) -> _AccessLo
     """Return the rate and mean units of the reads or writes, from the sizes of calls or the mean item size."""
     rate, missing = at_peak(subject, access)
     if access == "reads" and missing:  # calls without `access` take at least what reads do
-        rate = max(rate, subject.load.at_least(subject.component) - at_peak(subject, "writes")[0])
-    with_size = (*missing, f"services.*.calls.{_SIZE_OF[access]}")
-    least = float(tariff.of_item(0))
+        writes, _ = at_peak(subject, "writes")
+        rate = max(rate, subject.load.at_least(subject.component) - writes)
+    missing_with_size = (*missing, f"services.*.calls.{_SIZE_OF[access]}")
+    min_units = float(tariff.of_item(0))
     calls = [call for call in calls_to(subject.component) if call.access == access.removesuffix("s")]
     sizes = [(subject.load.of_call_at_least(call), getattr(call.spec, _SIZE_OF[access])) for call in calls]
     sized = [(load.value, size) for load, size in sizes if size is not None and isinstance(load, Known)]
-    mean = record_size(subject.component)
+    item_size = record_size(subject.component)
     if sized_rate := sum(load for load, _ in sized):
-        is_whole = all(size is not None for _, size in sizes)
-        unsized_rate = 0.0 if is_whole else max(0.0, rate - sized_rate)
-        total = sum(load * tariff.of_item(size) for load, size in sized) + unsized_rate * least
+        has_all_sizes = all(size is not None for _, size in sizes)
+        unsized_rate = 0.0 if has_all_sizes else max(0.0, rate - sized_rate)
+        total = sum(load * tariff.of_item(size) for load, size in sized) + unsized_rate * min_units
         units = total / (sized_rate + unsized_rate)
-        if mean is not None and exceeds(tariff.of_mean(mean), units):  # a request is charged for its whole item
-            return _AccessLoad(access, rate, tariff.of_mean(mean), missing, by_calls=units)
-        return _AccessLoad(access, rate, units, missing if is_whole else with_size)
-    if mean is not None:
-        return _AccessLoad(access, rate, tariff.of_mean(mean), missing)
-    return _AccessLoad(access, rate, least, with_size)
+        if item_size is not None and exceeds(
+            tariff.of_mean(item_size), units
+        ):  # a request is charged for its whole item
+            return _AccessLoad(access, rate, tariff.of_mean(item_size), missing, by_calls=units)
+        return _AccessLoad(access, rate, units, missing if has_all_sizes else missing_with_size)
+    if item_size is not None:
+        return _AccessLoad(access, rate, tariff.of_mean(item_size), missing)
+    return _AccessLoad(access, rate, min_units, missing_with_size)
 
 
 def _with_whole_items(figure: Figure, loads: list[_AccessLoad]) -> Figure:
@@ -170,9 +173,13 @@ def index_write_units(subject: Subject) -> Found:
 
 
 def read_units(subject: Subject) -> Found:
-    """Yield the read units a second that are left for the table if its indexes and write units take all they can."""
+    """Yield a lower bound on the table's read units per second.
+
+    It excludes the reads that indexes could serve, and the calls without `access` that could be writes.
+    """
     reads = _read_unit_load(subject)
-    without_access = reads.rate - at_peak(subject, "reads")[0]
+    known_reads, _ = at_peak(subject, "reads")
+    without_access = reads.rate - known_reads
     write_capacity = _capacity_setting(subject, "MaxWriteRequestUnits", "MaxWriteCapacityUnits", "WriteCapacityUnits")
     as_writes = without_access if write_capacity is None else min(without_access, write_capacity)
     index_units = _capacity_setting(subject, "IndexReadCapacityUnits")
@@ -232,33 +239,31 @@ def delivery_rate(subject: Subject) -> Found:
 
 
 def units_of_all_keys(subject: Subject, measure: str) -> float:
-    """Return the units a second of all keys together, in the unit of a measure of the hottest key."""
+    """Return the capacity units per second of all keys together, for one of the `hottest_key_*_units` measures."""
     if measure == "hottest_key_request_units":
         loads = _request_unit_loads(subject)
+    elif measure == "hottest_key_read_units":
+        loads = [_read_unit_load(subject)]
     else:
-        loads = [
-            _read_unit_load(subject)
-            if measure == "hottest_key_read_units"
-            else _access_load(subject, "writes", _WRITE_UNITS)
-        ]
+        loads = [_access_load(subject, "writes", _WRITE_UNITS)]
     return sum(load.rate * load.units for load in loads)
 
 
 def relative_units(subject: Subject, measure: str, call: Call) -> float:
     """Return the capacity units of one call as a multiple of the mean; 1 if the measure doesn't count its units."""
     access: Access = "reads" if call.reads else "writes"
-    units = measure.removeprefix("hottest_key_")
-    if call.access is None or units not in ("request_units", f"{call.access}_units"):
+    unit_name = measure.removeprefix("hottest_key_")
+    if call.access is None or unit_name not in ("request_units", f"{call.access}_units"):
         return 1.0
-    tariff = {"read_units": _READ_UNITS, "write_units": _WRITE_UNITS}.get(units) or _cosmos_tariff(access)
+    tariff = {"read_units": _READ_UNITS, "write_units": _WRITE_UNITS}.get(unit_name) or _cosmos_tariff(access)
     mean = _access_load(subject, access, tariff)
     size = getattr(call.spec, _SIZE_OF[access])
     by_size = 1.0 if size is None or mean.by_calls else tariff.of_item(size) / mean.units
-    if units != "request_units":
+    if unit_name != "request_units":
         return by_size
     reads, writes = _request_unit_loads(subject)
-    of_all = (reads.rate * reads.units + writes.rate * writes.units) / (reads.rate + writes.rate)
-    return by_size * (reads if call.reads else writes).units / of_all
+    overall_mean = (reads.rate * reads.units + writes.rate * writes.units) / (reads.rate + writes.rate)
+    return by_size * (reads if call.reads else writes).units / overall_mean
 
 
 def _has_strong_consistency(store: Component) -> bool:
@@ -287,15 +292,15 @@ def _hottest_key_units(subject: Subject, loads: list[_AccessLoad], means: str) -
 def _units_of_key(store: Component, key: HotKey, loads: list[_AccessLoad], means: str) -> Figure:
     total = sum(load.rate * load.units for load in loads)
     share = key.share
-    if key.stated_by == "name":  # the skew of a topic is that of the writes alone
+    if key.stated_by == "name":  # skew inherited from a topic only applies to writes
         written = sum(load.rate * load.units for load in loads if load.what == "writes")
         share = max(share * written / total, key.stated_share)
     terms = [term for load in loads for term in load.terms]
+    total_formula = " + ".join(f"{load.what} x units per request" for load in loads)
     figure = Figure(
         total * share, store, key.field, means,
         terms=(*terms, Term("share of the hottest key", share, "fraction")),
-        formula=" + ".join(f"{load.what} x units per request" for load in loads).join(("(", ")"))
-        + " x hottest key share",
+        formula=f"({total_formula}) x hottest key share",
     )  # fmt: skip
     return _with_whole_items(figure, loads).of_unit(Busiest("key", key._replace(share=share)))
 
@@ -316,7 +321,7 @@ def topic_call_rate(subject: Subject) -> Found:
         yield Unknown("services.*.publishes.rate")
         return
     calls = [(publish, rate / (publish.spec.batch or 1)) for publish, rate in known]
-    largest = max(calls, key=lambda pair: pair[1])[0]
+    largest, _ = max(calls, key=lambda publish_and_rate: publish_and_rate[1])
     total = sum(count for _, count in calls)
     certain = all(publish.spec.batch for publish, _ in known)
     messages = sum(rate for _, rate in known)
