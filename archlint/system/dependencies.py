@@ -24,33 +24,28 @@ def join(source: Component, targets: tuple[Component, ...], kind: str, item: Ele
     """Add the dependency edge from `source` to `targets` that `item` causes; add nothing if `targets` is empty."""
     if not targets:
         return
+    phase = "runtime"
+    fallback = None
     fallbacks: tuple[Component | None, ...] = ()
     if isinstance(item, Call | DependsOn):
-        phase: str = item.spec.phase
+        phase = item.spec.phase
         needed = item.is_required and phase == "runtime"
         hard = needed and not item.has_fallback
-        fallback = item.fallback if needed and item.has_fallback else None
-        fallbacks = item.fallbacks if fallback is not None else ()
+        if needed and item.has_fallback and item.fallback is not None:
+            fallback = item.fallback
+            fallbacks = item.fallbacks
     elif kind == "publish" and isinstance(item, Publish):
         hard = item.is_hard
-        phase = "runtime"
-        fallback = None
     elif isinstance(item, Transaction):
         hard = _transaction_needs(item, source, targets[0])
-        phase = "runtime"
-        fallback = None
     elif isinstance(item, Lock):
         hard = not _is_taken_by_calls(item, source, targets[0])
-        phase = "runtime"
-        fallback = None
     elif kind == "backed_by":
         hard = getattr(source.spec, "on_error", None) != "serve-stale"
-        phase = "runtime"
-        fallback = None
     else:
         hard = kind in _ALWAYS_HARD
-        phase = "recovery" if kind in _RECOVERY else "runtime"
-        fallback = None
+        if kind in _RECOVERY:
+            phase = "recovery"
     edge = Dependency(source, targets, kind, item, hard=hard, phase=phase, fallback=fallback, stand_ins=fallbacks)
     _register_edge(edge)
     if isinstance(item, Call):
@@ -69,8 +64,12 @@ def join_replicas(system: System) -> None:
     for store in system.components.values():
         store.read_replicas = _read_replicas(store)
     for store in system.components.values():
-        for edge in store.incoming if store.read_replicas else ():
-            for replica in edge.served_by if store in edge.targets else ():
+        if not store.read_replicas:
+            continue
+        for edge in store.incoming:
+            if store not in edge.targets:
+                continue
+            for replica in edge.served_by:
                 if replica in store.replicas and replica not in (*edge.targets, *edge.fallbacks):
                     replica.incoming.append(edge)
 

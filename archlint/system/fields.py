@@ -69,7 +69,7 @@ def _follow_in_both(manifest: _Side, draft: _Side, steps: Path) -> Iterator[Reac
 
     Items of lists are matched by name, not by index.
     """
-    for position, step in enumerate(steps):
+    for step in steps:
         if isinstance(manifest.spec, list) and isinstance(step, str):  # one probe is a mapping, several are a list
             manifest = manifest.step(0) if len(manifest.spec) == 1 else _Side(None, None, manifest.path)
         if manifest.spec is None or draft.spec is None:
@@ -83,7 +83,7 @@ def _follow_in_both(manifest: _Side, draft: _Side, steps: Path) -> Iterator[Reac
                 return
             manifest = manifest if index is None else manifest.step(index)
             continue
-        draft = draft.step(steps[position])
+        draft = draft.step(step)
         manifest = manifest.step(step)
     if manifest.spec is not None and draft.spec is not None:
         yield Reached(manifest.path, draft.path, manifest.spec, draft.spec)
@@ -91,8 +91,8 @@ def _follow_in_both(manifest: _Side, draft: _Side, steps: Path) -> Iterator[Reac
 
 def _path_in_words_of_section(path: Path, twin: Component) -> Path:
     """Return the path with `replicas` or `nodes`, whichever the section of `twin` uses for its count."""
-    synonyms = {"replicas": "nodes"} if twin.path[0] in ("datastores", "caches", "brokers", "networks") else {}
-    synonyms = synonyms or {"nodes": "replicas"}
+    has_nodes = twin.path[0] in ("datastores", "caches", "brokers", "networks")
+    synonyms = {"replicas": "nodes"} if has_nodes else {"nodes": "replicas"}
     return (synonyms.get(str(path[0]), path[0]), *path[1:])
 
 
@@ -140,10 +140,16 @@ def _is_same_technology(first: str, second: str) -> bool:
     from archlint.knowledge.catalogue import Catalogue
 
     catalogue = Catalogue()
-    slugs = [catalogue.resolve(name) or name.partition("@")[0] for name in (first, second)]
-    versions = [name.partition("@")[2].split(".") for name in (first, second)]
-    depth = min(len(version) for version in versions) if all(name.partition("@")[2] for name in (first, second)) else 0
-    return slugs[0] == slugs[1] and versions[0][:depth] == versions[1][:depth]
+    first_name, _, first_version = first.partition("@")
+    second_name, _, second_version = second.partition("@")
+    if (catalogue.resolve(first) or first_name) != (catalogue.resolve(second) or second_name):
+        return False
+    if not first_version or not second_version:
+        return True
+    first_parts = first_version.split(".")
+    second_parts = second_version.split(".")
+    depth = min(len(first_parts), len(second_parts))
+    return first_parts[:depth] == second_parts[:depth]
 
 
 def shown(written: Any, canonical: Any = ABSENT) -> str:

@@ -85,25 +85,26 @@ def to_broker(publish: Publish, *, unstated: bool = False) -> Call | None:
 def implied_waits(caller: Caller) -> Iterator[Call]:
     """Yield synthetic calls for the other waits of requests: reads after cache misses, and publishes with `acks`."""
     for call in caller.calls:
-        if call.follows_request and isinstance(cache := call.target, Cache):
-            yield from _reads_after_misses(call, cache)
+        if not call.follows_request:
+            continue
+        target = call.target
+        if isinstance(target, Cache):
+            yield from _reads_after_misses(call, target)
     for publish in caller.publishes:
-        if publish.spec.acks and publish.is_awaited and publish.spec.rate is None and publish.topic is not None:
-            yield _derived_call(publish, publish.topic.broker, "write", 1.0)
+        waits_for_ack = publish.spec.acks and publish.is_awaited
+        is_per_request = publish.spec.rate is None
+        if waits_for_ack and is_per_request and publish.topic is not None:
+            yield _derived_call(publish, publish.topic.broker, "write", part=1.0)
 
 
 def _reads_after_misses(call: Call, cache: Cache) -> Iterator[Call]:
     """Yield the read of the backing store that follows a miss in a cache-aside cache, if there is such a read."""
     store = cache.backed_by
     hit_ratio = cache.spec.hit_ratio
+    if store is None or hit_ratio is None or hit_ratio == 1:
+        return
     # The latency of a read-through cache already includes its misses.
-    if (
-        store is None
-        or hit_ratio is None
-        or hit_ratio == 1
-        or cache.spec.strategy not in (None, "aside")
-        or not call.reads
-    ):
+    if cache.spec.strategy not in (None, "aside") or not call.reads:
         return
     # A caller that has a call to read the store has already stated its misses.
     if not any(store in other.targets and other.may_read for other in call.caller.calls):
@@ -116,9 +117,9 @@ def _derived_call(send: Call | Publish, target: Component, access: str, part: fl
     """Return a synthetic call to `target`, made by the fraction `part` of the requests that make `send`."""
     share = send.spec.share
     count = send.spec.per_request
-    figures = {"share": part * (1.0 if share is None else share), "per_request": 1.0 if count is None else count}
+    counts = {"share": part * (1.0 if share is None else share), "per_request": 1.0 if count is None else count}
     caller = send.caller if isinstance(send, Call) else send.publisher
-    call = Call(caller, send.path, _call_spec(target, access=access, only_in=send.made_for, **figures), send.operation)
+    call = Call(caller, send.path, _call_spec(target, access=access, only_in=send.made_for, **counts), send.operation)
     call.targets = (target,)
     return call
 

@@ -30,8 +30,10 @@ _OWN_FIELDS = "Use `rate_limit` or `capacity` for request limits, and `ceilings`
 
 def unused_limits(component: Component) -> Iterator[NoEffect]:
     """Yield each handwritten key under the component's `limits` that sets no limit, and what the others override."""
-    own = known_technology(component) or next(map(known_technology, platforms_of(component)), None)
-    technologies = [technology for technology in (own, *_technologies_used(component)) if technology is not None]
+    own_technology = known_technology(component) or next(map(known_technology, platforms_of(component)), None)
+    technologies = [
+        technology for technology in (own_technology, *_technologies_used(component)) if technology is not None
+    ]
     for key, figure in (stated(component.as_written, "limits") or {}).items():
         if not is_handwritten(component.system, (*component.path, "limits", key)):
             continue
@@ -40,11 +42,11 @@ def unused_limits(component: Component) -> Iterator[NoEffect]:
         if not settable and any(isclose(limit.amount, figure) for limit in limits):
             continue  # it confirms the figure of the catalogue
         if not settable:
-            because, write = _why_not_settable(limits[0]) if limits else _why_unknown(component, own, figure)
+            because, write = _why_not_settable(limits[0]) if limits else _why_unknown(component, own_technology, figure)
             yield NoEffect(component, key_route("limits", key), because, write, shown=f"limits.{key}")
-        # With `per_key`, the setting counts things that each add to the limit, and is no second value of it.
-        elif own is not None and settable[0] in own.limits and settable[0].per_key is None:
-            yield from _overridden_by(component, own, key, settable[0], float(figure))
+        # With `per_key`, the setting is a multiplier of the limit, so the two values can't conflict.
+        elif own_technology is not None and settable[0] in own_technology.limits and settable[0].per_key is None:
+            yield from _overridden_by(component, own_technology, key, settable[0], float(figure))
 
 
 def _can_be_set(limit: Limit) -> bool:

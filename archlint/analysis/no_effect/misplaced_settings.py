@@ -33,9 +33,13 @@ _BECAUSE = "no check reads a setting with that name"
 def misplaced_settings(component: Component) -> Iterator[NoEffect]:
     """Yield each handwritten figure under an unknown key of `settings` that belongs under `limits` or in a field."""
     settings = stated(component.as_written, "settings")
-    figures = [key for key, value in settings.items() if str(value)[:1].isdigit() and plain(key) not in READ_BY_NAME]
-    for key in [key for key in unknown_keys(component) if key in figures] if figures else ():
-        if not is_handwritten(component.system, (*component.path, "settings", key)):
+    numeric_keys = [
+        key for key, value in settings.items() if str(value)[:1].isdigit() and plain(key) not in READ_BY_NAME
+    ]
+    if not numeric_keys:
+        return
+    for key in unknown_keys(component):
+        if key not in numeric_keys or not is_handwritten(component.system, (*component.path, "settings", key)):
             continue
         value = settings[key]
         # The field comes first: `shards` are those of one stream, and not the quota of the account.
@@ -52,16 +56,24 @@ def misplaced_settings(component: Component) -> Iterator[NoEffect]:
 
 
 def _limit_named(component: Component, key: str) -> Limit | None:
-    """Return the limit that `limits` can set and whose ID has the words of the key, or the key those of the ID."""
+    """Return the adjustable limit whose ID has the same words as the key, or otherwise a similarly named quota."""
     technology = known_technology(component)
-    words = set(words_of(key)) - {"max", "limit", "quota"}
-    limits = [] if technology is None else [limit for limit in technology.limits if limit.raisable and limit.measure]
-    words_by_limit = {limit: set(words_of(limit.id)) - {"max", "limit", "quota"} for limit in limits}
-    same = [limit for limit in limits if words_by_limit[limit] == words]
-    # A server has many settings with such words. An account has only its quotas.
-    quotas = [limit for limit in limits if limit.key is None and len(words & words_by_limit[limit]) > 1]
-    near = [limit for limit in quotas if words <= words_by_limit[limit] or words >= words_by_limit[limit]]
-    return next(iter(same or near), None)
+    if technology is None:
+        return None
+    filler = {"max", "limit", "quota"}
+    key_words = set(words_of(key)) - filler
+    similar_quotas = []
+    for limit in technology.limits:
+        if not limit.raisable or not limit.measure:
+            continue
+        limit_words = set(words_of(limit.id)) - filler
+        if limit_words == key_words:
+            return limit
+        # Only quotas may match partially, because a server has many other settings with similar names.
+        one_contains_other = key_words <= limit_words or key_words >= limit_words
+        if limit.key is None and one_contains_other and len(key_words & limit_words) > 1:
+            similar_quotas.append(limit)
+    return similar_quotas[0] if similar_quotas else None
 
 
 def _is_own_limit(component: Component, key: str) -> bool:

@@ -19,9 +19,9 @@ def overridden_settings(component: Component) -> Iterator[NoEffect]:
     """Yield each handwritten setting whose figure differs from that of the handwritten field for the same fact."""
     system = component.system
     seen = set()
-    for setting, field, figure in figures_of_settings(component):
-        own_figure = stated(component.as_written, field)
-        if not isinstance(own_figure, int | float) or isclose(own_figure, figure, rel_tol=ROUNDING) or setting in seen:
+    for setting, field, configured in figures_of_settings(component):
+        declared = stated(component.as_written, field)
+        if not isinstance(declared, int | float) or isclose(declared, configured, rel_tol=ROUNDING) or setting in seen:
             continue
         seen.add(setting)
         field_path = (*component.path, *field.split("."))

@@ -52,7 +52,7 @@ class Row(NamedTuple):
 
     @property
     def mentions(self) -> tuple[str, ...]:
-        """Return the words of which a manifest has one if this row holds for it."""
+        """Return keywords, at least one of which a manifest must mention for this row to apply."""
         first = self.conditions[0] if self.conditions else Condition("", (), True)
         link = "call" if (self.holder, self.field) == ("calls", "to") else self.field
         if first.name == "runs-only-as":
@@ -86,7 +86,7 @@ def _parse_conditions(text: str) -> tuple[Condition, ...]:
 
 @cache
 def _rows_by_holder(called_kinds: frozenset[str]) -> dict[str, dict[str, list[Row]]]:
-    """Return the rows by their holder and the first step of their field, where calls go only to these kinds."""
+    """Return the rows by holder and top-level field, omitting those about call targets outside `called_kinds`."""
     rows: dict[str, dict[str, list[Row]]] = defaultdict(lambda: defaultdict(list))
     for row in all_rows():
         # Each call has a target, so these rows would be tried thousands of times.
@@ -111,7 +111,7 @@ def _facts_of_element(element: Element, written: object, rows: list[Row], analys
     reported: set[Path] = set()
     for row in rows:
         for path, value in values_at(written, tuple(row.field.split("."))):
-            # That something is absent is no fact that could get lost.
+            # An explicit `none` declares an absence, so nothing is lost by ignoring it.
             if value == NONE or path in reported:
                 continue
             fact = Fact(element, row.field, path, value, analyses)

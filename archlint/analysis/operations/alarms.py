@@ -94,6 +94,7 @@ def missing_data(alarm: AlarmSpec) -> Flaw | None:
 def _wrong_dimension(dimensions: Mapping[str, str], metric: _Metric) -> Flaw | None:
     """Return the flaw of an unknown or missing dimension, or of a value in the wrong form, or None."""
     short_name = metric.name.rpartition("/")[2]
+    # In cloudwatch.tsv, a trailing "?" marks an optional dimension, and "*" allows any.
     valid = [name.removesuffix("?") for name in metric.dimensions]
     invalid = [name for name in dimensions if name not in valid and valid != ["*"]]
     absent = " and ".join(f"`{name}`" for name in metric.dimensions if name.isalpha() and name not in dimensions)
@@ -105,7 +106,9 @@ def _wrong_dimension(dimensions: Mapping[str, str], metric: _Metric) -> Flaw | N
     if absent:
         reason = f"`{short_name}` is only published per {absent}, which the alarm doesn't specify, so it gets no data"
         return Flaw("dimensions", reason, f"Add {absent} to the alarm's dimensions.")
-    for name, form in dimensions.items() if metric.name.lower() in _known_metrics() else ():
+    if metric.name.lower() not in _known_metrics():
+        return None
+    for name, form in dimensions.items():
         if form in _FORMS and (form != "name" or name in _ARN_SUFFIX_DIMENSIONS):
             right_form = "ARN suffix (`arn_suffix`, or the full name)" if name in _ARN_SUFFIX_DIMENSIONS else "name"
             right_form = "`identifier`" if form == "id" else right_form
@@ -139,7 +142,9 @@ def unreachable_threshold(alarm: AlarmSpec) -> Flaw | None:
     reached = largest * OVERRUN if is_time else largest
     if threshold < reached or (threshold == reached and not is_above):
         return None
-    awaited = f"{'more than ' * is_above}{threshold:,.12g}{f' {metric.unit.lower()}' * is_time}"
+    comparison = "more than " if is_above else ""
+    unit = f" {metric.unit.lower()}" if is_time else ""
+    awaited = f"{comparison}{threshold:,.12g}{unit}"
     reason = f"it needs a value of {awaited}, but the `{alarm.statistic}` of `{short_name}` is at most {largest:,.12g}"
     if largest == 1 and (metric.unit == "Count" or not (is_time or metric.largest)):  # one sample for each event
         return Flaw("statistic", reason, "Use the `Sum` statistic.")
@@ -172,10 +177,11 @@ def _metric_of(alarm: AlarmSpec) -> _Metric:
 @cache
 def _known_metrics() -> dict[str, _Metric]:
     """Return the metrics of `cloudwatch.tsv`, by "namespace/name" in lower case."""
-    padded = ((*row, "", "")[:5] for row in rows_of("cloudwatch.tsv"))
-    metrics = (
-        _Metric(f"{space}/{name}", tuple(dimensions.split()), unit, float(largest) if largest else None)
-        for space, names, dimensions, unit, largest in padded
-        for name in names.split()
-    )
-    return {metric.name.lower(): metric for metric in metrics}
+    metrics = {}
+    for row in rows_of("cloudwatch.tsv"):
+        namespace, names, dimensions, unit, largest = (*row, "", "")[:5]  # the last two columns are optional
+        maximum = float(largest) if largest else None
+        for name in names.split():
+            metric = _Metric(f"{namespace}/{name}", tuple(dimensions.split()), unit, maximum)
+            metrics[metric.name.lower()] = metric
+    return metrics

@@ -57,12 +57,16 @@ def is_saved_otherwise(store: Datastore) -> bool:
 
 def returns_without_restore(store: Component, seconds: float) -> bool:
     """Return whether damaged data can come from a delayed copy, or be rebuilt from its source within `seconds`."""
-    delays = (seconds_in(setting_for("earlier-state", copy)) for copy in (store, *_replicas(store)))
-    if any(delay is not None and delay >= LEAST_DELAY for delay in delays):
-        return True
+    replicas = _replicas(store)
+    for copy in (store, *replicas):
+        delay = seconds_in(setting_for("earlier-state", copy))
+        if delay is not None and delay >= LEAST_DELAY:
+            return True
+    # A replica with a long lag can be stopped before it applies the damage.
+    lags = [stated(replica.spec, "replication.lag_p99") for replica in replicas]
     members = stated(store.spec, "replication.members")
-    lags = [stated(replica.spec, "replication.lag_p99") for replica in _replicas(store)]
-    lags += [member.lag_p99 for member in members] if isinstance(members, list) else []
+    if isinstance(members, list):
+        lags += [member.lag_p99 for member in members]
     if any(isinstance(lag, float | int) and lag >= ON_PURPOSE for lag in lags):
         return True
     return any(rebuild.rebuild_time is not None and rebuild.rebuild_time <= seconds for rebuild in rebuilds_of(store))

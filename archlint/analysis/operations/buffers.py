@@ -68,15 +68,25 @@ def buffer_of(publish: Publish, load: Load) -> Derived[Lasting]:
 
 
 def time_until_full(send: Send, topic: Topic, load: Load) -> float | None:
-    """Return the seconds in which a publish fills its buffer, or a call the topic to which it falls back; or None."""
+    """Return the seconds until a publish fills its buffer, or a call fills its fallback topic, or None if unknown."""
     if isinstance(send, Publish):
         lasting = buffer_of(send, load)
         return lasting.value.seconds if isinstance(lasting, Known) else None
-    length = length_of(topic)
-    if length is None and isinstance(send, Call) and (size := send.spec.payload or topic.spec.message_size):
-        length = None if (kept := bytes_of_log(topic)) is None else kept / size
-    rate = load.of_call_at_least(send) if length is not None and isinstance(send, Call) else None
-    return length / rate.value if length is not None and isinstance(rate, Known) and rate.value else None
+    if not isinstance(send, Call):
+        return None
+    max_messages = length_of(topic)
+    if max_messages is None:
+        message_size = send.spec.payload or topic.spec.message_size
+        if not message_size:
+            return None
+        max_bytes = bytes_of_log(topic)
+        if max_bytes is None:
+            return None
+        max_messages = max_bytes / message_size
+    rate = load.of_call_at_least(send)
+    if not isinstance(rate, Known) or not rate.value:
+        return None
+    return max_messages / rate.value
 
 
 def backlog_of(publish: Publish, load: Load) -> Backlog | None:
@@ -115,10 +125,8 @@ def _time_to_fill(publish: Publish, size: float, count: Derived[int], load: Load
         missing = [field for figure in (rate, count) if isinstance(figure, Unknown) for field in figure.fields]
         return Unknown(*missing, *(["size"] if message_size is None else []))
     bytes_per_second = rate.value / max(1, count.value) * float(message_size)
-    return Known(
-        Lasting(float(size) / bytes_per_second if bytes_per_second else float("inf"), float(size), bytes_per_second),
-        "derived",
-    )
+    seconds = float(size) / bytes_per_second if bytes_per_second else float("inf")
+    return Known(Lasting(seconds, float(size), bytes_per_second), "derived")
 
 
 def length_of(topic: Topic) -> float | None:
@@ -127,10 +135,10 @@ def length_of(topic: Topic) -> float | None:
     The limit comes from `max_length`, from a setting, or from the queue's size in bytes.
     """
     length = stated(topic.spec, "max_length")
-    if length is None and (
-        configured := setting_for("queue-length", topic) or setting_for("queue-length", topic.broker)
-    ):
-        length = configuration.size(configured.value)
+    if length is None:
+        configured = setting_for("queue-length", topic) or setting_for("queue-length", topic.broker)
+        if configured:
+            length = configuration.size(configured.value)
     size = topic.spec.max_size
     message = topic.spec.message_size
     if length is None and isinstance(size, float | int) and message and not does(topic, "keeps-partitions"):
@@ -198,12 +206,12 @@ def outages_of(broker: Component) -> list[Outage]:
     """Return the outages of the broker that the manifest implies, the shortest first."""
     outages = []
     takeover = node_failover_time(broker)
-    promised = stated(broker.spec, "rto")
+    rto = stated(broker.spec, "rto")
     if takeover is not None:
         outages.append(Outage(takeover.seconds, "a failover takes", usual=True))
     outages += manual_recovery(broker.system)
     for kind in ("instance", "zone"):
-        time = promised if isinstance(promised, float | int) else getattr(promised, kind, None)
+        time = rto if isinstance(rto, float | int) else getattr(rto, kind, None)
         if time is not None:
             outages.append(Outage(float(time), "the broker's RTO is"))
     if takeover is None and stated(broker.spec, "failover") == NONE:

@@ -39,12 +39,11 @@ def _batch_count(service: Component, instances: int, *, scheduled: bool) -> int:
 
 def _max_unavailable(component: Component, instances: int, default_share: float = 0.0) -> int:
     """Return how many instances stop before their replacements serve. A share is rounded down."""
-    stated_limit = stated(component.spec, "deploy.max_unavailable")
-    return (
-        stated_limit
-        if isinstance(stated_limit, int)
-        else math.floor(instances * float(default_share if stated_limit is None else stated_limit) + 1e-9)
-    )
+    limit = stated(component.spec, "deploy.max_unavailable")
+    if isinstance(limit, int):
+        return limit
+    share = default_share if limit is None else limit
+    return math.floor(instances * float(share) + 1e-9)
 
 
 def _min_instances(component: Component) -> int:

@@ -57,54 +57,75 @@ class Timeline:
         return [event for moment in self.moments for event in moment.events]
 
     def interruption(self, flow: Flow) -> float:
-        """Return the longest known time of the automatic recovery in seconds, or 0 if the flow works throughout."""
-        events = (event for moment in self.moments if moment.by == "automatic" for event in moment.events)
-        seconds = max((event.seconds or 0.0 for event in events), default=0.0)
-        earlier = takewhile(lambda moment: moment.end is not self.lasting, self.moments)
-        return seconds if seconds and any(moment.end.answers.failing(flow) for moment in earlier) else 0.0
+        """Return how many seconds the flow fails until automatic recovery is done, or 0 if unknown or unaffected."""
+        recovery_seconds = 0.0
+        for moment in self.moments:
+            if moment.by == "automatic":
+                for event in moment.events:
+                    recovery_seconds = max(recovery_seconds, event.seconds or 0.0)
+        if not recovery_seconds:
+            return 0.0
+        for moment in self.moments:
+            if moment.end is self.lasting:
+                break
+            if moment.end.answers.failing(flow):
+                return recovery_seconds
+        return 0.0
 
 
-def timeline(figures: OutageModel, loss: Loss) -> Timeline:
+def timeline(model: OutageModel, loss: Loss) -> Timeline:
     """Return the states of the system after a loss, in time order. The first moment is right after the loss.
 
     Each later moment is solved from the loss alone, so a component that was overloaded in between recovers.
     """
-    loss = with_guests(figures, loss)
-    repairs = _repairs(figures, loss)
+    loss = with_guests(model, loss)
+    repairs = _repairs(model, loss)
     manual = tuple(event for event in repairs if event.automatic is False)
-    lasting = cascade(figures, _loss_before_events(loss, repairs, manual))
+    lasting = cascade(model, _loss_before_events(loss, repairs, manual))
     automatic = (
         *(event for event in repairs if event.automatic is not False),
-        *(Event("autoscaling", service, growth_time(service)) for service, _ in scaling_up(figures, lasting)),
+        *(Event("autoscaling", service, growth_time(service)) for service, _ in scaling_up(model, lasting)),
     )
-    now = cascade(figures, _loss_before_events(loss, repairs, (*manual, *automatic))) if automatic else lasting
-    automatic = tuple(event for event in automatic if _is_awaited(figures, event, now)) or automatic
+    now = cascade(model, _loss_before_events(loss, repairs, (*manual, *automatic))) if automatic else lasting
+    automatic = tuple(event for event in automatic if _is_awaited(model, event, now)) or automatic
     later = [Moment("automatic", automatic, lasting)] if automatic else []
-    recovered = (later[0].after or 0.0) if later else 0.0
-    for age, events in _expiries(figures, now):
-        moment = Moment(
-            "expiry", events, cascade(figures, replace((now if age < recovered else lasting).loss, age=age))
-        )
-        later.insert(len(later) - (age < recovered), moment)
-    if overload := _overload_before_scaling(figures, loss, repairs, automatic, now):
+    recovered_at = (later[0].after or 0.0) if later else 0.0
+    for age, events in _expiries(model, now):
+        is_before_recovery = age < recovered_at
+        state = now if is_before_recovery else lasting
+        moment = Moment("expiry", events, cascade(model, replace(state.loss, age=age)))
+        if is_before_recovery:
+            later.insert(-1, moment)  # the automatic recovery is still the last moment
+        else:
+            later.append(moment)
+    if overload := _overload_before_scaling(model, loss, repairs, automatic, now):
         later = _with_earlier_events(later, overload)
     if manual:
-        later.append(Moment("person", manual, cascade(figures, _loss_before_events(loss, repairs, ()))))
+        later.append(Moment("person", manual, cascade(model, _loss_before_events(loss, repairs, ()))))
     return Timeline((Moment("now", (), now), *later), lasting)
 
 
 def _overload_before_scaling(
-    figures: OutageModel, loss: Loss, repairs: list[Event], automatic: tuple[Event, ...], now: Cascade
+    model: OutageModel, loss: Loss, repairs: list[Event], automatic: tuple[Event, ...], now: Cascade
 ) -> Moment | None:
     """Return the moment at which the survivors get all requests, if that overloads them until autoscaling reacts."""
-    scaling = [event for event in automatic if event.kind == "autoscaling" and event.component not in now.overloaded]
+    scaling = []
+    other_events = []
+    for event in automatic:
+        if event.kind != "autoscaling":
+            other_events.append(event)
+        elif event.component not in now.overloaded:
+            scaling.append(event)
+    # If their times are unknown, autoscaling counts as happening last and other events as immediate.
     scaled_at = max((math.inf if event.seconds is None else event.seconds for event in scaling), default=0.0)
-    done = tuple(event for event in automatic if event.kind != "autoscaling" and (event.seconds or 0.0) < scaled_at)
-    if not done:
+    before_scaling = tuple(event for event in other_events if (event.seconds or 0.0) < scaled_at)
+    if not before_scaling:
         return None
-    pending = (*scaling, *(event for event in repairs if event not in done))
-    end = cascade(figures, _loss_before_events(loss, repairs, pending))
-    return Moment("automatic", done, end) if any(event.component in end.overloaded for event in scaling) else None
+    pending_repairs = [event for event in repairs if event not in before_scaling]
+    state = cascade(model, _loss_before_events(loss, repairs, (*scaling, *pending_repairs)))
+    if any(event.component in state.overloaded for event in scaling):
+        return Moment("automatic", before_scaling, state)
+    return None
 
 
 def _with_earlier_events(moments: list[Moment], earlier: Moment) -> list[Moment]:
@@ -117,18 +138,18 @@ def _with_earlier_events(moments: list[Moment], earlier: Moment) -> list[Moment]
     return [*before, earlier, *rest[len(before) :]]
 
 
-def outage_after(figures: OutageModel, loss: Loss) -> Cascade:
+def outage_after(model: OutageModel, loss: Loss) -> Cascade:
     """Return the state of the system once all that is automatic has happened: the `lasting` of its timeline."""
-    loss = with_guests(figures, loss)
-    repairs = _repairs(figures, loss)
+    loss = with_guests(model, loss)
+    repairs = _repairs(model, loss)
     manual = tuple(event for event in repairs if event.automatic is False)
-    return cascade(figures, _loss_before_events(loss, repairs, manual))
+    return cascade(model, _loss_before_events(loss, repairs, manual))
 
 
-def _repairs(figures: OutageModel, loss: Loss) -> list[Event]:
+def _repairs(model: OutageModel, loss: Loss) -> list[Event]:
     """Return the failovers and the removals of instances that follow a loss."""
-    first = cascade(figures, loss, follow=False)
-    return [*_failovers(figures, first), *_removals(figures, first)]
+    first = cascade(model, loss, follow=False)
+    return [*_failovers(model, first), *_removals(model, first)]
 
 
 def _loss_before_events(loss: Loss, repairs: list[Event], pending: tuple[Event, ...]) -> Loss:
@@ -143,17 +164,17 @@ def _loss_before_events(loss: Loss, repairs: list[Event], pending: tuple[Event, 
     )
 
 
-def _failovers(figures: OutageModel, initial: Cascade) -> Iterator[Event]:
+def _failovers(model: OutageModel, initial: Cascade) -> Iterator[Event]:
     """Yield an event for each failover after the loss: to another component, or to another node of a store."""
     replaced = (
         candidate
         for candidate in initial.answers.touched
         if initial.answers.is_down(candidate) and failover_targets(candidate)
     )
-    for component in dict.fromkeys((*replaced, *failing_over(figures, initial))):
+    for component in dict.fromkeys((*replaced, *failing_over(model, initial))):
         time = failover_time(component)
         automatic = is_automatic(component)
-        if _stays_within_region(figures, component, initial):
+        if _stays_within_region(model, component, initial):
             time = node_failover_time(component)
             automatic = True
         if any(map(initial.answers.is_down, failover_controllers(component))):
@@ -163,15 +184,15 @@ def _failovers(figures: OutageModel, initial: Cascade) -> Iterator[Event]:
         yield Event("failover", component, None if time is None else time.seconds, automatic)
 
 
-def _stays_within_region(figures: OutageModel, component: Component, initial: Cascade) -> bool:
-    """Return whether the inner of the component's two failovers ends the loss."""
-    lost = (domain for domain in figures.losses.shares(component) if domain in initial.loss.domains)
+def _stays_within_region(model: OutageModel, component: Component, initial: Cascade) -> bool:
+    """Return whether a component that can fail over within and across regions only needs the former for this loss."""
+    lost = (domain for domain in model.losses.shares(component) if domain in initial.loss.domains)
     if initial.answers.is_down(component) or not has_two_failovers(component):
         return False
     return all(fails_over_within_region(component, domain.kind) for domain in lost)
 
 
-def _is_awaited(figures: OutageModel, event: Event, now: Cascade) -> bool:
+def _is_awaited(model: OutageModel, event: Event, now: Cascade) -> bool:
     """Return whether anything waits for the event.
 
     Nothing waits for the failover of a store if all its callers work without it and nothing is overloaded.
@@ -179,11 +200,11 @@ def _is_awaited(figures: OutageModel, event: Event, now: Cascade) -> bool:
     store = event.component
     if event.kind != "failover" or now.failed or store.entered_by or not now.answers.is_down(store):
         return True
-    providers = filter(None, map(figures.losses.provider_components, store.incoming))
+    providers = filter(None, map(model.losses.provider_components, store.incoming))
     return any(map(now.answers.none_of, providers))
 
 
-def _removals(figures: OutageModel, initial: Cascade) -> Iterator[Event]:
+def _removals(model: OutageModel, initial: Cascade) -> Iterator[Event]:
     """Yield an event for taking out lost instances that still get requests.
 
     Such instances hang, or their balancer does not try another instance.
@@ -191,9 +212,9 @@ def _removals(figures: OutageModel, initial: Cascade) -> Iterator[Event]:
     loss = initial.loss
     if loss.slow and (loss.components or initial.answers.down_with_domains):
         return
-    leaders = set(failing_over(figures, initial))
-    for component, lost in (*loss.instances, *(partial_loss[:2] for partial_loss in partly_lost(figures, loss))):
-        count = figures.capacity.most_at_peak(component)
+    leaders = set(failing_over(model, initial))
+    for component, lost in (*loss.instances, *(partial_loss[:2] for partial_loss in partly_lost(model, loss))):
+        count = model.capacity.most_at_peak(component)
         if component in leaders or not isinstance(count, Known) or initial.answers.is_down(component):
             continue
         if not loss.slow and not dead_share(component, lost, count.value):
@@ -206,20 +227,23 @@ def _removals(figures: OutageModel, initial: Cascade) -> Iterator[Event]:
             yield Event("removal", component, None, automatic=None)
 
 
-def removal_time(figures: OutageModel, component: Component, lost: int) -> float:
+def removal_time(model: OutageModel, component: Component, lost: int) -> float:
     """Return the seconds for which dead instances fail requests, or 0 if unknown. This solves no cascade."""
-    count = figures.capacity.most_at_peak(component)
+    count = model.capacity.most_at_peak(component)
     if not isinstance(count, Known) or not dead_share(component, lost, count.value):
         return 0.0
     removal = removal_of(component, count.value, lost, hangs=False)
     return 0.0 if removal is None else removal.seconds or 0.0
 
 
-def _expiries(figures: OutageModel, now: Cascade) -> Iterator[tuple[float, tuple[Event, ...]]]:
-    """Yield the time at which the first cached answers expire, and at which all have, each with its events."""
-    events = [Event("expiry", edge.source, age) for edge, age in cached_for(figures, now)]
-    ages = sorted({event.seconds for event in events if event.seconds and event.seconds < math.inf})
+def _expiries(model: OutageModel, now: Cascade) -> Iterator[tuple[float, tuple[Event, ...]]]:
+    """Yield the times at which the first and the last cached responses expire, each with the expiries up to then."""
+    events = [Event("expiry", edge.source, age) for edge, age in cached_for(model, now)]
+    ages = {event.seconds for event in events if event.seconds and event.seconds < math.inf}
+    if not ages:
+        return
     previous_age = 0.0
-    for age in dict.fromkeys((*ages[:1], *ages[-1:])):
-        yield age, tuple(dict.fromkeys(event for event in events if previous_age < (event.seconds or 0.0) <= age))
+    for age in sorted({min(ages), max(ages)}):
+        expired = [event for event in events if previous_age < (event.seconds or 0.0) <= age]
+        yield age, tuple(dict.fromkeys(expired))
         previous_age = age

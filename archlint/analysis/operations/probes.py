@@ -85,9 +85,11 @@ class Starved:
 
 def restarting_probes(component: Component) -> list[Any]:
     """Return the probes that can kill an instance while it starts."""
-    guards = probes_of(component, "startup") or probes_of(component, "liveness")
-    removing = [] if guards else removing_probes(component)
-    return removing if removing and is_replaced_by_any_probe(component) else guards
+    probes = probes_of(component, "startup") or probes_of(component, "liveness")
+    if probes:
+        return probes
+    removing = removing_probes(component)
+    return removing if removing and is_replaced_by_any_probe(component) else []
 
 
 def ending_probes(component: Component) -> list[Any]:
@@ -98,10 +100,16 @@ def ending_probes(component: Component) -> list[Any]:
 def deep_probes(component: Component) -> list[Any]:
     """Return the probes that test a dependency, and so can take out all instances when that fails."""
     ending = ending_probes(component)
-    probes = [probe for probe in ending if probe.deep and not _keeps_some_instances(probe)]
-    if any(kind_of(probe) == "balancer" and _keeps_some_instances(probe) for probe in ending):
-        return [probe for probe in probes if kind_of(probe) != "balancer" or probe.when_all_fail]
-    return probes
+    balancer_fails_open = any(kind_of(probe) == "balancer" and _keeps_some_instances(probe) for probe in ending)
+    deep = []
+    for probe in ending:
+        if not probe.deep or _keeps_some_instances(probe):
+            continue
+        # A load balancer probe without its own `when_all_fail` is treated like the one that fails open.
+        if balancer_fails_open and kind_of(probe) == "balancer" and not probe.when_all_fail:
+            continue
+        deep.append(probe)
+    return deep
 
 
 def kind_of(probe: Any) -> str:

@@ -65,15 +65,16 @@ class Recovery:
 
 def recoveries(store: Component, geography: Geography) -> Iterator[Recovery]:
     """Yield the steps of recovery for each class of failure for which the store promises an RTO."""
-    for kind, route, promised in promised_times(store):
+    for kind, route, rto in promised_times(store):
         scope = failover_scope(store, geography)
         if kind != "corruption" and scope is not None and _REACHES[scope] >= _REACHES[kind]:
+            # A plain `rto` without a failure class also applies to a failover to another region, provider or account.
             lost = scope if route == "rto" and scope in FAR else kind
-            yield Recovery(lost, route, promised, "failover", tuple(_failover_steps(store, lost, geography)))
-        elif _needs_restore(store, kind, promised, geography):
-            yield Recovery(kind, route, promised, "restore", tuple(_restore_steps(store, kind, geography)))
-        elif route == "rto" and scope is None and _needs_restore(store, "zone", promised, geography):
-            yield Recovery("zone", route, promised, "restore", tuple(_restore_steps(store, "zone", geography)))
+            yield Recovery(lost, route, rto, "failover", tuple(_failover_steps(store, lost, geography)))
+        elif _needs_restore(store, kind, rto, geography):
+            yield Recovery(kind, route, rto, "restore", tuple(_restore_steps(store, kind, geography)))
+        elif route == "rto" and scope is None and _needs_restore(store, "zone", rto, geography):
+            yield Recovery("zone", route, rto, "restore", tuple(_restore_steps(store, "zone", geography)))
 
 
 def rebuild_time(store: Component, geography: Geography) -> float:
@@ -81,10 +82,10 @@ def rebuild_time(store: Component, geography: Geography) -> float:
     return sum(step.seconds or 0.0 for step in _restore_steps(store, "region", geography))
 
 
-def _needs_restore(store: Component, kind: str, promised: float, geography: Geography) -> bool:
+def _needs_restore(store: Component, kind: str, rto: float, geography: Geography) -> bool:
     """Return whether the store must be restored from a backup after this class of failure."""
     if kind == "corruption":
-        return not returns_without_restore(store, promised)
+        return not returns_without_restore(store, rto)
     if not isinstance(store, Datastore):
         return False
     if kind in FAR:
@@ -110,10 +111,10 @@ def failover_scope(store: Component, geography: Geography) -> str | None:
         return None
     standbys = [target for edge in store.outgoing if edge.kind == "failover_to" for target in edge.targets]
     regions = {region for component in (store, *standbys) for region in geography.regions(component)}
-    is_promised = stated(store.spec, "rto.region") is not None
-    return str(
-        stated(store.spec, "failover.scope") or ("region" if len(regions) > 1 and (standbys or is_promised) else "zone")
-    )
+    if scope := stated(store.spec, "failover.scope"):
+        return str(scope)
+    has_region_rto = stated(store.spec, "rto.region") is not None
+    return "region" if len(regions) > 1 and (standbys or has_region_rto) else "zone"
 
 
 def promised_times(store: Component) -> Iterator[tuple[str, str, float]]:
@@ -139,9 +140,9 @@ def promised_elsewhere(store: Component, geography: Geography | None = None) -> 
     An RTO without a class counts if the failover goes there.
     """
     scope = (stated(store.spec, "failover.scope") if geography is None else failover_scope(store, geography)) or ""
-    for kind, route, promised in promised_times(store):
+    for kind, route, rto in promised_times(store):
         if kind in FAR or (route == "rto" and scope in FAR):
-            yield (kind if kind in FAR else scope), route, promised
+            yield (kind if kind in FAR else scope), route, rto
 
 
 def _failover_covers(store: Component, kind: str) -> bool:
@@ -185,13 +186,13 @@ def _response_steps(system: System) -> Iterator[Step]:
 def _replay_time(store: Component) -> float:
     """Return the seconds to replay the events since the store's last snapshot, or 0 if that is not stated."""
     names = {store.name, f"{store.system.name}/{store.name}"}
-    times = [
-        float(events) / float(snapshot.replay_rate)
-        for snapshot in store.system.manifest.snapshots.values()
-        if snapshot.of in names
-        and snapshot.replay_rate
-        and (events := snapshot.every_events or _writes_between_snapshots(store, snapshot) or snapshot.events)
-    ]
+    times = []
+    for snapshot in store.system.manifest.snapshots.values():
+        if snapshot.of not in names or not snapshot.replay_rate:
+            continue
+        events = snapshot.every_events or _writes_between_snapshots(store, snapshot) or snapshot.events
+        if events:
+            times.append(float(events) / float(snapshot.replay_rate))
     return max(times, default=0.0)
 
 

@@ -72,10 +72,14 @@ def _targets_before_entry(spec: ChangeSpec, flow: Flow) -> list[Component]:
     # These are other programs, so the change has to name them.
     if spec.consumers is None or flow.entry is None:
         return []
-    calls = [edge for edge in flow.entry.incoming if isinstance(edge.source, Client)]
-    networks = [*flow.through, *(network for edge in calls for network in getattr(edge.item, "through", ()))]
+    clients = []
+    networks = list(flow.through)
+    for edge in flow.entry.incoming:
+        if isinstance(edge.source, Client):
+            clients.append(edge.source)
+            networks += getattr(edge.item, "through", ())
     used = shared_graph().needed_by(networks, with_alternatives=True)
-    return [component for component in (*used, *(edge.source for edge in calls)) if takes(spec, flow.system, component)]
+    return [component for component in (*used, *clients) if takes(spec, flow.system, component)]
 
 
 def stopped_flows(spec: ChangeSpec, system: System, flows: Iterable[Flow]) -> list[Flow]:

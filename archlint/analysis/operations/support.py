@@ -9,7 +9,7 @@ from functools import cache
 from archlint.knowledge.dates import date_of
 from archlint.knowledge.known_names import NAMES
 from archlint.knowledge.parsing import rows_of
-from archlint.records import dataclass, replace
+from archlint.records import dataclass
 
 Release = tuple[int, ...]
 _TABLES = ("support.tsv", "support_by_hand.tsv")
@@ -67,8 +67,12 @@ def support_of(technology: str, engine: str = "", release: Release = ()) -> Supp
     row.
     """
     rows = _support_rows(technology, engine)
-    if rows and release[: len(rows[0][0])] < rows[0][0][: len(release)]:
-        return rows[0][1]
+    if not rows:
+        return None
+    oldest_release, oldest_support = rows[0]
+    # Compare only the version parts that both releases have.
+    if release[: len(oldest_release)] < oldest_release[: len(release)]:
+        return oldest_support
     return next((support for version, support in rows if release[: len(version)] == version), None)
 
 
@@ -91,7 +95,8 @@ def _later_runtimes(host: str, runtime: str) -> dict[str, datetime.date]:
     for name in sorted(names, key=_split_runtime):
         other_language, other_version = _split_runtime(name)
         if other_language == language and other_version > version:
-            later[name + suffix] = _support_rows(host, name)[0][1].end
+            _, support = _support_rows(host, name)[0]
+            later[name + suffix] = support.end
     return later
 
 
@@ -145,8 +150,10 @@ def withdrawn_chart(name: str) -> tuple[str, str]:
 
 def removal_of(version: str, kind: str) -> tuple[str, str] | None:
     """Return the Kubernetes release that removed this API version of a kind, and the successor (or ""), or None."""
-    rows = (row[2:] for row in rows_of("removed_apis.tsv") if row[0] == version and kind in row[1].split())
-    return next(((release, "" if successor == "none" else successor) for release, successor in rows), None)
+    for api_version, kinds, release, successor in rows_of("removed_apis.tsv"):
+        if api_version == version and kind in kinds.split():
+            return release, "" if successor == "none" else successor
+    return None
 
 
 def kubernetes_release_date(release: str) -> datetime.date:
@@ -164,14 +171,28 @@ def _parse_release(version: str) -> Release:
 @cache
 def _support_rows(technology: str, engine: str) -> list[tuple[Release, Support]]:
     """Return each release of the technology and engine in the support tables, with its support."""
-    terms = {row[1]: (row[2], row[3]) for row in rows_of("support_terms.tsv") if row[0] == technology}
-    terms_of_provider = terms.get(engine) or terms.get("", ("", ""))
+    terms = {}
+    for row_technology, row_engine, provider, follows, *_ in rows_of("support_terms.tsv"):
+        if row_technology == technology:
+            terms[row_engine] = (provider, follows)
+    provider, follows = terms.get(engine) or terms.get("", ("", ""))
     rows = []
-    for name in _TABLES:
-        for version, *days in (row[2:] for row in rows_of(name) if row[0] == technology and row[1] == engine):
+    for table in _TABLES:
+        for row_technology, row_engine, version, *days in rows_of(table):
+            if row_technology != technology or row_engine != engine:
+                continue
             end, *last = map(datetime.date.fromisoformat, days)
-            is_of_all = not engine and not version
-            support = Support(end, last[0] if last else None, *terms_of_provider, is_of_all, end > date_of(name))
             release = _parse_release(version)
-            rows.append((release, replace(support, technology=technology, engine=engine, release=release)))
+            support = Support(
+                end=end,
+                last=last[0] if last else None,
+                provider=provider,
+                follows=follows,
+                is_of_all_versions=not engine and not version,
+                is_announced=end > date_of(table),
+                technology=technology,
+                engine=engine,
+                release=release,
+            )
+            rows.append((release, support))
     return rows

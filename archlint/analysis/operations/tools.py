@@ -26,16 +26,20 @@ def needed_by_users(system: System) -> dict[Component, None]:
     if not entries:
         entries += [service for service in system.services.values() if is_stated(service.spec.slo)]
         entries += [used for used in graph.needed_by(system.clients.values()) if not isinstance(used, Client)]
-    calls = [call for client in system.clients.values() for call in client.calls if call.spec.required]
     entered = {entry.component for entry in entries}
-    entries += [network for call in calls if entered.intersection(call.targets) for network in call.through]
+    for client in system.clients.values():
+        for call in client.calls:
+            if call.spec.required and entered.intersection(call.targets):
+                entries += call.through
     needed = dict.fromkeys(graph.needed_by(entries))
     edges = (edge for component in needed for edge in component.outgoing if edge.fails_requests)
-    for choice in dict.fromkeys(edge.targets for edge in edges if len(edge.targets) > 1):
-        first, *other_alternatives = (graph.needed_by([target], besides=needed) for target in choice)
-        needed.update(
-            (shared, None) for shared in first if all(shared in other_needs for other_needs in other_alternatives)
-        )
+    choices = dict.fromkeys(edge.targets for edge in edges if len(edge.targets) > 1)
+    # A dependency that all of a call's alternative targets share is needed too.
+    for alternatives in choices:
+        first_needs, *other_needs = [graph.needed_by([target], besides=needed) for target in alternatives]
+        for dependency in first_needs:
+            if all(dependency in needs for needs in other_needs):
+                needed[dependency] = None
     return needed
 
 

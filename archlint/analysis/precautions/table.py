@@ -49,6 +49,7 @@ class Row(NamedTuple):
             return False
         if self.plans != ANY and target.plans.isdisjoint(self.plans.split()):
             return False
+        # Spaces separate alternatives, and "+" joins conditions that must all hold.
         options = (option.split("+") for option in self.conditions.split())
         return self.conditions == ANY or any(map(target.conditions.issuperset, options))
 
@@ -69,11 +70,11 @@ class Row(NamedTuple):
         if self.new == ANY:
             return True
         if self.new in _DIRECTIONS:
-            return _goes(self.new, now, new)
+            return _changes_in_direction(self.new, now, new)
         return None if new == UNSPECIFIED else bool(re.fullmatch(self.new, new))
 
 
-def _goes(direction: str, now: str, new: str) -> bool | None:
+def _changes_in_direction(direction: str, now: str, new: str) -> bool | None:
     """Return whether a value changes in this direction, or None if that is unknown."""
     if new in _DIRECTIONS:
         return new == direction

@@ -52,7 +52,7 @@ class Gap:
 
 
 def assumed_by(*shortfalls: Shortfall | None) -> tuple[str, ...]:
-    """Return what these verdicts read into names, each once."""
+    """Return the distinct assumptions that these shortfalls infer from names."""
     return tuple(dict.fromkeys(text for shortfall in shortfalls if shortfall for text in shortfall.assumes))
 
 

@@ -72,7 +72,11 @@ def named_setting(component: Element, *names: str) -> Setting | None:
 def flag(value: Value) -> bool | None:
     """Return the boolean that a value like `on`, `yes` or `0` means, or None if it is neither true nor false."""
     text = str(value).strip().lower()
-    return True if text in _TRUE else False if text in _FALSE else None
+    if text in _TRUE:
+        return True
+    if text in _FALSE:
+        return False
+    return None
 
 
 def size(value: Value, unit: float = 1.0) -> float | None:

@@ -64,9 +64,9 @@ def counts_for(meaning: Meaning, owner: Component) -> list[int]:
 
 def switch_for(meaning: Meaning, owner: Component) -> bool | None:
     """Return whether any of the owner's flags with this meaning is on, or None if none is stated."""
-    return max(
-        (is_on for setting in settings_for(meaning, owner) if (is_on := flag(setting.value)) is not None), default=None
-    )
+    flags = [flag(setting.value) for setting in settings_for(meaning, owner)]
+    known = [is_on for is_on in flags if is_on is not None]
+    return any(known) if known else None
 
 
 def seconds_in(setting: Setting | None) -> float | None:

@@ -65,6 +65,7 @@ def _unknown_keys(component: Component) -> Iterator[tuple[str, str | None]]:
                 or (len(name) >= SHORTEST and words_of(name) == words)
             )
             intended = next(close, None)
+            # If the similar key is set too, this one isn't a misspelling of it.
             yield key, None if intended is None or plain(intended) in stated else intended
 
 
@@ -84,6 +85,7 @@ def _is_typo(written: str, known: str) -> bool:
     In a long key, two letters may be left out. A difference in digits is no typo.
     """
     if len(known) >= LONG and len(written) == len(known) - 2:
+        # `in` advances the iterator, so this tests whether `written` is a subsequence of `known`.
         letters = iter(known)
         return all(letter in letters for letter in written)
     if len(known) < SHORTEST or abs(len(written) - len(known)) > 1:
@@ -92,16 +94,16 @@ def _is_typo(written: str, known: str) -> bool:
     end = _common_prefix_length(written[start:][::-1], known[start:][::-1])
     written_part = written[start : len(written) - end]
     known_part = known[start : len(known) - end]
-    is_small = max(len(written_part), len(known_part)) == 1 or (
-        len(written_part) == 2 and written_part == known_part[::-1]
-    )
-    return is_small and (written_part + known_part).isalpha()
+    is_one_letter = max(len(written_part), len(known_part)) == 1
+    is_swap = len(written_part) == 2 and written_part == known_part[::-1]
+    return (is_one_letter or is_swap) and (written_part + known_part).isalpha()
 
 
 def _common_prefix_length(first: str, second: str) -> int:
-    return next(
-        (index for index, (a, b) in enumerate(zip(first, second, strict=False)) if a != b), min(len(first), len(second))
-    )
+    for index, (first_letter, second_letter) in enumerate(zip(first, second, strict=False)):
+        if first_letter != second_letter:
+            return index
+    return min(len(first), len(second))
 
 
 def words_of(key: str) -> list[str]:

@@ -58,13 +58,11 @@ def _index_settings(stated: Mapping[str, Value], technology: Technology) -> Mapp
     by_key = {name: Setting(name, value) for name, value in stated.items()}
     for name, key, value in with_options(stated):
         catalogue_key = technology.key_named(key)
-        setting = Setting(
-            name, value, catalogue_key.unit if catalogue_key is not None and key != catalogue_key.key else None
-        )
-        for spelling in (
-            *([catalogue_key.key] if catalogue_key is not None else []),
-            *spellings(key, technology.variables),
-        ):
+        unit = catalogue_key.unit if catalogue_key is not None and key != catalogue_key.key else None
+        setting = Setting(name, value, unit)
+        if catalogue_key is not None:
+            by_key.setdefault(catalogue_key.key, setting)
+        for spelling in spellings(key, technology.variables):
             by_key.setdefault(spelling, setting)
     return by_key
 
@@ -81,7 +79,9 @@ def with_options(stated: Mapping[str, Value]) -> Iterator[tuple[str, str, Value]
 
 def _command_line_options(line: str) -> Iterator[tuple[str, str]]:
     """Yield the options and values that spaces separate, as in `redis-server --save 60 1` or `-I 4m`."""
-    yield from (pair for pair in pairwise(line.split()) if len(pair[0]) == 2 and pair[0].startswith("-"))
+    for word, following in pairwise(line.split()):
+        if len(word) == 2 and word.startswith("-"):
+            yield word, following
     for option, pattern in _JVM_OPTIONS.items():
         if values := re.findall(pattern, line):
             yield option, values[-1]  # the JVM uses the last one
