@@ -43,10 +43,13 @@ def is_whole(items: Part) -> bool:
 
 def may_select(wanted: Part, labels: Part) -> bool:
     """Return whether a selector's `wanted` labels may match `labels`. An unknown value may match anything."""
-    return all(
-        labels[key] and not (is_certain(value) and is_certain(labels[key]) and value.text() != labels[key].text())
-        for key, value in wanted.items()
-    )
+    for key, value in wanted.items():
+        label = labels[key]
+        if not label:
+            return False
+        if is_certain(value) and is_certain(label) and value.text() != label.text():
+            return False
+    return True
 
 
 class Selectors:
@@ -55,6 +58,7 @@ class Selectors:
     def __init__(self, selectors: Iterable[tuple[str, Part]]) -> None:
         self._by_label: dict[str, dict[str, dict[str | None, list[Part]]]] = {}
         for namespace, selector in selectors:
+            # Index each selector by its first known label, or under "" if it has none.
             key, text = next(((key, part.text()) for key, part in selector.items() if is_certain(part)), ("", None))
             self._by_label.setdefault(namespace, {}).setdefault(key, {}).setdefault(text, []).append(selector)
 

@@ -35,6 +35,7 @@ class Setting:
     origin: Origin = field(compare=False)
 
     def has_word(self, pattern: str) -> bool:
+        """Return whether the pattern matches whole words of the path, which dots and underscores separate."""
         return re.search(f"(?<![^._])({pattern})(?![^._])", self.path) is not None
 
     def bears_on(self, keys: Sequence[str]) -> bool:
@@ -76,7 +77,7 @@ class ChangedSettings:
 
     @cached_property
     def _versions(self) -> list[tuple[_Thing | None, _Thing | None]]:
-        unrendered = (versions for versions in self._revisions.kept_inputs if not versions[1].is_rendered)
+        unrendered = ((old, new) for old, new in self._revisions.kept_inputs if not new.is_rendered)
         return [*((change.before, change.after) for change in self._revisions.changes), *unrendered]
 
     @cached_property

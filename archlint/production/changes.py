@@ -121,15 +121,15 @@ class Revisions:
             return False
         old = change.before.target
         new = change.after.target
-        if old.is_apart_from(new) and (
-            old.cluster in self._clusters_by_revision[1] or new.cluster in self._clusters_by_revision[0]
-        ):
+        if old.is_apart_from(new):
+            base_clusters, head_clusters = self._clusters_by_revision
+            if old.cluster in head_clusters or new.cluster in base_clusters:
+                return True
+        roots_left = set(old.roots) - set(new.roots)
+        if _is_set_aside_only_by(roots_left, self.after, self.before):
             return True
-        left = {*old.roots} - {*new.roots}
-        entered = {*new.roots} - {*old.roots}
-        return _is_set_aside_only_by(left, self.after, self.before) or _is_set_aside_only_by(
-            entered, self.before, self.after
-        )
+        roots_entered = set(new.roots) - set(old.roots)
+        return _is_set_aside_only_by(roots_entered, self.before, self.after)
 
     @cached_property
     def _newly_excluded_clusters(self) -> set[str]:
@@ -204,7 +204,9 @@ class Revisions:
         for block in (block for block in self.after.conditional if block.holds(address)):
             instance = address if block.type else Address(address.format, address.scope)
             instance = replace(instance, modules=address.modules[: len(block.modules)])
-            peers = instance if isinstance(instance.steps[-1][1], str) else block
+            _, key = instance.steps[-1]
+            # A `for_each` key identifies one instance, whereas `count` instances are interchangeable.
+            peers = instance if isinstance(key, str) else block
             if not any(peers.holds(resource.address) for resource in self.after.resources):
                 return True
         return False
@@ -218,11 +220,18 @@ class Revisions:
     def _adopted_addresses(self) -> list[Address]:
         """Return the addresses to which new `moved` blocks move resources that the older files did not have."""
         old_targets = {move.new for move in self.before.moves}
-        moves = ((move.old, move.new) for move in self.after.moves if move.new and move.new not in old_targets)
-        # A `moved` block inside a module comes with each new call of that module, so it does not count.
-        targets = (new for old, new in moves if new.type and (not old.modules or old.modules[:1] != new.modules[:1]))
-        # A block that the files had is only renamed, so its further instances are new.
-        return [target for target in targets if not any(map(target.holds, self._new_addresses.values()))]
+        adopted = []
+        for move in self.after.moves:
+            target = move.new
+            if target is None or not target.type or target in old_targets:
+                continue
+            # A `moved` block inside a module comes with each new call of that module, so it doesn't count.
+            if move.old.modules and move.old.modules[:1] == target.modules[:1]:
+                continue
+            # A block that the base already had is only renamed, so any additional instances are new.
+            if not any(map(target.holds, self._new_addresses.values())):
+                adopted.append(target)
+        return adopted
 
     @property
     def reads_less(self) -> bool:
@@ -272,17 +281,14 @@ class Revisions:
         return addresses
 
     def _renamed_address(self, address: Address) -> Address:
-        object_address = (
-            replace(address, key=None) if address.format == KUBERNETES else address
-        )  # a part, such as a pooler
+        # In a Kubernetes address, `key` names a part of the object, such as a pooler.
+        object_address = replace(address, key=None) if address.format == KUBERNETES else address
         renamed = self._new_addresses.get(object_address)
-        return (
-            self.moved(address)
-            if renamed is None
-            else replace(renamed, key=address.key)
-            if object_address != address
-            else renamed
-        )
+        if renamed is None:
+            return self.moved(address)
+        if object_address != address:
+            return replace(renamed, key=address.key)
+        return renamed
 
     @cached_property
     def _new_addresses(self) -> dict[Address, Address]:
@@ -316,7 +322,7 @@ def compared_resources(revisions: Revisions) -> list[tuple[Resource, Resource]]:
         # A successor may have its own task definition and target group.
         pairing = _Pairing(_referenced_by(old.address, revisions.before), _referenced_by(new.address, revisions.after))
         pairing.pair(lambda resource: resource.type)
-        pairs += (pair for pair in _paired_only(pairing.changes()) if pair[0].address != pair[1].address)
+        pairs += ((base, head) for base, head in _paired_only(pairing.changes()) if base.address != head.address)
     return pairs
 
 
@@ -360,10 +366,10 @@ class _Pairing(Generic[T]):
             by_key.setdefault(key(new), []).append(new)
         by_key.pop(None, None)
         possible = [(old, new) for old in self._old for new in by_key.get(key(old), ()) if not where or where(old, new)]
-        partner_counts = Counter(
-            (side, id(thing)) for pair in possible for side, thing in enumerate(pair)
-        )  # one may be on both
-        pairs = [(old, new) for old, new in possible if partner_counts[0, id(old)] == partner_counts[1, id(new)] == 1]
+        # Count each revision separately, because the same object may be in both.
+        old_partners = Counter([id(old) for old, _ in possible])
+        new_partners = Counter([id(new) for _, new in possible])
+        pairs = [(old, new) for old, new in possible if old_partners[id(old)] == new_partners[id(new)] == 1]
         paired_ids = {id(thing) for pair in pairs for thing in pair}
         self._paired += (Change(old, new, is_renamed) for old, new in pairs)
         self._old = [old for old in self._old if id(old) not in paired_ids]
@@ -375,7 +381,8 @@ class _Pairing(Generic[T]):
         for side in (self._old, self._new):
             seen: Counter[Hashable] = Counter()
             for thing in side:
-                seen[thing_key := key(thing)] += 1
+                thing_key = key(thing)
+                seen[thing_key] += 1
                 numbered[id(thing)] = thing_key, seen[thing_key]
         self.pair(lambda thing: numbered[id(thing)])
 
@@ -441,11 +448,17 @@ def _moved_scopes(before: Production, after: Production) -> dict[tuple[str, str]
     new = _addresses_by_scope(after)
     moved: dict[tuple[str, str], str] = {}
     for (format, scope), addresses in old.items():
-        shared = {other[1]: len(addresses & new_addresses) for other, new_addresses in new.items() if other not in old}
-        if (format, scope) not in new and 2 * max(shared.values(), default=0) >= len(addresses):
-            moved[format, scope] = max(
-                (count, _shared_folder_count(scope, other), other) for other, count in shared.items()
-            )[2]
+        if (format, scope) in new:
+            continue
+        shared_counts = {}
+        for (new_format, new_scope), new_addresses in new.items():
+            if (new_format, new_scope) not in old:
+                shared_counts[new_scope] = len(addresses & new_addresses)
+        if 2 * max(shared_counts.values(), default=0) >= len(addresses):
+            # Break ties by the most similar path, and then by name.
+            ranked = [(count, _shared_folder_count(scope, other), other) for other, count in shared_counts.items()]
+            _, _, best_scope = max(ranked)
+            moved[format, scope] = best_scope
     return moved
 
 

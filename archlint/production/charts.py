@@ -57,6 +57,7 @@ class RenderedChart:
     def stated_values(self) -> Iterator[ChartValue]:
         """Yield each key of the team's values, with how much of it the templates read."""
         read = self.read | self.passed_on
+        # The empty path means that a template uses the values as a whole.
         if () in read:
             return maybe_read(self.layers)
         entered = sections_of(read)
@@ -77,11 +78,9 @@ class RenderedChart:
             elif part and not part.is_unknown and (key == "enabled" or not self.is_off(self.values.at(*section_path))):
                 leaves = list(_leaves(part, key))
                 switches = [name for name, leaf in leaves if leaf.name == "enabled"]
-                names = (
-                    ".".join((*section_path, name))
-                    for name in switches or [name for name, _ in leaves[:_MAX_LEAVES_NAMED]]
-                )
-                yield ChartValue(path, part.origin, "nothing", tuple(names), bool(switches))
+                names = switches or [name for name, _ in leaves[:_MAX_LEAVES_NAMED]]
+                dotted = tuple(".".join((*section_path, name)) for name in names)
+                yield ChartValue(path, part.origin, "nothing", leaves=dotted, has_switch=bool(switches))
 
 
 def sections_of(read: Iterable[Path]) -> set[Path]:

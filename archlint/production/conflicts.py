@@ -138,7 +138,11 @@ class Settings(NamedTuple):
         needed = self._needed_number(term)
         if number is None or needed is None:
             return None
-        return {">=": number >= needed, "<=": number <= needed}.get(term.operator, number == needed)
+        if term.operator == ">=":
+            return number >= needed
+        if term.operator == "<=":
+            return number <= needed
+        return number == needed
 
     def _is_unset(self, key: str) -> bool | None:
         if key in self.changes:
@@ -170,6 +174,7 @@ class Settings(NamedTuple):
         return int(text) if re.fullmatch(_NUMBER, text) else None
 
     def _needed_number(self, term: Term) -> int | None:
+        """Return the term's operand, or for `%` the key's value rounded up to a multiple of it. None if unknown."""
         operand = self._number(term.operand)
         if term.operator != "%":
             return operand

@@ -28,11 +28,18 @@ def main_of(containers: Sequence[Part], name: str, service_ports: Sequence[Part]
 
 def _service_targets(containers: Sequence[Part], service_ports: Sequence[Part]) -> list[Part]:
     """Return the containers that the Service ports lead to; empty if one is a proxy or a port's target is unknown."""
-    targets = [target_of(port) for port in service_ports if not is_for_metrics(port)]
-    served = [container for container in containers if any(has_port(container, target) for target in targets)]
-    is_clear = all(any(has_port(container, target) for container in served) for target in targets)
-    has_proxy = any(_PROXY_NAME.search(f"{container['name'].text()} {image_name(container)}") for container in served)
-    return served if is_clear and not has_proxy else []
+    target_ports = [target_of(port) for port in service_ports if not is_for_metrics(port)]
+    served = []
+    for container in containers:
+        if not any(has_port(container, port) for port in target_ports):
+            continue
+        if _PROXY_NAME.search(f"{container['name'].text()} {image_name(container)}"):
+            return []
+        served.append(container)
+    for port in target_ports:
+        if not any(has_port(container, port) for container in served):
+            return []
+    return served
 
 
 def target_of(service_port: Part) -> Part:
@@ -42,7 +49,10 @@ def target_of(service_port: Part) -> Part:
 
 def protocol_of(port: Part) -> str | None:
     """Return the protocol of a port of a container or Service, "TCP" by default; None if it is not known."""
-    return port["protocol"].text() or "TCP" if is_certain(port["protocol"]) else None
+    protocol = port["protocol"]
+    if not is_certain(protocol):
+        return None
+    return protocol.text() or "TCP"
 
 
 def has_port(container: Part, target: Part) -> bool:

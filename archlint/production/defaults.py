@@ -42,6 +42,7 @@ def _defaults() -> dict[str, dict[str, AttributeDefault]]:
     defaults: dict[str, dict[str, AttributeDefault]] = {}
     for types, entries in rows_of("attribute_defaults.tsv"):
         for entry in entries.split():
+            # An entry is `path=value`, or `path~value` for a default that only applies initially.
             path, text = entry.replace("~", "=").split("=")
             for type in types.split():
                 defaults.setdefault(type, {})[_normalise_path(path)] = AttributeDefault(text, "~" in entry)

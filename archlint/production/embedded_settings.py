@@ -48,7 +48,7 @@ def _parse_config_lines(file: Part) -> list[tuple[str, Part]]:
     for line in file.value.splitlines(keepends=True):
         if match := _LINE.fullmatch(" ".join(line.split())):
             span = (start, start + len(line.rstrip()))
-            # Only a whole file has its lines where its text has them.
+            # Offsets in the text are only file positions if the text is the whole file.
             place = Part(file.file, None, span, span) if file.value == file.file.text else file
             settings.append((match[1], place.with_value(match[2] or OFF)))
         start += len(line)

@@ -76,9 +76,15 @@ NOWHERE = Address("", "")
 
 def _format_steps(steps: Iterable[Step]) -> str:
     """Return steps as Terraform writes them: `module.a["x"].aws_s3_bucket.b[0]`."""
-    return ".".join(
-        name + ("" if key is None else f"[{key}]" if isinstance(key, int) else f'["{key}"]') for name, key in steps
-    )
+    parts = []
+    for name, key in steps:
+        if key is None:
+            parts.append(name)
+        elif isinstance(key, int):
+            parts.append(f"{name}[{key}]")
+        else:
+            parts.append(f'{name}["{key}"]')
+    return ".".join(parts)
 
 
 def by_name(component: str) -> Address:
@@ -98,11 +104,10 @@ def without_tags(name: str, images: Iterable[str]) -> str:
     for image in images:
         tag = image.rpartition("/")[2].partition(":")[2].lower()
         full_version = tag.partition("@")[0].removeprefix("v")
-        for version in (
-            (full_version, *re.findall(r"\d{1,20}(?:\.\d{1,20}){1,5}", full_version))
-            if any(map(str.isdigit, tag))
-            else ()
-        ):
+        versions = []
+        if any(map(str.isdigit, tag)):
+            versions = [full_version, *re.findall(r"\d{1,20}(?:\.\d{1,20}){1,5}", full_version)]
+        for version in versions:
             if version_pattern := "[-._]?".join(re.findall(r"[a-z0-9]+", version)):
                 name = re.sub(rf"[-.]v?{version_pattern}(?![a-z0-9])|^v?{version_pattern}[-.]", "", name)
         first, *others = name.split("-")
@@ -128,9 +133,9 @@ class Move:
         if self.new is None or not self.old.holds(address):
             return address
         depth = len(self.old.steps)
-        old_key = self.old.steps[-1][1]
-        new_key = self.new.steps[-1][1]
-        key = address.steps[depth - 1][1]
+        _, old_key = self.old.steps[-1]
+        _, new_key = self.new.steps[-1]
+        _, key = address.steps[depth - 1]
         # If neither side names an instance, all instances move and keep their keys.
         if old_key is None and new_key is None:
             new_key = key
@@ -147,5 +152,6 @@ def trail(address: Address, moves: Iterable[Move]) -> Iterator[Address]:
     waiting = list(moves)
     yield address
     while move := next((move for move in waiting if move.applied_to(address) != address), None):
-        yield (address := move.applied_to(address))
+        address = move.applied_to(address)
+        yield address
         waiting.remove(move)

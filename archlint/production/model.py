@@ -166,9 +166,9 @@ class Production:
     def identified_by(self, value: Value) -> Resource | None:
         """Return the resource whose id or ARN the value is, if it is certainly deployed; otherwise None."""
         match = _IDENTIFIER.fullmatch(value.template() or "")
-        return match and next(
-            (resource for resource in self.resources if resource.id == match[1] and resource.is_certain), None
-        )
+        if match is None:
+            return None
+        return next((resource for resource in self.resources if resource.id == match[1] and resource.is_certain), None)
 
     def hides(self, address: Address) -> bool:
         """Return whether the address is in a root, module or block that may hold more resources than are known."""

@@ -194,8 +194,10 @@ def objects_of(files: Iterable[SourceFile], target_of: Callable[[SourceFile], Ta
                     by_key[key] = item
                     continue
                 if _completeness(item) > _completeness(existing):
-                    by_key[key], item, existing = item, existing, item
-                duplicates.append((item, existing))
+                    by_key[key] = item
+                    duplicates.append((existing, item))
+                else:
+                    duplicates.append((item, existing))
     return Objects(by_key.values(), duplicates, templates)
 
 

@@ -339,7 +339,9 @@ class Part:
             return "true" if self.value else "false"
         if isinstance(self.value, int | float):
             return str(self.value)
-        return self.value.strip() or None if isinstance(self.value, str) else None
+        if isinstance(self.value, str):
+            return self.value.strip() or None
+        return None
 
     def integer(self) -> int | None:
         """Return the value as a whole number, even if it is written as text; None if it is not one."""
@@ -354,7 +356,7 @@ class Part:
             number = float(self.value)
         except (ValueError, OverflowError):
             return None
-        return number if abs(number) < 1e300 else None  # false for what is not a number
+        return number if abs(number) < 1e300 else None  # the comparison is also false for NaN
 
     def flag(self) -> bool | None:
         """Return the value as a boolean, even if it is written as text such as "yes"; None if it is not one."""

@@ -23,6 +23,7 @@ def references_of(production: Production) -> Iterator[Reference]:
     yield from production.hosts
     objects = production.objects
     secrets = {(item.namespace, name) for item in objects for name in _secrets_made(item)}
+    # An object with a partly unknown name could match any reference to its kind.
     open_kinds = {item.kind for item in objects if UNKNOWN_TEXT in item.name}
     users = [
         (workload.address, workload.namespace, _references_of_pod(workload.pod)) for workload in production.workloads
@@ -30,7 +31,8 @@ def references_of(production: Production) -> Iterator[Reference]:
     users += [(item.address, item.namespace, _references_of_route(item)) for item in objects.of(*_ROUTES)]
     for user, namespace, targets in users:
         for kind, part, key in targets:
-            if (name := part.text()) is None or not is_certain(part) or kind in open_kinds:
+            name = part.text()
+            if name is None or not is_certain(part) or kind in open_kinds:
                 continue
             item = objects.find(kind, namespace, name)
             is_found = item is not None or (kind == "Secret" and (namespace, name) in secrets)
@@ -55,14 +57,18 @@ def broken_references(revisions: Revisions) -> Iterator[Reference]:
 def redirected_references(revisions: Revisions) -> Iterator[Reference]:
     """Yield the new references to undefined names that replace a reference to a defined name."""
     # Hosts are left out, because a host may be anywhere.
-    new = [use for use in references_of(revisions.after) if use.kind != "host"]
-    if all(use.is_found for use in new):
+    head_references = [use for use in references_of(revisions.after) if use.kind != "host"]
+    if all(use.is_found for use in head_references):
         return
-    old = {(revisions.new_address(use.user), use.kind, use.name): use for use in references_of(revisions.before)}
-    dropped = old.keys() - {(use.user, use.kind, use.name) for use in new}
-    redirected = {(user, kind) for user, kind, name in dropped if old[user, kind, name].is_found}
-    for use in new:
-        if not use.is_found and (use.user, use.kind) in redirected and (use.user, use.kind, use.name) not in old:
+    # Both revisions' references are keyed by the user's address in the head.
+    was_defined = {}
+    for use in references_of(revisions.before):
+        was_defined[revisions.new_address(use.user), use.kind, use.name] = use.is_found
+    dropped = was_defined.keys() - {(use.user, use.kind, use.name) for use in head_references}
+    redirected = {(user, kind) for user, kind, name in dropped if was_defined[user, kind, name]}
+    for use in head_references:
+        is_added = (use.user, use.kind, use.name) not in was_defined
+        if is_added and not use.is_found and (use.user, use.kind) in redirected:
             yield use
 
 

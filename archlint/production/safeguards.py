@@ -58,8 +58,9 @@ class _Row:
         if self.after == "fewer":
             old_count, new_count = map(_item_count, (before, after))
             return old_count is not None and new_count is not None and new_count < old_count
-        if self.after == "other":
-            old, new = (re.fullmatch(self.before, level) for level in (before, after))
+        if self.after == "other":  # both levels match `before`, but its first group differs
+            old = re.fullmatch(self.before, before)
+            new = re.fullmatch(self.before, after)
             return old is not None and new is not None and old[1] != new[1]
         return bool(re.fullmatch(self.after, after))
 

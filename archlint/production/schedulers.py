@@ -48,10 +48,16 @@ def has_scheduler_name(name: str) -> bool:
 def may_be_scheduler(address: Address, settings: Part) -> bool:
     """Return whether a workload's name, command or role suggests a scheduler, and its settings name no lock."""
     texts = list(_keys_and_texts("", settings, _MAX_DEPTH))
-    roles = (text for key, text in texts if key in _COMMAND_KEYS or (key.isupper() and is_role_variable(key)))
-    names = (address.name, str(address.key), *(name for name, _ in address.modules[-1:]), settings["name"].text() or "")
-    is_suggested = any(has_scheduler_name(text.removesuffix(".sh").removesuffix(".py")) for text in (*names, *roles))
-    return is_suggested and not names_a_lock(f"{key}={text}" for key, text in texts)
+    names = [address.name, str(address.key), settings["name"].text() or ""]
+    if address.modules:
+        innermost_module, _ = address.modules[-1]
+        names.append(innermost_module)
+    for key, text in texts:
+        if key in _COMMAND_KEYS or (key.isupper() and is_role_variable(key)):
+            names.append(text)
+    if not any(has_scheduler_name(name.removesuffix(".sh").removesuffix(".py")) for name in names):
+        return False
+    return not names_a_lock(f"{key}={text}" for key, text in texts)
 
 
 def _keys_and_texts(key: str, part: Part, depth: int) -> Iterator[tuple[str, str]]:

@@ -142,13 +142,14 @@ class TrafficChange:
     def _candidates(self, old: Backend, standby: Backend | None) -> Iterator[Backend]:
         """Yield the backends that were idle and take over from `old`, which has become `standby`."""
         if standby and self._new_traffic(standby):
-            yield from self._slots_with_previews(old, standby)
+            yield from self._successors_despite_previews(old, standby)
             return
         running = standby if standby and not standby.is_stopped else None
         traffic = self._old_traffic(old)
-        left = old.selectors - running.selectors if running else old.selectors
-        if not traffic and not left:
-            yield from () if running else self._started_workers(old, standby)
+        lost_selectors = old.selectors - running.selectors if running else old.selectors
+        if not traffic and not lost_selectors:
+            if not running:
+                yield from self._started_workers(old, standby)
             return
         for new in self.after.values():
             if new.is_stopped or new.address in self._successors.values():
@@ -156,7 +157,7 @@ class TrafficChange:
             if running and running.component == new.component:  # these versions share the traffic
                 continue
             # Without known callers, the Services show where the traffic goes.
-            has_traffic = traffic <= self._new_traffic(new) if traffic else not left.isdisjoint(new.selectors)
+            has_traffic = traffic <= self._new_traffic(new) if traffic else not lost_selectors.isdisjoint(new.selectors)
             switch = Switch(old, new, self.before.get(new.address), standby)
             if has_traffic and self._was_idle(switch) and _is_plausible(switch):
                 yield new
@@ -165,22 +166,27 @@ class TrafficChange:
         """Yield the workers that the change starts, and that do the work of the stopped or deleted worker `old`."""
         # Deleting one and adding another is a rename, not a switch.
         added = [new for address, new in self.after.items() if address not in self.before] if standby else []
-        slots = [backend.address.name for backend in (*self.stopped, *self.started, *added)]
+        switched_names = [backend.address.name for backend in (*self.stopped, *self.started, *added)]
         for new in (*self.started, *added):
-            is_taken = new.address in self._successors.values()
-            if not (new.is_stopped or is_taken or self._new_traffic(new)) and _do_same_work(old, new, slots):
+            if new.is_stopped or new.address in self._successors.values():
+                continue
+            is_worker = not self._new_traffic(new)
+            if is_worker and _do_same_work(old, new, switched_names):
                 yield new
 
-    def _slots_with_previews(self, old: Backend, standby: Backend) -> Iterator[Backend]:
-        """Yield the started copies that get a route of `old`, if each slot keeps preview routes while it is at 0."""
+    def _successors_despite_previews(self, old: Backend, standby: Backend) -> Iterator[Backend]:
+        """Yield the started twins that take over a route of `old`, where the idle twin keeps only preview routes."""
         moved = old.routes - standby.routes
-        for new in self.started if moved and standby.is_stopped else ():
+        if not moved or not standby.is_stopped:
+            return
+        for new in self.started:
             idle = self.before[new.address]
             keeps_only_previews = len(standby.routes) <= len(idle.routes) and standby.callers <= idle.callers
             if keeps_only_previews and moved <= new.routes and _run_same_program(old, new):
                 yield new
 
     def _was_idle(self, switch: Switch) -> bool:
+        """Return whether the switch's new backend had no traffic in the base revision."""
         standby = switch.old_standby
         if standby is None or standby.is_stopped:
             return True
@@ -200,8 +206,12 @@ class TrafficChange:
         for other in self.after.values():
             if other is idle or other.is_stopped:
                 continue
-            is_in_use = self._new_traffic(other) or (other.selectors and other.selectors >= idle.selectors)
-            if other.component == idle.component or (is_in_use and _run_same_program(idle, other)):
+            if other.component == idle.component:
+                yield other
+                continue
+            is_behind_same_services = other.selectors and other.selectors >= idle.selectors
+            is_in_use = self._new_traffic(other) or is_behind_same_services
+            if is_in_use and _run_same_program(idle, other):
                 yield other
 
     def _had_main_share(self, old: Backend, twin: Backend) -> bool:
@@ -211,9 +221,12 @@ class TrafficChange:
         return had_traffic and (old.replicas or 0) >= (old_twin.replicas or 0)
 
     def _gets_moved_traffic(self, stopped: Backend) -> bool:
+        """Return whether a stopped backend gains callers from a backend that was running in the base revision."""
         old = self.before.get(stopped.address)
         gained = stopped.callers - old.callers if old else stopped.callers
-        for address, other in self.before.items() if gained else ():
+        if not gained:
+            return False
+        for address, other in self.before.items():
             now = self.after.get(address)
             lost = other.callers - now.callers if now else other.callers
             if not other.is_stopped and (other.component == stopped.component or gained & lost):
@@ -250,20 +263,23 @@ def _run_same_program(first: Backend, second: Backend) -> bool:
     return _role_settings(first) == _role_settings(second)
 
 
-def _do_same_work(old: Backend, new: Backend, slots: Sequence[str]) -> bool:
-    """Return whether two workers are twins. No traffic confirms that, so they may only differ in release and slot."""
+def _do_same_work(old: Backend, new: Backend, switched_names: Sequence[str]) -> bool:
+    """Return whether two workers are twins.
+
+    No traffic can confirm that, so they may only differ in their release and in which switched workloads they name.
+    """
     if old.address.scope != new.address.scope or _words(old.component).isdisjoint(_words(new.component)):
         return False
     if not old.program or (old.program, old.configuration) != (new.program, new.configuration):
         return False
-    others = set(slots) - {old.address.name, new.address.name}  # a worker's own name may select its job
-    return _settings_without_slots(old, others) == _settings_without_slots(new, others)
+    others = set(switched_names) - {old.address.name, new.address.name}  # a worker's own name may select its job
+    return _job_settings(old, others) == _job_settings(new, others)
 
 
-def _settings_without_slots(backend: Backend, slots: set[str]) -> dict[str, list[str]]:
+def _job_settings(backend: Backend, switched_names: set[str]) -> dict[str, list[str]]:
     """Return the names in each variable that may decide a job, except those of the other switched workloads."""
     return {
-        name: [word for word in re.findall(r"[\w-]+", value) if word not in slots]
+        name: [word for word in re.findall(r"[\w-]+", value) if word not in switched_names]
         for name, value in _role_variables(backend)
         if word_set("telemetry in a setting").isdisjoint(_words(name))
     }
@@ -279,7 +295,7 @@ def _role_settings(backend: Backend) -> dict[str, set[str]]:
     settings = {}
     for name, value in _role_variables(backend):
         words = _words(value)
-        # An address may name a service in the workload's own slot.
+        # Ignore words from the workload's own name, such as "blue" in the address of another service.
         settings[name] = words - _words(backend.address.name) if len(words) > 1 else words
     return settings
 
@@ -296,5 +312,6 @@ def _words(text: str) -> set[str]:
 
 
 def _is_best(pair: tuple[Address, Address], scores: Mapping[tuple[Address, Address], tuple[int, ...]]) -> bool:
+    """Return whether the pair scores higher than every other pair that includes one of its backends."""
     rivals = (other for other in scores if other != pair and not set(other).isdisjoint(pair))
     return all(scores[rival] < scores[pair] for rival in rivals)

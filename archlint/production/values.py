@@ -212,7 +212,8 @@ def _with_positions(data: Any, span: tuple[int, int], links: tuple[str, ...]) ->
         fields = Fields()
         for key, value in data.items():
             fields[key] = _with_positions(value, span, links)
-            fields.keys_at[key] = fields.values_at[key] = span
+            fields.keys_at[key] = span
+            fields.values_at[key] = span
         return fields
     if isinstance(data, list):
         items = Items()

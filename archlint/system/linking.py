@@ -140,7 +140,7 @@ class _Linker:
             return False
         if path[-1] != "dead_letter":
             return True
-        # Dead letters do not go where they come from.
+        # A dead letter queue can't be the topic that its messages come from.
         source = path[1] if path[0] == "brokers" else value_at(self.system.document.data, (*path[:-1], "from"))
         return len(topic.broker.topics) == 1 and str(source).partition("/")[0] != topic.broker.name
 
@@ -187,9 +187,14 @@ class _Linker:
         """
         components = self.system.components
         hosts = filter(None, map(components.get, listed(stated(caller.spec, "runs_on"))))
-        optional = (depends for user in (caller, *hosts) for depends in user.depends_on if not depends.is_required)
-        targets = filter(None, (components.get(depends.spec.on) for depends in optional))
-        gateways = {target for target in targets if stated(target.spec, "kind") == "nat"}
+        gateways = set()
+        for user in (caller, *hosts):
+            for dependency in user.depends_on:
+                if dependency.is_required:
+                    continue
+                target = components.get(dependency.spec.on)
+                if target is not None and stated(target.spec, "kind") == "nat":
+                    gateways.add(target)
         return tuple(gateways) if len(gateways) == 1 else ()
 
     def fallbacks(self, path: Path, fallback: Any) -> tuple[Component | None, ...]:
@@ -287,9 +292,10 @@ class _Linker:
     def _join_named(self, source: str | None, target: str | None, kind: str, item: Element) -> None:
         """Add an edge between two components given by name, unless a name is unknown or both are the same."""
         # An unknown name is reported elsewhere, at the field that holds it.
-        ends = self.find_quietly(source), self.find_quietly(target)
-        if ends[0] is not None and ends[1] is not None and ends[0] is not ends[1]:
-            join(ends[0], (ends[1],), kind, item)
+        dependant = self.find_quietly(source)
+        dependency = self.find_quietly(target)
+        if dependant is not None and dependency is not None and dependant is not dependency:
+            join(dependant, (dependency,), kind, item)
 
     def find_quietly(self, reference: str | None) -> Component | None:
         """Return the component that a reference names, or None, without recording a problem."""
@@ -380,7 +386,7 @@ class _Linker:
 def _lead_to_backend(call: Call, network: Network) -> None:
     """Let a call to a network with one backend go to that backend, through the network."""
     networks, backend = route_to(network)
-    # What a backend asks of its own gateway, or a controller of a balancer, is for the network itself.
+    # Control calls, and a backend's calls to its own gateway, really target the network itself.
     if networks and backend is not call.caller and call.trigger != "control":
         call.targets = (backend,)
         call.through = tuple(dict.fromkeys((*call.through, *networks)))

@@ -135,6 +135,7 @@ def outside(system: System, reference: str) -> Outside:
 def fix_for_unknown(system: System, *, is_topic: bool) -> str:
     """Return the hint for an unknown reference: some known names, and how to add a new one."""
     candidates = [component for component in system.components.values() if isinstance(component, Topic) == is_topic]
+    # List datastores and the like first, then services and networks, and clients and jobs last.
     candidates.sort(
         key=lambda component: (isinstance(component, Client | Job), isinstance(component, Service | Network))
     )

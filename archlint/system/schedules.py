@@ -121,14 +121,15 @@ def _gaps_of_days(day: str, month: str, weekday: str, sunday: int) -> list[int]:
 
 
 def _gaps(times: list[int], day_gaps: list[int]) -> Schedule:
-    """Return the gaps between starts at these seconds of each day that has any."""
+    """Return the intervals between runs, given each day's start times in seconds and the days between run days."""
     in_a_day = [later - earlier for earlier, later in pairwise(times)]
     overnight = sorted(days * DAY - times[-1] + times[0] for days in day_gaps)
     gaps = sorted([*in_a_day, overnight[len(overnight) // 2]])
     mean = sum(day_gaps) * DAY / len(day_gaps) / len(times)
-    return Schedule(
-        float(min(gaps[0], overnight[0])), float(gaps[len(gaps) // 2]), mean, float(max(gaps[-1], overnight[-1]))
-    )
+    shortest = float(min(gaps[0], overnight[0]))
+    median = float(gaps[len(gaps) // 2])
+    longest = float(max(gaps[-1], overnight[-1]))
+    return Schedule(shortest, median, mean, longest)
 
 
 def _values(field: str, lowest: int, highest: int, names: tuple[str, ...] = ()) -> list[int]:
@@ -142,7 +143,12 @@ def _values(field: str, lowest: int, highest: int, names: tuple[str, ...] = ()) 
             return []
         first, last, step = match.groups()
         start = int(first or lowest)
-        end = int(last or first) if last or (first and not step) else highest
+        if last:
+            end = int(last)
+        elif first and not step:
+            end = start
+        else:  # `*`, `*/5` and `10/5` continue to the highest value
+            end = highest
         if not lowest <= min(start, end) <= max(start, end) <= highest:
             return []
         # A range such as 22-2 continues at the lowest value.

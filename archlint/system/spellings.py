@@ -46,7 +46,7 @@ def backends_among(network: Network, needed: Iterable[Component]) -> tuple[Compo
     if network.spec.kind in _KINDS_WITHOUT_BACKENDS:
         return ()
     candidates = [only_topic(target) or target for target in dict.fromkeys(needed) if _may_be_backend(target)]
-    # Next to a service, a store holds the configuration of a gateway, and a provider checks its tokens.
+    # If a gateway also depends on a service, its datastores hold configuration and its providers check tokens.
     working = [target for target in candidates if not isinstance(target, Datastore | Cache | External)]
     return tuple(working or candidates)
 

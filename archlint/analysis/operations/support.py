@@ -172,7 +172,7 @@ def _parse_release(version: str) -> Release:
 def _support_rows(technology: str, engine: str) -> list[tuple[Release, Support]]:
     """Return each release of the technology and engine in the support tables, with its support."""
     terms = {}
-    for row_technology, row_engine, provider, follows, *_ in rows_of("support_terms.tsv"):
+    for row_technology, row_engine, provider, follows in rows_of("support_terms.tsv"):
         if row_technology == technology:
             terms[row_engine] = (provider, follows)
     provider, follows = terms.get(engine) or terms.get("", ("", ""))

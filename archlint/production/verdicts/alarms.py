@@ -42,20 +42,30 @@ class AlarmVerdicts(Generic[R]):
         self._working: list[Series] = []
         for alarm in monitoring.alarms:
             broken = _find_flaw(alarm, alarm.resource.id in without_action)
-            if broken is None or broken.series.spec.action == "missing":  # it may be looked at
+            if broken is None or broken.series.spec.action == "missing":  # someone may still watch it
                 self._working += alarm.series
             if broken is not None:
                 self.broken.append(broken)
 
     def unwatched_queues(self) -> list[R]:
         """Return the unread dead letter queues that no working alarm watches; none if that is not certain."""
-        on_queues = [series for series in self._working if (series.spec.metric or "*").startswith(("AWS/SQS/", "*"))]
-        watched = [series.named["QueueName"] for series in on_queues if "QueueName" in series.named]
-        # An alarm on a queue that is not known may be on any of them.
-        if not self._monitoring.is_whole or any(series.dimensions is None for series in on_queues) or not all(watched):
+        if not self._monitoring.is_whole:
             return []
-        watched_ids = {queue.id for queue in watched if queue is not None}
-        watched_ids.update(id for series in self._working for id in series.values["dimensions"].targets())
+        watched_ids: set[str] = set()
+        for series in self._working:
+            metric = series.spec.metric or "*"
+            if not metric.startswith(("AWS/SQS/", "*")):
+                continue
+            # An alarm whose queue is unknown could be watching any of them.
+            if series.dimensions is None:
+                return []
+            if "QueueName" in series.named:
+                watched = series.named["QueueName"]
+                if watched is None:
+                    return []
+                watched_ids.add(watched.id)
+        for series in self._working:
+            watched_ids.update(series.values["dimensions"].targets())
         return [queue for queue in self._monitoring.dead_letters if queue.id not in watched_ids]
 
     def unwatched_disks(self) -> Iterator[R]:
@@ -67,9 +77,9 @@ class AlarmVerdicts(Generic[R]):
         watched = [series.named.get("DBInstanceIdentifier") for series in on_disks]
         has_all_alarms = monitoring.is_whole and sum(not alarm.scales for alarm in monitoring.alarms) >= SEVERAL
         # An alarm whose metric or database is not known may be on any disk.
-        if (
-            not has_all_alarms or not all(watched) or monitoring.of(*_RDS_EVENT_SUBSCRIPTIONS)
-        ):  # events tell of low storage too
+        if not has_all_alarms or not all(watched):
+            return
+        if monitoring.of(*_RDS_EVENT_SUBSCRIPTIONS):  # RDS events also report low storage
             return
         for database in monitoring.of("aws_db_instance"):
             is_fixed = database.is_unset("max_allocated_storage") or database.get("max_allocated_storage").number() == 0

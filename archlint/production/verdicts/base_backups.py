@@ -24,14 +24,14 @@ def missing_base_backup(database: Object, objects: Objects) -> NoEffect | None:
 
     It is also None if a CronJob may take backups.
     """
-    judge = _BY_KIND.get(database.kind)
-    verdict = judge(database, objects) if judge else None
+    check = _BY_KIND.get(database.kind)
+    verdict = check(database, objects) if check else None
     if verdict is None or any(_TAKES_A_BACKUP.search(str(job.spec.value)) for job in objects.of("CronJob")):
         return None
     return verdict
 
 
-def _judge_cloudnative_pg(database: Object, objects: Objects) -> NoEffect | None:
+def _check_cloudnative_pg(database: Object, objects: Objects) -> NoEffect | None:
     """Return why a CloudNativePG cluster with backup settings gets no base backup, or None."""
     spec = database.spec
     if _is_replica(database):
@@ -48,7 +48,7 @@ def _judge_cloudnative_pg(database: Object, objects: Objects) -> NoEffect | None
     if its_schedules and all(_has_no_destination(schedule, database) for schedule in its_schedules):
         origin = its_schedules[0].spec.first("method", "cluster").origin
         return NoEffect(its_schedules[0].plain_kind, "no-destination", origin, meant_for="backup")
-    return _judge_schedule_objects(database, destination, schedules, "cluster", objects)
+    return _check_schedule_objects(database, destination, schedules, "cluster", objects)
 
 
 def _is_replica(database: Object) -> bool:
@@ -75,16 +75,16 @@ def _is_backup_plugin(plugin: Part) -> bool:
     return is_for_backups and plugin["enabled"].flag() is not False
 
 
-def _judge_mariadb(database: Object, objects: Objects) -> NoEffect | None:
+def _check_mariadb(database: Object, objects: Objects) -> NoEffect | None:
     """Return why a MariaDB with backup settings gets no scheduled backup, or None."""
     backups = objects.of("Backup.k8s.mariadb.com", "PhysicalBackup.k8s.mariadb.com")
     schedules = [
         backup for backup in backups if backup.spec["schedule"] and not backup.spec["schedule"]["suspend"].flag()
     ]
-    return _judge_schedule_objects(database, database.spec["pointInTimeRecoveryRef"], schedules, "mariaDbRef", objects)
+    return _check_schedule_objects(database, database.spec["pointInTimeRecoveryRef"], schedules, "mariaDbRef", objects)
 
 
-def _judge_schedule_objects(
+def _check_schedule_objects(
     database: Object, destination: Part, schedules: list[Object], key: str, objects: Objects
 ) -> NoEffect | None:
     """Return a verdict if none of the `schedules` names the database under `key`, or None.
@@ -112,17 +112,17 @@ def _may_name(schedule: Object, key: str, database: Object) -> bool:
     return reference["name"].text() == database.name and not is_elsewhere
 
 
-def _judge_percona(database: Object, objects: Objects) -> NoEffect | None:
+def _check_percona(database: Object, objects: Objects) -> NoEffect | None:
     """Return why a Percona database with backup settings gets no base backup, or None."""
     backup = database.spec["backup"]
     # The operator for MySQL has `schedule`, and that for MongoDB has `tasks`.
     schedules = backup.first("schedule", "tasks")
     if backup["enabled"].flag() is not False and _may_run(schedules):
-        return _judge_storage_names(schedules, backup["storages"])
+        return _check_storage_names(schedules, backup["storages"])
     return _unscheduled_verdict(backup["pitr"] if backup["pitr"]["enabled"].flag() else backup["storages"])
 
 
-def _judge_storage_names(schedules: Part, storages: Part) -> NoEffect | None:
+def _check_storage_names(schedules: Part, storages: Part) -> NoEffect | None:
     """Return a verdict if each schedule names a storage that does not exist, which Percona skips; else None."""
     names = [schedule["storageName"] for schedule in schedules.each()]
     if names and all(name and is_certain(name) and not storages[name.text() or ""] for name in names):
@@ -130,13 +130,13 @@ def _judge_storage_names(schedules: Part, storages: Part) -> NoEffect | None:
     return None
 
 
-def _judge_innodb(database: Object, objects: Objects) -> NoEffect | None:
+def _check_innodb(database: Object, objects: Objects) -> NoEffect | None:
     """Return a verdict if an InnoDB cluster has backup schedules and all of them are disabled; else None."""
     schedules = database.spec["backupSchedules"]
     return None if _may_run(schedules) else _unscheduled_verdict(schedules)
 
 
-def _judge_crunchy(database: Object, objects: Objects) -> NoEffect | None:
+def _check_crunchy(database: Object, objects: Objects) -> NoEffect | None:
     """Return a verdict if a Crunchy cluster has backup repositories but no schedule; else None."""
     repositories = database.spec.at("backups", "pgbackrest", "repos")
     if database.spec["standby"]["enabled"].flag() or any(repo["schedules"].value for repo in repositories.each()):
@@ -158,10 +158,10 @@ def _unscheduled_verdict(setting: Part, because: str = "no-base-backup") -> NoEf
 
 
 _BY_KIND: Mapping[str, Callable[[Object, Objects], NoEffect | None]] = {
-    "Cluster.postgresql.cnpg.io": _judge_cloudnative_pg,
-    "MariaDB.k8s.mariadb.com": _judge_mariadb,
-    "PerconaXtraDBCluster.pxc.percona.com": _judge_percona,
-    "PerconaServerMongoDB.psmdb.percona.com": _judge_percona,
-    "InnoDBCluster.mysql.oracle.com": _judge_innodb,
-    "PostgresCluster.postgres-operator.crunchydata.com": _judge_crunchy,
+    "Cluster.postgresql.cnpg.io": _check_cloudnative_pg,
+    "MariaDB.k8s.mariadb.com": _check_mariadb,
+    "PerconaXtraDBCluster.pxc.percona.com": _check_percona,
+    "PerconaServerMongoDB.psmdb.percona.com": _check_percona,
+    "InnoDBCluster.mysql.oracle.com": _check_innodb,
+    "PostgresCluster.postgres-operator.crunchydata.com": _check_crunchy,
 }

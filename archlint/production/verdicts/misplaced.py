@@ -35,6 +35,7 @@ def misplaced_keys(workload: Workload) -> Iterator[NoEffect]:
         for key in _KEYS.get(place, ())
         if _PROPER_PLACES[key] == place
     ]
+    # The keys that are set in every place where they belong.
     in_place = {key for key, is_set in filled if is_set} - {key for key, is_set in filled if not is_set}
     for place, mapping in places:
         valid_keys = _KEYS.get(place, ())
@@ -51,7 +52,7 @@ def misplaced_keys(workload: Workload) -> Iterator[NoEffect]:
                 continue
             elif key in _PROPER_PLACES and _is_missed(key, workload, in_place):
                 yield NoEffect(key, "unknown-key", mapping.written_key(key), _intended_key(key, valid_keys, workload))
-                break  # those after it are indented with it
+                break  # the following keys share its wrong indentation
             elif (
                 key not in _PROPER_PLACES
                 and (similar := get_close_matches(key, valid_keys, 1, _TYPO_SIMILARITY))
@@ -76,6 +77,7 @@ def _intended_key(key: str, valid_keys: tuple[str, ...], workload: Workload) -> 
     if home in ("a Deployment", "a StatefulSet"):
         home = f"a {workload.kind}"
         if key not in _KEYS[home]:
+            # Match on the ending, so that `strategy` and `updateStrategy` suggest each other.
             return next((other for other in valid_keys if other.lower().endswith(key[-8:].lower())), None)
     return f"the {key} field in {home}"
 

@@ -62,8 +62,10 @@ class Strays(Generic[W]):
             selector = selector_of(constraint["labelSelector"])
             if selector is None or not selector.selects(workload.labels):
                 yield NoEffect("topologySpreadConstraints", "selects-nothing", constraint["labelSelector"].origin)
-        # An anti-affinity may be for other pods, unless it nearly names the workload's own.
-        for _, term in () if any(kept_apart(workload)) else anti_affinities(workload):
+        if any(kept_apart(workload)):
+            return
+        # An anti-affinity may target other pods, so only report one that nearly matches the workload's own.
+        for _, term in anti_affinities(workload):
             selector = selector_of(term["labelSelector"])
             selects_nothing = selector is None or not self._pods.selected(workload.namespace, selector)
             names_own_pods = self._resembles(workload, selector.values if selector else ())
@@ -107,9 +109,11 @@ def unrequested(workload: Workload, shares: Iterable[tuple[str, str | None]]) ->
 
     `shares` are the resources whose requests the autoscaler needs, each with the only container that counts.
     """
-    for resource, only_container in () if workload.pod["resources"] else shares:
+    if workload.pod["resources"]:
+        return
+    for resource, only_container in shares:
         for container in workload.containers:
-            stated = container["resources"]
-            is_requested = stated["requests"][resource] or stated["limits"][resource]
+            resources = container["resources"]
+            is_requested = resources["requests"][resource] or resources["limits"][resource]
             if only_container in (None, container["name"].text()) and not is_requested:
                 yield NoEffect(f"autoscaling on {resource}", "no-request", container.origin)

@@ -50,12 +50,15 @@ def _rows(kind: str) -> Iterator[list[str]]:
 
 def _unread_variables(kind: str, reader: str, environment: Environment, words: Sequence[Value]) -> Iterator[NoEffect]:
     """Yield a verdict for each variable that the table says `reader`, an image or a program, does not read."""
-    rows = [row for row in _rows(kind) if row[1] == reader and all(word.is_known for word in words)]
-    for _, _, names, value_pattern, *advice in rows:
-        working = map(environment.variables.get, (advice[0], *_JVM_OPTION_VARIABLES))
-        passed = " ".join(word.text for word in (*words, *working) if word)
+    for _, row_reader, names, value_pattern, *advice in _rows(kind):
+        if row_reader != reader or not all(word.is_known for word in words):
+            continue
+        # The value may still reach the program, on its command line or in a variable that it does read.
+        working_variables = map(environment.variables.get, (advice[0], *_JVM_OPTION_VARIABLES))
+        passed = " ".join(word.text for word in (*words, *working_variables) if word)
         for name, value in environment.variables.items():
-            match = re.search(value_pattern, value.text) if re.fullmatch(names, name) and value.is_known else None
-            # The value may arrive all the same: in the command, or in the variable that works.
+            if not re.fullmatch(names, name) or not value.is_known:
+                continue
+            match = re.search(value_pattern, value.text)
             if match and match[0] not in passed and name not in passed:
                 yield NoEffect(name, "not-read", value.origin, *advice)

@@ -21,8 +21,8 @@ def unread_values(charts: Mapping[str, RenderedChart], workloads: Iterable[Workl
     A value belongs to the workload that is named like its section, or else to the first one.
     """
     releases: dict[str, list[Workload]] = {}
-    judged = (workload for workload in workloads if workload.item.plain_kind in _KINDS)
-    for workload in sorted(judged, key=lambda workload: _KINDS.index(workload.item.plain_kind)):
+    checked = (workload for workload in workloads if workload.item.plain_kind in _KINDS)
+    for workload in sorted(checked, key=lambda workload: _KINDS.index(workload.item.plain_kind)):
         if (release := workload.item.part[RELEASE].text() or "") in charts:
             releases.setdefault(release, []).append(workload)
     by_workload: dict[Workload, dict[str, NoEffect]] = {}
@@ -59,19 +59,27 @@ def _verdicts_of_release(chart: RenderedChart, workloads: Sequence[Workload]) ->
 def _owner(path: Path, chart: RenderedChart, workloads: Sequence[Workload]) -> Workload | None:
     """Return the workload that a value is for; None for a value of another chart or of a section that is off."""
     values = chart.values
+    if path[0] in chart.foreign:
+        return None
+    if any(chart.is_off(values.at(*path[:end])) for end in range(1, len(path) + 1)):
+        return None
     section = path[:-1]
-    if path[0] in chart.foreign or any(chart.is_off(values.at(*path[:end])) for end in range(1, len(path) + 1)):
-        return None
-    same_name = [workload for workload in workloads if section and path[0].lower() in workload.item.name]
-    if section and not same_name and any(values.at(key, *section) for key in chart.foreign):
-        return None
-    return (same_name or workloads)[0]
+    if not section:
+        return workloads[0]
+    for workload in workloads:
+        if path[0].lower() in workload.item.name:
+            return workload
+    is_section_of_other_chart = any(values.at(key, *section) for key in chart.foreign)
+    return None if is_section_of_other_chart else workloads[0]
 
 
 def _values_under_keys(part: Part, keys: Sequence[str]) -> Iterator[Part]:
     """Yield the non-empty values under any of these keys, at any depth."""
     for inner in (*part.values(), *part.each()):
-        yield from [inner] if inner.name in keys and inner.value else _values_under_keys(inner, keys)
+        if inner.name in keys and inner.value:
+            yield inner
+        else:
+            yield from _values_under_keys(inner, keys)
 
 
 def _unread_safeguards(
