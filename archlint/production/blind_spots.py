@@ -1,4 +1,4 @@
-"""Things that a change makes impossible to judge. The comparison of two revisions finds them; checks report them."""
+"""Things that a change makes impossible to check. The comparison of two revisions finds them; checks report them."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from archlint.records import dataclass
 
 @dataclass(frozen=True, slots=True)
 class LostPart:
-    """A file or folder that is no longer read. `vanished` are the things that only the older revision has.
+    """A file or folder that is no longer read. `vanished` lists what only the base revision has.
 
     `is_refused` means that the tool which deploys it fails on it too.
     """
@@ -46,8 +46,9 @@ def how_to_paste(lines: Sequence[OriginsLine]) -> str:
 class LessStated:
     """A manifest that states less than before.
 
-    `hidden` are the findings that its older facts give, worst first. If the same change adds these risks, `edit` is the
-    deleted or eased value that hides them, in words. `origins` would declare the new values as measured.
+    `hidden` are the findings that the base revision's facts would give, worst first. If the same change adds these
+    risks, `edit` describes the deleted or relaxed value that hides them. `origins` would declare the new values as
+    measured.
     """
 
     at: Origin

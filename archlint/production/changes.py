@@ -1,4 +1,4 @@
-"""Compares two revisions of production: pairs each object or resource of the older with that of the newer."""
+"""Compares two revisions of production by pairing the base's objects and resources with the head's."""
 
 from __future__ import annotations
 
@@ -133,13 +133,13 @@ class Revisions:
 
     @cached_property
     def _newly_excluded_clusters(self) -> set[str]:
-        """Return the clusters that the newer revision sets aside and does not read, and the older did not set aside."""
+        """Return the clusters that the head revision excludes and doesn't read, but the base didn't exclude."""
         read = (item.target.cluster for item in self.after.in_all_clusters())
         return self.after.other_clusters.difference(self.before.other_clusters, read, [""])
 
     @cached_property
     def _clusters_by_revision(self) -> list[set[str]]:
-        """Return the names of the clusters, read or set aside, of the older and of the newer revision."""
+        """Return the cluster names, read or excluded, of the base and then the head revision."""
         sides = self.before, self.after
         return [{item.target.cluster for item in side.in_all_clusters()} | side.other_clusters for side in sides]
 
@@ -149,7 +149,7 @@ class Revisions:
         moved = {id(old): self.moved(old.address) for old in self.before.resources}
 
         def current_address(resource: Resource) -> Address:
-            """Return the address of a resource, after the moves if it is of the older revision."""
+            """Return a resource's address, with moves applied if it is from the base revision."""
             return moved.get(id(resource), resource.address)
 
         def may_be_the_same(old: Resource, new: Resource) -> bool:
@@ -218,7 +218,7 @@ class Revisions:
 
     @cached_property
     def _adopted_addresses(self) -> list[Address]:
-        """Return the addresses to which new `moved` blocks move resources that the older files did not have."""
+        """Return the targets of new `moved` blocks for resources that the base revision didn't have."""
         old_targets = {move.new for move in self.before.moves}
         adopted = []
         for move in self.after.moves:
@@ -403,7 +403,7 @@ def _is_set_aside_only_by(files: Collection[str], side: Production, other: Produ
 
 
 def _may_share_namespace(old: Object, new: Object) -> bool:
-    """Return whether two objects have the same namespace, or one of them states none."""
+    """Return whether two objects have the same namespace, or one of them declares none."""
     return old.namespace == new.namespace or not (old.states_namespace and new.states_namespace)
 
 

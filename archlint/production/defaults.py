@@ -12,7 +12,7 @@ from archlint.records import dataclass
 class AttributeDefault:
     """The default value of an attribute.
 
-    With `is_initial`, it holds only for a resource that never stated the attribute: a deleted line keeps the value.
+    With `is_initial`, it only applies if the attribute was never set, because deleting the line keeps the value.
     """
 
     text: str

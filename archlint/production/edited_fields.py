@@ -17,8 +17,8 @@ STOPPED = "stopped"
 class EditedField:
     """A field that a change weakens, cuts or replaces: that is its `effect`. `name` is the safeguard or the cut.
 
-    `text` is the edit in words. `before` is the old value. For a deleted field, `worst` is the value in whose place it
-    is judged, and `shown` is the finding that this value would give, unless the safeguard's name says the harm.
+    `text` describes the edit, and `before` is the old value. A deleted field is checked as if it had the value `worst`,
+    and `shown` is the resulting finding, unless the safeguard's name already explains the harm.
     """
 
     at: Origin

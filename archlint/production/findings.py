@@ -61,7 +61,7 @@ _FILE_SEPARATOR = " in "
 def key_in_file(key: str, origin: Origin) -> str:
     """Return "KEY in FILE", by which a rule for changes names a missing value in `Unknown`.
 
-    The gate can then say which file was not judged.
+    The gate can then say which file was not checked.
     """
     return f"{key}{_FILE_SEPARATOR}{origin.file.name}"
 

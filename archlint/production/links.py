@@ -49,7 +49,7 @@ class Ports:
 class AddressLink(Link):
     """An address in the setting `name`. `target` is None where the files define no such host.
 
-    `ports` has the stated port, else the usual ones of its protocol; it is empty where the port is not known.
+    `ports` has the declared port, else the usual ones of its protocol; it is empty where the port is not known.
     """
 
     host: str

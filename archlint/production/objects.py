@@ -176,7 +176,7 @@ def is_object(document: Part) -> bool:
 def objects_of(files: Iterable[SourceFile], target_of: Callable[[SourceFile], Target]) -> Objects:
     """Return the named objects in the files, each once.
 
-    Of two with the same kind, namespace and name, the one that states more is kept, because the other is a patch.
+    Of two with the same kind, namespace and name, the one that declares more is kept, because the other is a patch.
     """
     by_key: dict[tuple[str, str, str], Object] = {}
     duplicates: list[tuple[Object, Object]] = []
@@ -227,7 +227,7 @@ def _full_kind(document: Part) -> str:
 
 
 def _completeness(item: Object) -> tuple[int, bool, int]:
-    """Return a key for how much an object states: containers with an image, whether it has `replicas`, pod labels."""
+    """Return a key for how much an object declares: containers with an image, whether it has `replicas`, pod labels."""
     labels = texts_of(item.spec["template"]["metadata"]["labels"])
     pod = item.spec["template"]["spec"]
     return (

@@ -58,7 +58,7 @@ class SourceError(Exception):
 
 
 class SyntaxFault(SourceError):  # noqa: N818
-    """An error in a text that any program would refuse, and that is not only a limit of archlint."""
+    """A syntax error that any parser would reject, as opposed to a limitation of archlint."""
 
 
 class SourceFile(ABC):
@@ -127,7 +127,7 @@ class Origin:
         return replace(self, aliases=(*self.aliases, *aliases))
 
     def without(self, key: str) -> Origin:
-        """Return an origin at this place for a fact that follows from `key` not being stated."""
+        """Return an origin at this location for a fact that follows from `key` being unset."""
         return replace(self.lacking(f"{key} is not set"), absent_key=key)
 
     def lacking(self, note: str) -> Origin:
@@ -222,7 +222,7 @@ class Items(list[Any]):
 
 
 def pointed_at(value: Any, span: Span) -> Span:
-    """Return the span to mark for a value without a key: of a mapping its name or first key, not the whole block."""
+    """Return the span to highlight for a list item. For a mapping, that is its name or first key."""
     if isinstance(value, Fields) and value:
         name = value.values_at.get("name")
         return name if name is not None and isinstance(value["name"], str) else next(iter(value.keys_at.values()))

@@ -103,12 +103,12 @@ class Program:
     `entrypoint` and `command` are None where those of the image apply. `resolve` gives the component of a host.
     `is_fronted`: a proxy in the same pod or task takes the connections.
     `is_function`: the platform runs it, for one request at a time.
-    `defaults` are fields that the platform fills; they are stated where a figure depends on them.
+    `defaults` are fields that the platform fills; they are set where a value depends on them.
     `labelled` has, for a proxy that routes by labels, the labels of the containers behind it, by host.
     `has_pooler`: a sidecar pools the connections to its database.
     `has_stop_hook`: a hook may tell it to stop.
     `is_probed_from_start`: a probe that restarts it waits for its port.
-    `ports` are those that its container declares. `volumes` are the folders that outlive it; None if not known.
+    `ports` are those that its container declares. `volumes` are the folders that outlive it, or None if not known.
     `awaits_probe_of_image`: a rolling update waits only for a `HEALTHCHECK` of the image.
     `sidecars` are the programs of the other containers in its pod or task.
     `image_expression` tells images apart whose names or tags are unknown.
@@ -147,7 +147,7 @@ def program_name(words: Sequence[Value]) -> str:
 def by_shell(script: Value, shell: str = "bash") -> tuple[Value, ...]:
     """Return the command `shell -c script`.
 
-    Bash replaces itself with its last command, so the default also fits where no shell runs.
+    Bash replaces itself with its last command, so the default also models a command that runs without a shell.
     """
     return Value(shell, script.origin), Value("-c", script.origin), script
 

@@ -16,7 +16,7 @@ _FACTORS |= {f"{prefix}i": Decimal(1024) ** power for power, prefix in enumerate
 
 @lru_cache(maxsize=1024)
 def quantity(text: str) -> Decimal | None:
-    """Return the number that a quantity means, or None if Kubernetes refuses the text."""
+    """Return the number that a quantity means, or None if Kubernetes rejects the text."""
     match = _QUANTITY.fullmatch(text)
     if match is None:
         return None
@@ -28,6 +28,6 @@ def quantity(text: str) -> Decimal | None:
 
 
 def is_no_quantity(part: Part) -> bool:
-    """Return whether a value is stated, and is no quantity. Such a value is wrong, but not absent."""
+    """Return whether a value is set but isn't a valid quantity."""
     text = part.text()
     return text is not None and quantity(text) is None

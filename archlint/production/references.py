@@ -44,7 +44,7 @@ def references_of(production: Production) -> Iterator[Reference]:
 
 
 def broken_references(revisions: Revisions) -> Iterator[Reference]:
-    """Yield the references whose target the older revision defined and the newer does not.
+    """Yield the references whose target is defined in the base revision but not in the head.
 
     A new user counts if another user in its namespace found the name before.
     """

@@ -66,7 +66,7 @@ class _Row:
 
 
 def _item_count(level: str) -> int | None:
-    """Return the number of items that a level means: N for "N items", 1 for "set", 0 for "none"; else None."""
+    """Return the number of items that a level means: N for "N items", 1 for "set", 0 for "none", or None."""
     items = re.fullmatch(r"(\d+) items", level)
     # A single block of Terraform is a mapping, so its level is "set".
     return int(items[1]) if items else {SET: 1, NONE: 0}.get(level)

@@ -50,7 +50,7 @@ class Store:
     sizes: tuple[str, ...] = ()
     copy_of: tuple[str, ...] = ()
     replaced_by: Mapping[str, str] = field(default_factory=dict)
-    """The attributes whose change replaces the store, each with how it is compared: exact, stated or loose."""
+    """The attributes whose change replaces the store, each with its comparison: `exact`, `stated` or `loose`."""
     value_rules: tuple[ValueRule, ...] = ()
 
     @property

@@ -39,7 +39,7 @@ SCALED = ("Deployment", "StatefulSet", "ReplicaSet", "ReplicationController", "D
 """The kinds that have `replicas`, which is 1 by default."""
 
 GRACE = 30
-"""Seconds, where `terminationGracePeriodSeconds` is not stated."""
+"""The default of `terminationGracePeriodSeconds`."""
 
 POD_NAME = "statefulset.kubernetes.io/pod-name"
 POD_INDEX = "apps.kubernetes.io/pod-index"

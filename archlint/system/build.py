@@ -98,7 +98,7 @@ def _duplicate_name_problem(system: System, path: Path, first: Component) -> Pro
 
 
 def listed(value: Any) -> list[Any]:
-    """Return the items of a list field; an empty list if the field is not stated or is `none`."""
+    """Return the items of a list field; an empty list if the field isn't set or is `none`."""
     return [] if value is None or value == NONE else value
 
 

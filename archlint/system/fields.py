@@ -97,7 +97,7 @@ def _path_in_words_of_section(path: Path, twin: Component) -> Path:
 
 
 def _index_of_same_item(stated_items: Any, drafted_item: Any) -> int | None:
-    """Return the index of the stated item that has the name of the drafted item, or None."""
+    """Return the index of the manifest's item that has the drafted item's name, or None."""
     if not isinstance(stated_items, list):
         return None
     return next((index for index, item in enumerate(stated_items) if is_twin(item, drafted_item)), None)

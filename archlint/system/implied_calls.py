@@ -52,7 +52,7 @@ def way_in(flow: Flow) -> Call | None:
 
 
 def to_fallbacks(call: Call) -> Iterator[Call]:
-    """Yield a synthetic call to each fallback of `call` that states a timeout.
+    """Yield a synthetic call to each fallback of `call` that declares a timeout.
 
     A request waits for each of them after the call has failed.
     """
@@ -71,7 +71,7 @@ def to_fallbacks(call: Call) -> Iterator[Call]:
 def to_broker(publish: Publish, *, unstated: bool = False) -> Call | None:
     """Return the publish as a synthetic call to its topic, or None if no request waits for the broker's answer.
 
-    Also returns None if the publish states no timeout, unless `unstated` is true.
+    Also returns None if the publish declares no timeout, unless `unstated` is true.
     """
     spec = publish.spec
     if not publish.is_awaited or publish.topic is None or (spec.timeout is None and not unstated):
@@ -106,7 +106,7 @@ def _reads_after_misses(call: Call, cache: Cache) -> Iterator[Call]:
     # The latency of a read-through cache already includes its misses.
     if cache.spec.strategy not in (None, "aside") or not call.reads:
         return
-    # A caller that has a call to read the store has already stated its misses.
+    # If the caller declares a read of the datastore, that call already covers its misses.
     if not any(store in other.targets and other.may_read for other in call.caller.calls):
         read = _derived_call(call, store, "read", 1 - hit_ratio)
         read.spec.__dict__.update(parallel=call.spec.parallel)

@@ -364,7 +364,7 @@ class _Linker:
     def _check_name(
         self, path: Path, name: str | None, known: Mapping[str, Any], kind: str, *, on_key: bool = False
     ) -> None:
-        """Record a MAN004 problem, with a suggestion, if `name` is stated and is not in `known`."""
+        """Record a MAN004 problem, with a suggestion, if `name` is set and is not in `known`."""
         if name is None or name == NONE or name in known:
             return
         suggestion = self.directory.suggest(name, known)

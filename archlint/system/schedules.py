@@ -35,7 +35,7 @@ class Schedule(NamedTuple):
 
 
 def schedule_of(job: Job) -> Schedule | None:
-    """Return the gaps between the starts of a job; None if it states no schedule, or one that is not understood."""
+    """Return the intervals between a job's runs, or None if its schedule is missing or can't be parsed."""
     if job.spec.every is not None:
         return _regular(float(job.spec.every))
     return None if job.spec.at is None else read_schedule(str(job.spec.at))
@@ -89,7 +89,7 @@ def _regular(seconds: float) -> Schedule:
 
 
 def _read_cron(fields: list[str], sunday: int) -> Schedule | None:
-    """Return the gaps of the six fields from second to weekday. `sunday` is the number of that day."""
+    """Parse the six cron fields from second to weekday, or return None. `sunday` is Sunday's weekday number."""
     if len(fields) != 6:
         return None
     seconds = _values(fields[0], 0, 59)

@@ -18,7 +18,7 @@ Key = tuple[str, str | System, str | None]
 class Accounts:
     """The components of every technology, account and region, over all systems of a run.
 
-    Where no account is stated, only the components of one system may share it.
+    Where no account is set, only the components of one system may share it.
     """
 
     def __init__(
@@ -63,7 +63,7 @@ class Accounts:
         return peers
 
     def _account(self, component: Component) -> str | None:
-        """Return the account that the component states, else that of its region, else None."""
+        """Return the account that the component declares, else that of its region, else None."""
         account = stated(component.spec, "domains.account")
         if isinstance(account, str):
             return account
@@ -82,7 +82,7 @@ class Accounts:
         return accounts
 
     def _only_region(self, component: Component) -> str | None:
-        """Return the component's only region, or the system's only region if it states no place; else None."""
+        """Return the component's only region, or the system's only region if it declares no place, or None."""
         if component.system.manifest.topology is None and not isinstance(component, External):
             return None
         regions = self._geography.regions(component.host)

@@ -1,4 +1,4 @@
-"""Computes how much of a stated ceiling (threads, open files, table rows) a component uses at its largest."""
+"""Computes how much of a declared ceiling (threads, open files, table rows) a component uses at its largest."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ DATA = frozenset({"data", "size", "storage", "data-size", "dataset"})
 
 
 class Use(NamedTuple):
-    """The use of a ceiling today, the factor by which it grows at the largest scale, and the figures behind that."""
+    """A ceiling's current usage, its growth factor at the largest scale, and the terms of that calculation."""
 
     today: float
     factor: float = 1.0
@@ -65,7 +65,7 @@ def use_of(component: Component, ceiling: Any, analyses: HasLoad) -> Use | Unkno
 
 
 def _largest_scale(component: Component, grows_with: str, analyses: HasLoad) -> Known[float] | Unknown | None:
-    """Return the most instances, load or data that the use grows with; None if the manifest has no bound."""
+    """Return the maximum instances, load or data that the use grows with; None if the manifest has no bound."""
     if grows_with in INSTANCES:
         most = greatest(component)
         return most if isinstance(most, Unknown) else Known(float(most.value + surge(component, most.value)))

@@ -1,4 +1,4 @@
-"""Compares the figures of a manifest with the documented limits of the technologies that it names."""
+"""Compares the values of a manifest with the documented limits of the technologies that it names."""
 
 from __future__ import annotations
 
@@ -63,10 +63,10 @@ class Inputs(Protocol):
 
 
 class Breach(NamedTuple):
-    """A figure that a limit does not allow, or that is near it.
+    """A value that exceeds a limit or is close to it.
 
     `advised` is a recommended limit that is exceeded too. `sole` is False where a second limit of the same level is
-    exceeded as well, so that raising this one alone does not help. `warns_near`: a figure near this limit counts too.
+    exceeded as well, so that raising this one alone does not help. `warns_near`: a value near this limit counts too.
     """
 
     level: Level
@@ -77,7 +77,7 @@ class Breach(NamedTuple):
     sole: bool = True
     warns_near: bool = False
     tighter: tuple[Breach, ...] = ()
-    """The breaches of lower limits on the same figure, which a smaller figure would meet next."""
+    """The breaches of lower limits on the same value, which would still apply after reducing it."""
     field_target: float | None = None
     """The value of the measured field that meets all other limits on it too, if a check has computed it."""
 
@@ -109,7 +109,7 @@ class Breach(NamedTuple):
 
     @property
     def exposure(self) -> float:
-        """Return how much of the limit the figure uses; above 1 it breaks the limit."""
+        """Return how much of the limit the value uses; above 1 it breaks the limit."""
         return self.bound.exposure(self.measured.value)
 
     @property
@@ -120,12 +120,12 @@ class Breach(NamedTuple):
 
     @property
     def throttles(self) -> bool:
-        """Return whether the figure is a rate that is certainly above a quota or hard limit."""
+        """Return whether the value is a rate that is certainly above a quota or hard limit."""
         return self.is_enforced_rate and self.level != "near" and self.measured.certain
 
     @property
     def larger_plan(self) -> Limit | None:
-        """Return the same limit of the next larger plan in which the figure gets no finding, or None."""
+        """Return the same limit of the next larger plan in which the value gets no finding, or None."""
         technology = self.subject.technology
         limit = self.bound.limit
         if self.bound.said:
@@ -156,15 +156,15 @@ class Breach(NamedTuple):
 
 
 class Comparison:
-    """The figures of one component compared with the limits of its technology.
+    """The values of one component compared with the limits of its technology.
 
-    `compared` has every figure with a limit that certainly applies, exceeded or not. `breaches` are the figures that
+    `compared` has every value with a limit that certainly applies, exceeded or not. `breaches` are the values that
     exceed a limit or are near it. `configured` are the fields and settings whose own value is above a hard limit.
-    `unknown` has, by level, the fields without which some limit of that level cannot be judged. `missing` has the same
-    fields by measure. `missing_of_growing` has the fields without which a growing figure is unknown.
-    `mildest` has the figures whose limit depends on a mode or tier that is not stated, each with the mildest limit.
-    `in_some_tier` has the figures that only some tiers limit, where no tier is stated. They only raise questions.
-    `beyond_some_plan` has each figure that only some plans allow, with the largest plan that may not.
+    `unknown` has, by level, the fields without which some limit of that level cannot be checked. `missing` has the same
+    fields by measure. `missing_of_growing` has the fields without which a growing value is unknown.
+    `mildest` has the values whose limit depends on a mode or tier that isn't set, each with the mildest limit.
+    `in_some_tier` has the values that only some tiers limit, where no tier is set. They only raise questions.
+    `beyond_some_plan` has each value that only some plans allow, with the largest plan that may not.
     """
 
     __slots__ = (
@@ -191,7 +191,7 @@ class Comparison:
                 yield breach._replace(measured=breach.measured.scaled(factor))
 
     def needs(self, rule: Rule, fields: Iterable[str]) -> None:
-        """Record that these missing fields are needed to judge the rule."""
+        """Record that these missing fields are needed to check the rule."""
         if fields:
             self.missing.setdefault(rule.limit.measure or "", set()).update(fields)
         for level in rule.levels:
@@ -221,7 +221,7 @@ class Measures:
         return measures
 
     def compare(self, component: Component) -> Comparison | None:
-        """Return the component's figures compared with its limits.
+        """Return the component's values compared with its limits.
 
         Returns None if neither its technology nor a protocol that it speaks is in the catalogue.
         """
@@ -260,7 +260,7 @@ class Measures:
         return limits is not None
 
     def of(self, component: Component, measure: str) -> list[Figure | Unknown]:
-        """Return the figures of one measure of a component; empty if the measure does not apply to it."""
+        """Return the values of one measure of a component, or empty if the measure does not apply to it."""
         subject = self.subject(component)
         return [] if subject is None else list(_values_of_measure(subject, measure))
 
@@ -274,7 +274,7 @@ class Measures:
         """Yield the limits that certainly apply to one measure of a component, as the manifest sets them.
 
         `owners` are other elements whose settings may set a limit, such as the consumers of a topic. If the plan or
-        mode is not stated and each has a limit, the mildest counts.
+        mode isn't set and each has a limit, the mildest counts.
         """
         for subject, limits in self._subjects(component):
             placeholder = Figure(0.0, component, None, "", owners=owners)
@@ -319,7 +319,7 @@ class Measures:
         return self._settings.of(owner, technology)
 
     def _technology_of(self, component: Component) -> Technology | None:
-        """Return the component's technology, with the facts of the engine that a managed service runs; else None."""
+        """Return the component's technology, with the facts of the engine that a managed service runs, or None."""
         running_as = running(component)
         return None if running_as is None else self.inputs.knowledge.as_run(running_as)
 
@@ -375,7 +375,7 @@ class Measures:
 
     @once
     def _limits_of(self, component: Component, platform: Component | None = None) -> TechnologyLimits | None:
-        """Return the limits of the component's technology, or its platform's, in the stated mode, version and tier.
+        """Return the limits of the component's technology, or its platform's, in the declared mode, version and tier.
 
         Returns None if the technology is unknown.
         """
@@ -422,17 +422,17 @@ def _limits_one_key(rules: Rules) -> bool:
 
 
 def _compare_all(subject: Subject, all_rules: Iterable[Rules], comparison: Comparison) -> None:
-    """Compare each figure of the subject with its rules, and record the results in `comparison`."""
+    """Compare each value of the subject with its rules, and record the results in `comparison`."""
     for rules in all_rules:
         first_new = len(comparison.breaches)
-        for figure in rules.function(subject):
+        for measured in rules.function(subject):
             comparison.levels |= rules.levels
-            if isinstance(figure, Unknown):
+            if isinstance(measured, Unknown):
                 for rule in (*rules.decided, *chain.from_iterable(group.rules for group in rules.undecided)):
-                    comparison.needs(rule, figure.fields)
-                comparison.missing_of_growing.update(figure.fields if rules.measure in GROWING else ())
+                    comparison.needs(rule, measured.fields)
+                comparison.missing_of_growing.update(measured.fields if rules.measure in GROWING else ())
             else:
-                _compare(subject, figure, rules, comparison)
+                _compare(subject, measured, rules, comparison)
         # A proven breach replaces the breaches of the same measure that rest on an assumption.
         if any(map(_is_proven, comparison.breaches[first_new:])):
             comparison.breaches[first_new:] = [
@@ -443,12 +443,12 @@ def _compare_all(subject: Subject, all_rules: Iterable[Rules], comparison: Compa
 def _compare_configured(subject: Subject, cap: Cap, comparison: Comparison) -> None:
     """Record in `comparison` each configured value of the subject that is above the cap."""
     limit = cap.rule.limit
-    for figure in configured_values(subject, limit.measure, cap.capped):
-        highest = bound(subject, figure, limit, certain=not cap.rule.missing)
+    for measured in configured_values(subject, limit.measure, cap.capped):
+        highest = bound(subject, measured, limit, certain=not cap.rule.missing)
         if isinstance(highest, Unknown):
             continue
         comparison.levels.add("hard")
-        breach = Breach("hard", highest, figure, subject)
+        breach = Breach("hard", highest, measured, subject)
         if exceeds(breach.exposure, 1) and not _is_recorded(breach, comparison):
             comparison.configured.append(breach)
 
@@ -470,7 +470,7 @@ def _is_recorded(breach: Breach, comparison: Comparison) -> bool:
 
 
 def _is_proven(breach: Breach) -> bool:
-    """Return whether the figure exceeds the limit, and rests on no assumption."""
+    """Return whether the value exceeds the limit, and rests on no assumption."""
     return breach.level != "near" and not breach.measured.assumes
 
 
@@ -480,30 +480,34 @@ def _values_of_measure(subject: Subject, measure: str) -> Iterator[Figure | Unkn
         yield from compute(subject)
 
 
-def _compare(subject: Subject, figure: Figure, rules: Rules, comparison: Comparison) -> None:
-    """Record in `comparison` the most severe breach by one figure, and the fields missing to judge other limits."""
+def _compare(subject: Subject, measurement: Figure, rules: Rules, comparison: Comparison) -> None:
+    """Record one value's most severe breach in `comparison`, and the fields needed to check other limits."""
     breaches: list[Breach] = []
     for rule in rules.decided:
         # A measured capacity overrides the technology's recommendation.
         if rule.levels[0] == "beyond" and is_measured(subject.component, rules.measure):
             continue
-        bounds = bound(subject, figure, rule.limit, certain=True) if rule.movable or figure.reserved else rule.plain
+        bounds = (
+            bound(subject, measurement, rule.limit, certain=True)
+            if rule.movable or measurement.reserved
+            else rule.plain
+        )
         if isinstance(bounds, Unknown):
             comparison.needs(rule, bounds.fields)
             continue
-        exposure = bounds.exposure(figure.value)
-        level = _breach_level(rule, exposure, figure)
-        measured = figure
-        if figure.sure and exceeds(exposure * figure.sure, 1):  # over the limit even without the assumption
-            measured = figure._replace(certain=True, assumes="")
-        breach = Breach(level or rule.levels[0], bounds, measured, subject, warns_near=_warns_near(rule, figure))
+        exposure = bounds.exposure(measurement.value)
+        level = _breach_level(rule, exposure, measurement)
+        measured = measurement
+        if measurement.sure and exceeds(exposure * measurement.sure, 1):  # over the limit even without the assumption
+            measured = measurement._replace(certain=True, assumes="")
+        breach = Breach(level or rule.levels[0], bounds, measured, subject, warns_near=_warns_near(rule, measurement))
         comparison.compared.append(breach)
         if level is not None:
             breaches.append(breach)
-        if figure.missing and (rule.limit.direction == "min" or not exceeds(exposure, 1)):
-            comparison.needs(rule, () if _is_far_below_limit(figure, bounds) else figure.missing)
+        if measurement.missing and (rule.limit.direction == "min" or not exceeds(exposure, 1)):
+            comparison.needs(rule, () if _is_far_below_limit(measurement, bounds) else measurement.missing)
     for group in rules.undecided:
-        breaches += _compare_alternatives(subject, figure, group, comparison)
+        breaches += _compare_alternatives(subject, measurement, group, comparison)
     if breaches:
         comparison.breaches.append(_most_severe(breaches))
 
@@ -514,72 +518,72 @@ _MEASURED_AS = {"partition_write_throughput": "capacity.partition_throughput", "
 
 
 def is_measured(component: Component, measure: str) -> bool:
-    """Return whether the component, or the broker of a topic, states a measured capacity for this measure."""
+    """Return whether the component, or the broker of a topic, declares a measured capacity for this measure."""
     field = _MEASURED_AS.get(measure)
     return field is not None and stated(component.host.spec, field) is not None
 
 
 def _compare_alternatives(
-    subject: Subject, figure: Figure, group: Alternatives, comparison: Comparison
+    subject: Subject, measured: Figure, group: Alternatives, comparison: Comparison
 ) -> Iterator[Breach]:
-    """Yield a breach of the mildest limit of a group of alternatives, if the figure breaks even that one.
+    """Yield a breach of the mildest limit of a group of alternatives, if the value breaks even that one.
 
-    If possibly none of them applies, such as limits of one plan while no plan is stated, there is no breach. Missing
-    fields are recorded in `comparison`.
+    There is no breach if it's possible that none applies, such as a plan-specific limit when the plan is unknown.
+    Missing fields are recorded in `comparison`.
     """
     bounds: list[tuple[Rule, Bound]] = []
     for rule in group.rules:
-        candidate = bound(subject, figure, rule.limit, certain=False)
+        candidate = bound(subject, measured, rule.limit, certain=False)
         if not isinstance(candidate, Unknown):
             bounds.append((rule, candidate))
         elif not rule.limit.is_set_by_account:
             comparison.needs(rule, candidate.fields)
         elif rule is group.rules[0]:  # the smallest plan's limit isn't published, so any value may exceed it
             comparison.needs(rule, rule.missing)
-            comparison.beyond_some_plan.append(Breach(rule.levels[0], rule.plain, figure, subject))
+            comparison.beyond_some_plan.append(Breach(rule.levels[0], rule.plain, measured, subject))
     if not bounds:
         return
-    exceeded = [exceeds(candidate.exposure(figure.value), 1) for _, candidate in bounds]
-    rule, mildest = min(bounds, key=lambda pair: pair[1].exposure(figure.value))
-    level = _breach_level(rule, mildest.exposure(figure.value), figure) if group.one_binds else None
+    exceeded = [exceeds(candidate.exposure(measured.value), 1) for _, candidate in bounds]
+    rule, mildest = min(bounds, key=lambda pair: pair[1].exposure(measured.value))
+    level = _breach_level(rule, mildest.exposure(measured.value), measured) if group.one_binds else None
     by_tier = subject.technology.plans.field in rule.missing
     if group.one_binds:
-        comparison.mildest.append(Breach(rule.levels[0], mildest, figure, subject))
+        comparison.mildest.append(Breach(rule.levels[0], mildest, measured, subject))
     elif by_tier:
-        comparison.in_some_tier.append(Breach(rule.levels[0], mildest, figure, subject))
+        comparison.in_some_tier.append(Breach(rule.levels[0], mildest, measured, subject))
     if level is not None:
-        yield Breach(level, mildest, figure, subject, warns_near=_warns_near(rule, figure))
-    if all(_is_far_below_limit(figure, candidate) for _, candidate in bounds):
+        yield Breach(level, mildest, measured, subject, warns_near=_warns_near(rule, measured))
+    if all(_is_far_below_limit(measured, candidate) for _, candidate in bounds):
         return
     # If every alternative is exceeded, there is no need to ask which one applies.
-    if all(exceeded) and group.one_binds and not (figure.missing and rule.limit.direction == "min"):
+    if all(exceeded) and group.one_binds and not (measured.missing and rule.limit.direction == "min"):
         return
     # A configured value (`FIXED`) shows that the plan in use allows it.
     if by_tier and any(exceeded) and rule.limit.measure not in FIXED:
-        largest_rule, largest = min(compress(bounds, exceeded), key=lambda pair: pair[1].exposure(figure.value))
-        comparison.beyond_some_plan.append(Breach(largest_rule.levels[0], largest, figure, subject))
+        largest_rule, largest = min(compress(bounds, exceeded), key=lambda pair: pair[1].exposure(measured.value))
+        comparison.beyond_some_plan.append(Breach(largest_rule.levels[0], largest, measured, subject))
     deciding = (name for rule, _ in bounds for name in rule.missing) if any(exceeded) else ()
-    missing = (*deciding, *figure.missing)
+    missing = (*deciding, *measured.missing)
     for rule, _ in bounds:
         comparison.needs(rule, missing)
 
 
-def _is_far_below_limit(figure: Figure, limit: Bound) -> bool:
-    """Return whether even the largest possible value of the figure is not near the limit."""
-    return figure.most is not None and not exceeds(limit.exposure(figure.most), NEAR)
+def _is_far_below_limit(measured: Figure, limit: Bound) -> bool:
+    """Return whether even the value's upper bound stays clear of the limit."""
+    return measured.most is not None and not exceeds(limit.exposure(measured.most), NEAR)
 
 
-def _breach_level(rule: Rule, exposure: float, figure: Figure) -> Level | None:
+def _breach_level(rule: Rule, exposure: float, measured: Figure) -> Level | None:
     """Return the level of the breach at this exposure, or None if there is no breach."""
-    if exposure <= NEAR or (rule.limit.direction == "min" and figure.missing):
+    if exposure <= NEAR or (rule.limit.direction == "min" and measured.missing):
         return None
     if exceeds(exposure, 1):
         return rule.levels[0]
-    return "near" if _warns_near(rule, figure) and exceeds(exposure, NEAR) else None
+    return "near" if _warns_near(rule, measured) and exceeds(exposure, NEAR) else None
 
 
-def _warns_near(rule: Rule, figure: Figure) -> bool:
-    return "near" in rule.levels and not figure.is_chosen
+def _warns_near(rule: Rule, measured: Figure) -> bool:
+    return "near" in rule.levels and not measured.is_chosen
 
 
 def _is_tighter(breach: Breach, worst: Breach) -> bool:

@@ -36,7 +36,7 @@ _LIST_FIELDS = ("retries.on", "outlier_ejection.on")
 def fill_from_settings(configured: Iterable[Component], catalogue: Catalogue) -> None:
     """Fill the missing fields of the components from their settings, in place.
 
-    A stated field wins over a setting, and the setting of a topic wins over that of its broker.
+    An explicit field overrides a setting, and a topic's setting overrides its broker's.
     """
     settings = StatedSettings()
     owners = sorted(configured, key=lambda component: not isinstance(component, Topic))
@@ -100,8 +100,8 @@ def _timeout_is_only_heartbeat(server: Component, technology: Technology, settin
         return False
     # A worker with threads or an event loop reports that it is alive even while a request hangs.
     kind = settings.find(server, technology, "worker_class")
-    slots = stated(server.spec, "capacity.concurrency") or 1
-    return (kind is not None and kind.value != "sync") or bool(slots > of_processes(server))
+    concurrency = stated(server.spec, "capacity.concurrency") or 1
+    return (kind is not None and kind.value != "sync") or bool(concurrency > of_processes(server))
 
 
 def fill_from_logical_stores(hosted: Iterable[Component]) -> None:
@@ -141,7 +141,7 @@ def _fill_replicas_and_connections(store: Component) -> None:
 
 
 def _apply_setting(owner: Component, key: Key, value: Value) -> None:
-    """Fill the field that a setting states: in the owner, in a broker's topics, or in a proxy's calls."""
+    """Fill the field that a setting declares: in the owner, in a broker's topics, or in a proxy's calls."""
     assert key.field is not None
     value = _for_whole_component(owner, key, value)
     if key.field == "timeout" and isinstance(owner, Service) and is_proxy(owner):
@@ -222,7 +222,7 @@ def states_equal_fields(name: str, owner: Element, other: Element) -> bool:
 
 
 def _values_of(component: Component, field: str) -> list[Any]:
-    """Return what a component states in a field. For a broker, its topics count too."""
+    """Return what a component declares in a field. For a broker, its topics count too."""
     holders = (component, *(component.topics.values() if isinstance(component, Broker) else ()))
     return [value for holder in holders if (value := stated(holder.spec, field)) is not None]
 
@@ -256,7 +256,7 @@ def _field_value(key: Key, configured: Value) -> Value | None:
 
 
 def _fill_if_missing(component: Component | Call, field: str, value: Any) -> None:
-    """Set a field of the component or call, unless it is stated or the value is not valid for it."""
+    """Set a field of the component or call, unless it is already set or the value is invalid for it."""
     if stated(component.spec, field) is not None:
         return
     steps = field.split(".")
@@ -272,7 +272,7 @@ def _fill_if_missing(component: Component | Call, field: str, value: Any) -> Non
 
 
 def _spec_with(component: Component | Call, field: str, value: Any) -> object | None:
-    """Return a spec of the component's kind that states only this field; None if it cannot have that value."""
+    """Return a spec of the component's kind that declares only this field; None if it cannot have that value."""
     for step in reversed(field.split(".")):
         value = {step: value}
     if isinstance(component, Call):
@@ -285,7 +285,7 @@ def _spec_with(component: Component | Call, field: str, value: Any) -> object | 
 
 
 def _with_field_added(spec: Any, addition: Any, steps: list[str]) -> Any:
-    """Return a copy of `spec` with the field at the path `steps` taken from `addition`; what is stated stays."""
+    """Return a copy of `spec` with the field at the path `steps` taken from `addition`, unless it is already set."""
     if spec is None:
         return addition
     if isinstance(spec, dict):

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from archlint.knowledge.technology import Limit, Technology
 
 CONFIGURED = "configured"
-"""The meaning of these figures. The `relation` of a setting converts an amount to a bare number for its key."""
+"""The `means` key for configured values. A setting's `relation` converts an amount to a bare number for its key."""
 CONFIGURED_OPTION = "configured_option"
 """The meaning for an option that shares its setting with others, as in a command line."""
 
@@ -72,7 +72,7 @@ def _timeout(component: Component, measure: str | None) -> Iterator[Figure]:
         yield from _field_value(component, "timeout")
     elif isinstance(component, Network) or component.entered_by or component.incoming_calls:
         # The platform's router enforces this limit. A longer timeout deploys, but the caller is gone when it fires.
-        yield from (figure._replace(certain=False) for figure in _field_value(component, "timeout"))
+        yield from (measured._replace(certain=False) for measured in _field_value(component, "timeout"))
 
 
 def _field_value(component: Component, field: str) -> Iterator[Figure]:

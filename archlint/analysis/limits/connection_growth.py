@@ -88,7 +88,7 @@ class Crowded:
 def crowded(store: Component, load: Load, to: float, measures: Measures | None = None) -> Crowded | None:
     """Return the load at which the store runs out of connections; None if they last up to `to` times the load.
 
-    Only pools with a known size count. With `measures`, the limit of the technology counts if the store states no
+    Only pools with a known size count. With `measures`, the limit of the technology counts if the store declares no
     `connections.max`.
     """
     callers = tuple(_callers_with_pools(store, load))
@@ -135,7 +135,7 @@ def crowded(store: Component, load: Load, to: float, measures: Measures | None =
 
 
 def limit_or_default(store: Component, measures: Measures | None) -> ConnectionLimit | None:
-    """Return the store's stated connection limit; else, with `measures`, that of its technology; else None."""
+    """Return the declared connection limit, or the technology's if `measures` is given, or None."""
     limit = connection_limit(store)
     if limit is not None or measures is None or server_of(store) is not None:
         return limit

@@ -70,7 +70,7 @@ class Pool:
 
     @property
     def is_unpooled(self) -> bool:
-        """Return whether each request opens its own connection, so that all are open only while the caller is full."""
+        """Return whether each request opens its own connection, so the maximum is only reached at full load."""
         return self.holder is self.call.caller and self.call.spec.pool == NONE
 
 
@@ -87,7 +87,7 @@ class Nodes:
 class ConnectionLimit:
     """A limit of `most` connections less `reserve`, in each of `parts`: the shards of a store or nodes of a network.
 
-    `is_default_reserve` means that the reserve is not stated, but a default of the technology.
+    `is_default_reserve` means that the reserve is the technology's default.
     """
 
     most: int
@@ -118,12 +118,12 @@ class ConnectionRoom:
 
 
 def limit_field(server: Component) -> str:
-    """Return the name of the field that states how many connections the server accepts."""
+    """Return the name of the field that declares how many connections the server accepts."""
     return "connections.clients" if isinstance(server, Network) and is_pooler(server) else "connections.max"
 
 
 def connection_limit(server: Component, default: float | None = None) -> ConnectionLimit | None:
-    """Return the connection limit of a store, cache or network: as stated, else `default`, else None."""
+    """Return a datastore's, cache's or network's connection limit, falling back to `default`, or None."""
     field = limit_field(server)
     most = stated(server.spec, field)
     most = default if most is None else most
@@ -140,7 +140,7 @@ def parts_of(server: Component) -> int:
 
 
 def reserve_of(server: Component) -> int:
-    """Return the connections of each shard or node that clients do not get: as stated, else by default."""
+    """Return the reserved connections per shard or node, falling back to the technology's default."""
     if (reserve := stated(server.spec, "connections.reserve")) is not None:
         return int(reserve)
     technology = None if isinstance(server, Network) else known_technology(server)
@@ -239,7 +239,7 @@ def connection_rooms(caller: Component) -> Iterator[ConnectionRoom]:
 
 
 def peak_beyond_pools(server: Component) -> int | None:
-    """Return the measured `connections.peak`, or None if it is not stated or the stated pools explain it."""
+    """Return the measured `connections.peak` if it exceeds what the declared pools account for, or None."""
     peak = stated(server.spec, "connections.peak")
     if not peak:
         return None
@@ -268,7 +268,7 @@ def pools_in(calls: Iterable[Call]) -> Iterator[Pool]:
 def pool_of_caller(call: Call) -> Pool:
     """Return the pool of a call over all instances of its caller.
 
-    A client holds one connection, unless it states a pool.
+    A client holds one connection, unless it declares a pool.
     """
     caller = call.caller
     size = present(stated(call.spec, "pool.size"))
@@ -277,8 +277,8 @@ def pool_of_caller(call: Call) -> Pool:
         clients = caller.spec.concurrent
         no_count = ("clients.*.concurrent",) if clients is None else ()
         return Pool(call, caller, size or 1, int(clients or 0), missing=no_count)
-    if call.spec.pool == NONE and (slots := _concurrency(caller)):
-        size = int(min(slots, limit_in_flight(call)))
+    if call.spec.pool == NONE and (concurrency := _concurrency(caller)):
+        size = int(min(concurrency, limit_in_flight(call)))
         processes = 1  # the concurrency already covers all processes
     elif size and stated(call.spec, "pool.opens") == "on-demand":
         size = min(size, _in_flight_in_process(call) or size)
@@ -295,17 +295,17 @@ def pool_of_caller(call: Call) -> Pool:
 
 
 def _concurrency(caller: Component) -> float | None:
-    """Return how many requests an instance handles at once, or None if not stated; 1 for a job."""
-    slots: float | None = 1 if isinstance(caller, Job) else stated(caller.spec, "capacity.concurrency")
-    return slots
+    """Return how many requests an instance handles at once (1 for a job), or None if it isn't set."""
+    concurrency: float | None = 1 if isinstance(caller, Job) else stated(caller.spec, "capacity.concurrency")
+    return concurrency
 
 
 def _in_flight_in_process(call: Call) -> int | None:
-    """Return the most connections of the call's pool that one process can use at once, or None if unknown."""
-    slots = _concurrency(call.caller)
+    """Return the maximum connections of the call's pool that one process can use at once, or None if unknown."""
+    concurrency = _concurrency(call.caller)
     calls = sharing_pool(call)
-    # Work that no request waits for runs in its own threads, so the slots do not limit it.
-    if not slots or not all(pool_call.follows_request for pool_call in calls):
+    # Background work runs in its own threads, so the request concurrency doesn't limit it.
+    if not concurrency or not all(pool_call.follows_request for pool_call in calls):
         return None
     at_once = max(sum(max(1, pool_call.spec.parallel) for pool_call in stage) for stage in stages(calls))
-    return math.ceil(float(slots) / of_processes(call.caller)) * int(at_once)
+    return math.ceil(float(concurrency) / of_processes(call.caller)) * int(at_once)

@@ -22,10 +22,10 @@ XID_BITS = 31
 """PostgreSQL compares its 32-bit transaction IDs modulo 2^32, so that half of them lie ahead."""
 
 XID_STOP = 3_000_000
-"""Transactions before the end at which PostgreSQL refuses to assign another."""
+"""PostgreSQL stops assigning transaction IDs when this many are left."""
 
 LAST = 2.0**XID_BITS - 1 - XID_STOP
-"""Age of the oldest transaction ID at which the server refuses writes."""
+"""Age of the oldest transaction ID at which the server rejects writes."""
 
 WARNED = 2.0**XID_BITS - 1 - 40_000_000
 """Age from which the server itself warns at each transaction."""
@@ -57,7 +57,7 @@ class CounterRange(NamedTuple):
 
     @property
     def months(self) -> float | None:
-        """Return the months from the date of the figures until the counter is full; None without a rate."""
+        """Return the months from the `as_of` date until the counter overflows, or None without a rate."""
         if self.left == 0:
             return 0.0
         if self.rate is None:
@@ -78,7 +78,7 @@ def range_of(store: Component, counter: Any, now_if_unknown: float | None = None
 
 
 def width_of(counter: Any) -> int | None:
-    """Return the bits of a counter without its sign bit, or None if the width is not stated."""
+    """Return the bits of a counter without its sign bit, or None if the width isn't set."""
     if counter.bits is None:
         return None
     bits = int(counter.bits)
@@ -141,10 +141,10 @@ def allowed_age(forced: float) -> float:
 
 
 def days_left(age: float, rate: float | None) -> float:
-    """Return the days until the server refuses writes, at `rate` transactions a second; infinity without one."""
+    """Return the days until the server rejects writes, at `rate` transactions per second, or infinity without one."""
     return max(0.0, LAST - age) / float(rate) / DAY if rate else math.inf
 
 
 def vacuum_window(forced: float, rate: float) -> float:
-    """Return the seconds from the forced vacuum until the server refuses writes."""
+    """Return the seconds from the forced vacuum until the server rejects writes."""
     return (LAST - forced) / rate

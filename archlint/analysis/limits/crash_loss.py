@@ -110,7 +110,7 @@ def _loss_with_provider_snapshots(component: Component, analyses: HasMeasures) -
 
 
 def _loss_with_save_snapshots(component: Component, analyses: HasMeasures, *, off: bool) -> CrashLoss | Unknown:
-    """Return the crash loss under the `save` setting. `off` means that `appendonly` is stated to be off."""
+    """Return the crash loss under the `save` setting. `off` means that `appendonly` is explicitly disabled."""
     save = analyses.measures.setting(component, "save")
     text = SAVE if save is None else str(save.value).strip().strip("\"'")
     if save is not None and (text == "" or flag(save.value) is False or text.lower() == NONE):

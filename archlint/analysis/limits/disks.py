@@ -15,7 +15,7 @@ from archlint.time_units import MONTH
 
 @dataclass(frozen=True, slots=True)
 class DiskUse:
-    """Bytes of one node: its disk, the data on it on the day of the figures, and what a month adds."""
+    """One node's disk size, its data on the `as_of` date, and its monthly growth, all in bytes."""
 
     disk: float
     data: float
@@ -34,7 +34,7 @@ class DiskUse:
 
 
 def disk_use(store: Datastore, size_if_unknown: float | None = None) -> Known[DiskUse] | Unknown:
-    """Return the disk size, data and monthly growth of one node of the store; Unknown if one is not stated.
+    """Return the disk size, data and monthly growth of one node of the store, or Unknown if one isn't set.
 
     Shards and copies spread the data over the nodes. Without them, each node has all of it.
     """
@@ -58,7 +58,7 @@ def is_enlarged(store: Datastore) -> bool:
 
 
 def disk_of(store: Datastore) -> float | None:
-    """Return the bytes of one node's disk: as stated, or as large as its provider may make it; else None."""
+    """Return one node's disk size in bytes, including any automatic growth, or None if unknown."""
     sizes = [bytes_in(setting_for("disk-size", store))]
     if switch_for("disk-grows", store) is not False:
         sizes.append(bytes_in(setting_for("disk-grows-to", store)))
@@ -68,9 +68,9 @@ def disk_of(store: Datastore) -> float | None:
 
 
 def _bytes_at_retention_limit(store: Datastore, rate: float) -> float:
-    """Return the bytes at which a node deletes as much as it adds; infinity if it keeps all.
+    """Return a node's steady-state size in bytes under its retention settings, or infinity without any.
 
-    `rate` is what the node adds, in bytes a second.
+    `rate` is what the node adds, in bytes per second.
     """
     time = seconds_in(setting_for("data-retention", store))
     size = bytes_in(setting_for("data-size", store))

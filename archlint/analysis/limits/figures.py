@@ -1,8 +1,8 @@
-"""Defines the figures of a manifest that are compared with the limits of technologies.
+"""Defines the values of a manifest that are compared with the limits of technologies.
 
-`archlint/knowledge/measures.py` says what each measure is, and the modules of `measures/` compute them. Such a function
-yields nothing if the measure does not apply, an Unknown if the manifest leaves it open, and otherwise a Figure.
-The records are named tuples, because each run pays for the definition of each class.
+`archlint/knowledge/measures.py` defines each measure, and the modules in `measures/` compute them. A measure function
+yields nothing if the measure doesn't apply, `Unknown` if fields are missing, and otherwise a `Figure`. The records are
+named tuples, because defining classes slows down every run.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ class Bound(NamedTuple):
     """A limit with the value that applies to one subject.
 
     `said` is the field that sets the value, or "" if the catalogue's value applies. `certain` is False if the manifest
-    does not say whether the limit's condition holds. `reserved` is the part of `amount` that the figure cannot use.
+    does not say whether the limit's condition holds. `reserved` is the part of `amount` that the value cannot use.
     """
 
     limit: Limit
@@ -53,7 +53,7 @@ class Bound(NamedTuple):
 
     @property
     def is_firm(self) -> bool:
-        """Return whether the limit surely applies: a verified hard limit, or a quota or default that is set."""
+        """Return whether the limit definitely applies: a verified hard limit, or a quota or default that is set."""
         return self.limit.can_err and self.certain and (self.limit.kind == "hard" or bool(self.said))
 
     def exposure(self, measured: float) -> float:
@@ -70,7 +70,7 @@ class HasLoad(Protocol):
 
 
 class Others(HasLoad, HasSettings, Protocol):
-    """The facts about other components of the run that a figure may need."""
+    """The facts about other components of the run that a value may need."""
 
     @property
     def involved(self) -> Involved: ...
@@ -117,7 +117,7 @@ class Subject(NamedTuple):
 class Peers(NamedTuple):
     """Components of one technology in one account and region, in the order of the run.
 
-    `certain` is False if there are several and their account or region is not stated: they may be separate.
+    `certain` is False if there are several and their account or region isn't set: they may be separate.
     """
 
     members: tuple[Subject, ...]
@@ -130,7 +130,7 @@ class Peers(NamedTuple):
 
 
 class Term(NamedTuple):
-    """A named figure of the arithmetic, in a canonical unit or a noun."""
+    """A named term of a calculation. `unit` is a canonical unit or a noun."""
 
     name: str
     value: float
@@ -138,7 +138,7 @@ class Term(NamedTuple):
 
 
 class Relation(NamedTuple):
-    """How a figure follows from one field: figure = factor x field + rest, or factor / field."""
+    """How a value follows from one field: value = factor x field + rest, or factor / field."""
 
     factor: float = 1.0
     rest: float = 0.0
@@ -146,7 +146,7 @@ class Relation(NamedTuple):
     unit: str = ""
 
     def at(self, value: float) -> float:
-        """Return the value that the field must have for the figure to be `value`."""
+        """Return what the field must be set to for the measure to equal `value`."""
         return quotient(self.factor, value) if self.inverse else quotient(value - self.rest, self.factor)
 
 
@@ -158,9 +158,9 @@ class Figure(NamedTuple):
     `missing` are the fields without which the value is only a lower bound, and `most` is its upper bound. `certain` is
     False for an upper bound that may never be reached.
     `owners` are the elements whose settings may set the limit. `reserved` is the part of the limit that cannot be used.
-    `assumes` says in words what the value rests on, if that is not stated. `sure` is the share of the value
-    that holds without it. `is_chosen`: the figure is set and does not grow, so being near a limit is no risk.
-    The figure of a partition has the `busiest` unit that gets it, or the `data` of its key.
+    `assumes` says in words what the value rests on, if that isn't set. `sure` is the share of the value
+    that holds without it. `is_chosen`: the value is set and does not grow, so being near a limit is no risk.
+    The value of a partition has the `busiest` unit that gets it, or the `data` of its key.
     For an even share of a total, `key_share` is the part of that total which more partitions don't divide.
     A Fix that raises the limit advises at least `least_advised`.
     """
@@ -188,11 +188,11 @@ class Figure(NamedTuple):
 
     def of_unit(self, busiest: Busiest) -> Figure:
         """Return a copy attributed to the busiest unit, including any assumption behind its key's share."""
-        figure = self._replace(busiest=busiest)
+        measured = self._replace(busiest=busiest)
         key = busiest.key
         if key is None or not key.assumes or not key.share:
-            return figure
-        return figure.assuming(key.assumes, key.stated_share / key.share)
+            return measured
+        return measured.assuming(key.assumes, key.stated_share / key.share)
 
     def assuming(self, assumes: str, sure: float) -> Figure:
         """Return a copy with an added assumption. `sure` is the share of the value that holds without it."""
@@ -201,7 +201,7 @@ class Figure(NamedTuple):
         return self._replace(certain=False, assumes=assumes, sure=sure if self.certain else 0.0)
 
     def scaled(self, factor: float) -> Figure:
-        """Return the figure as it is with this many times the load or data."""
+        """Return a copy for `factor` times the load or data."""
         relation = self.relation and self.relation._replace(factor=self.relation.factor * factor)
         data = self.data and self.data._replace(size=self.data.size and self.data.size * factor)
         return self._replace(value=self.value * factor, relation=relation, data=data)
@@ -218,14 +218,14 @@ def missing_if(condition: bool, field: str) -> tuple[str, ...]:
 
 
 def of_field(field: str, means: str, unit: str = "", *, needed: bool = False) -> MeasureFunction:
-    """Return a measure function that yields the number which one field of the component states.
+    """Return a measure function that yields the number which one field of the component declares.
 
-    If the field is not stated, it yields nothing, because the technology's default breaks none of its limits. With
+    If the field isn't set, it yields nothing, because the technology's default breaks none of its limits. With
     `needed`, it yields Unknown then.
     """
 
     def measure(subject: Subject) -> Found:
-        """Yield the stated value of the field as a figure, or Unknown if it is needed and missing."""
+        """Yield the field's value, or Unknown if it is needed and missing."""
         component = subject.component
         value = stated(subject.component.spec, field)
         if isinstance(value, int | float):
@@ -244,7 +244,7 @@ def ratio(function: MeasureFunction, over: str, noun: str, means: str, *, unit: 
     """
 
     def measure(subject: Subject) -> Found:
-        """Yield each figure of `function` divided by the count; Unknown if either is unknown."""
+        """Yield each value of `function` divided by the count, or Unknown if either is unknown."""
         count, field, unknown = divisor(subject, over)
         for total in function(subject):
             if isinstance(total, Unknown) or unknown:
@@ -269,7 +269,7 @@ def ratio(function: MeasureFunction, over: str, noun: str, means: str, *, unit: 
 def divisor(subject: Subject, over: str) -> tuple[float, str, tuple[str, ...]]:
     """Return the number in the field `over` (or of nodes, for ""), the name of its field, and the missing fields.
 
-    A field other than `nodes` counts as 1 unless it is stated.
+    A field other than `nodes` counts as 1 unless it is set.
     """
     if over:
         return float(max(1, stated(subject.component.spec, over) or 1)), over, ()

@@ -101,7 +101,7 @@ def growth_of(component: Component, measure: str) -> Growth | Unknown | None:
 
 
 def figures_date(component: Component, today: datetime.date) -> datetime.date:
-    """Return the date on which a component's figures were true: its `as_of`, else the manifest's, else today."""
+    """Return the date that a component's values describe: its `as_of`, the manifest's, or today."""
     host = component.host
     component_date = stated(host.spec, "as_of")
     manifest_date = component.system.manifest.as_of
@@ -110,7 +110,7 @@ def figures_date(component: Component, today: datetime.date) -> datetime.date:
 
 
 def months_to_horizon(component: Component, today: datetime.date, horizon: float) -> float:
-    """Return the months from the date of the component's figures until `horizon` months from today."""
+    """Return the months from the component's `as_of` date until `horizon` months from today."""
     return (today - figures_date(component, today)).total_seconds() / MONTH + horizon
 
 

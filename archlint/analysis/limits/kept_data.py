@@ -89,7 +89,7 @@ def largest_partition(kept: Kept, settings: HasSettings) -> float | None:
 
 
 def grows_by(topic: Topic, figures: HasLoad, settings: HasSettings) -> Known[float] | Unknown | None:
-    """Return the bytes a second that a topic adds to the disks, with copies; None if its size is bounded."""
+    """Return the bytes per second that a topic adds to the disks, with copies; None if its size is bounded."""
     if is_compacted(topic, settings) or _size_limit(topic, settings) < math.inf:
         return None
     local = configured_retention(topic, LOCAL, settings)

@@ -1,4 +1,4 @@
-"""Finds how much load one key of a topic or store can take: by stated capacities, consumers and documented limits."""
+"""Finds the load limits for one key of a topic or datastore, from capacities, consumers and documented limits."""
 
 from __future__ import annotations
 
@@ -88,7 +88,7 @@ def key_ceilings(component: Component, measures: Measures, rise: Rise) -> Iterat
 
 
 def lanes_of_keys(component: Component, measures: Measures) -> Iterator[Lane]:
-    """Yield the stated and the documented limits that one key of the component can reach."""
+    """Yield the declared and the documented limits that one key of the component can reach."""
     partitions = partitions_of(component)
     # All keys share a single partition, so only per-key limits are relevant there.
     is_single_partition = partitions == 1
@@ -124,7 +124,7 @@ def unit_uses(component: Component, measures: Measures, surge: float) -> list[fl
 
 
 def _lanes_without_count(component: Component, measures: Measures) -> list[Lane]:
-    """Return the stated capacities of a store that splits its ranges itself."""
+    """Return the declared capacities of a store that splits its ranges itself."""
     is_uncounted = splits_by_range(component) and not partitions_of(component)
     return lanes_of(component, measures.load)[0] if is_uncounted else []
 
@@ -177,7 +177,7 @@ def _has_unit_for_each_key(component: Component, measure: str) -> bool:
 
 
 def _is_measured(component: Component, measure: str) -> bool:
-    """Return whether the manifest states the capacity that the measure is compared with."""
+    """Return whether the manifest declares the capacity that the measure is compared with."""
     if measure in OF_A_NODE:
         return stated(component.spec, "capacity.reads" if measure.startswith("read") else "capacity.writes") is not None
     return is_measured(component, measure)
@@ -193,7 +193,7 @@ def _limits_one_key(measure: str, component: Component) -> bool:
 
 
 def _call_rate(subject: Subject) -> float:
-    return sum(figure.value for figure in topic_call_rate(subject) if isinstance(figure, Figure))
+    return sum(measured.value for measured in topic_call_rate(subject) if isinstance(measured, Figure))
 
 
 def _record_rate(subject: Subject) -> float:

@@ -30,7 +30,7 @@ _IMPLY_ACKS_ALL = ("enable.idempotence", "transactional.id")
 
 
 class SettingValue(NamedTuple):
-    """A value and where it is stated: in `field` of the element `at`. `by_default` means that it is not stated."""
+    """A value that is set in `field` of the element `at`, or a default if `by_default` is true."""
 
     value: Any
     at: Element
@@ -39,7 +39,7 @@ class SettingValue(NamedTuple):
 
     @property
     def mark(self) -> str:
-        """Return " (default)" for a value that is not stated, to follow its name; otherwise an empty string."""
+        """Return the suffix " (default)" for a default value, and otherwise an empty string."""
         return " (default)" if self.by_default else ""
 
 
@@ -61,7 +61,7 @@ def waits_for_in_sync(component: Component, analyses: HasKnowledge) -> bool:
 
 
 def runs_version(component: Component, versions: str) -> bool | None:
-    """Return whether the component's version is in a range such as `>=3.7`; None if not stated precisely enough."""
+    """Return whether the component's version is in a range such as `>=3.7`, or None if it is too imprecise."""
     from archlint.knowledge.technology import VersionRange
 
     _, _, version = (technology_of(component) or "").partition("@")
@@ -71,7 +71,7 @@ def runs_version(component: Component, versions: str) -> bool | None:
 def setting(
     component: Component, *keys: str, settings: HasSettings | None = None, of: Component | None = None
 ) -> SettingValue | None:
-    """Return the first of the keys that the settings of a component state, or of its broker; else None.
+    """Return the first of the keys that the settings of a component state, or of its broker, or None.
 
     With `settings`, any name that the technology has for a key counts. The technology is that of the component `of`, or
     of the component itself.
@@ -120,7 +120,7 @@ def default(component: Component, key: str, analyses: HasKnowledge) -> Known[Any
 
 
 def copies(topic: Topic, settings: HasSettings | None = None) -> SettingValue | None:
-    """Return the topic's replication factor and where it is stated, or None. The first copy counts too."""
+    """Return the topic's replication factor and where it is set, or None. The first copy counts too."""
     if topic.as_written.replication_factor is not None:
         return SettingValue(given(topic.spec.replication_factor), topic, "replication_factor")
     configured = _as_integer(setting(topic, "replication.factor", REPLICATION_KEY, settings=settings))
@@ -131,7 +131,7 @@ def copies(topic: Topic, settings: HasSettings | None = None) -> SettingValue | 
 
 
 def least_in_sync(topic: Topic, analyses: HasMeasures) -> SettingValue | None:
-    """Return how many copies must be in sync for a write to be accepted: as stated, or by default; else None."""
+    """Return how many replicas must be in sync to accept a write, including defaults, or None if unknown."""
     if topic.as_written.min_insync_replicas is not None:
         return SettingValue(given(topic.spec.min_insync_replicas), topic, "min_insync_replicas")
     configured = _as_integer(setting(topic, IN_SYNC_KEY, settings=analyses.measures))
@@ -200,7 +200,7 @@ def acks(publish: Publish, analyses: HasMeasures) -> SettingValue | None:
 
 
 def unclean(component: Broker | Topic, settings: HasSettings | None = None) -> SettingValue | None:
-    """Return whether the component's own settings let an out-of-sync copy become leader; None if not stated."""
+    """Return whether the component's own settings let an out-of-sync copy become leader, or None if unset."""
     configured = setting(component, UNCLEAN_KEY, settings=settings)
     if configured is None or configured.at is not component:
         return None
@@ -211,7 +211,7 @@ def unclean(component: Broker | Topic, settings: HasSettings | None = None) -> S
 
 
 def tolerates_loss(publish: Publish, analyses: HasMeasures | None = None) -> bool:
-    """Return whether the publisher states that a lost message does no harm, or is found and sent again.
+    """Return whether the publisher declares that a lost message does no harm, or is found and sent again.
 
     With `analyses`, the settings of its client count too.
     """

@@ -24,7 +24,7 @@ _PERIODS: Mapping[str, tuple[str, float]] = {
 
 
 class Quota(NamedTuple):
-    """A quota of `rate` a second, stated in `field`. It is counted over a `period` of so many `seconds`."""
+    """A quota of `rate` a second, declared in `field`. It is counted over a `period` of so many `seconds`."""
 
     rate: float
     field: str
@@ -83,7 +83,7 @@ class HasMeans(Protocol):
 
 
 def mean_requests(external: External, means: HasMeans) -> tuple[float, tuple[str, ...]]:
-    """Return a lower bound of the mean requests a second to an external over 30 days, and the missing fields."""
+    """Return a lower bound on the mean requests per second to an external over 30 days, and the missing fields."""
     stated_mean = stated(external.spec, "load.mean")
     if stated_mean is not None:
         return float(stated_mean), ()

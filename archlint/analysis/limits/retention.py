@@ -24,7 +24,7 @@ KEPT: Mapping[str, float] = {
 
 
 def retention_of(topic: Topic, settings: HasSettings | None = None) -> SettingValue | None:
-    """Return the topic's retention (seconds, `unlimited` or `none`), or None if no field or setting states it."""
+    """Return the topic's retention (seconds, `unlimited` or `none`), or None if no field or setting declares it."""
     if topic.as_written.retention is not None:
         return SettingValue(topic.spec.retention, topic, "retention")
     return configured_retention(topic, KEPT, settings)

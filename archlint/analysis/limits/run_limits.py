@@ -19,7 +19,7 @@ class RunLimit(NamedTuple):
 
 
 def run_limit(component: Component, measures: Measures) -> RunLimit | None:
-    """Return the longest run time that the platform allows: by a setting, `timeout` or default; else None."""
+    """Return the longest run time that the platform allows: by a setting, `timeout` or default, or None."""
     if not may_have_limits(component):
         return None
     bounds = [bound for bound in measures.limits_on(component, "execution_time") if bound.limit.kind != "recommended"]

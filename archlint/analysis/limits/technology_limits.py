@@ -1,4 +1,4 @@
-"""Prepares the limits of a technology in one mode, version and tier for comparison with figures."""
+"""Prepares the limits of a technology in one mode, version and tier for comparison with values."""
 
 from __future__ import annotations
 
@@ -152,7 +152,7 @@ def _one_applies_in_every_setup(group: Sequence[Rule], setups: Sequence[Setting]
 def has_measure(subject: Subject, measure: str) -> bool:
     """Return whether this measure is defined for the subject's kind of component, its protocol or its platform."""
     if subject.platform is not None and MEASURES[measure].subject not in ("service", "call"):
-        return False  # the others are figures of the platform itself
+        return False  # other measures apply to the platform itself
     if subject.protocol and measure not in CALL_MEASURES:
         return False
     component_kinds, _ = MEASURE_FUNCTIONS[measure]

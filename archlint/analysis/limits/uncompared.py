@@ -53,7 +53,7 @@ def uncompared_settings(component: Component, measures: Measures) -> Iterator[st
 
 def _documented_parts(component: Component, measures: Measures) -> Iterator[PartCeiling]:
     """Yield each part of a provider, such as one endpoint, that has a documented rate of its own."""
-    rates = [figure.value for figure in measures.of(component, "request_rate") if isinstance(figure, Figure)]
+    rates = [measured.value for measured in measures.of(component, "request_rate") if isinstance(measured, Figure)]
     for limit in measures.limits_of_parts(component) if any(rates) else ():
         yield PartCeiling(f"one {limit.scope}", limit.amount / max(rates), limit.amount)
 
@@ -66,6 +66,6 @@ def part_ceilings(component: Component, measures: Measures) -> Iterator[PartCeil
         setting = named_setting(component, key)
         if setting is None or not isinstance(setting.value, int | float):
             continue
-        for figure in measures.of(component, measure):
-            if isinstance(figure, Figure):
-                yield PartCeiling(part, setting.value / figure.value)
+        for measured in measures.of(component, measure):
+            if isinstance(measured, Figure):
+                yield PartCeiling(part, setting.value / measured.value)

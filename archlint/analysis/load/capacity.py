@@ -51,7 +51,7 @@ class Capacity:
         return Unknown(*missing)
 
     def most_at_peak(self, component: Component) -> Known[int] | Unknown:
-        """Return an upper bound of the instances at peak: the exact number if known, else the maximum."""
+        """Return an upper bound on the instances at peak: the exact number if known, else the maximum."""
         exact = self.instances_at_peak(component)
         return exact if isinstance(exact, Known) else greatest(component)
 

@@ -73,7 +73,7 @@ def rate_in_group(consume: Consume) -> Derived[float]:
 
 
 def consumers(consume: Consume) -> Derived[int]:
-    """Return the number of consumers of a service in its group: as stated, else one in each replica.
+    """Return how many consumers a service has in its group. The default is one per replica.
 
     In a broadcast, each replica is a group.
     """
@@ -130,7 +130,7 @@ def keeps_order(topic: Topic, *consumers: Component) -> bool:
 
 
 def is_read_in_sequence(topic: Topic) -> bool:
-    """Return whether one consumer gets all messages of a key: by the topic's order, or by its technology."""
+    """Return whether all messages with the same key go to one consumer, because of ordering or partitioning."""
     return keeps_order(topic) or _is_fifo(topic) or behaves(topic, "keeps-partitions")
 
 
@@ -217,7 +217,7 @@ def _exact_rate(consume: Consume, pace: Pace | None) -> Derived[float]:
 
 
 def pace_in_group(consume: Consume) -> Pace | None:
-    """Return the messages per second of one consumer of the group, even if only a bound is known; else None."""
+    """Return the messages per second of one consumer of the group, even if only a bound is known, or None."""
     if len(sharing(consume)) == 1:
         return pace_as_member(consume)
     members = []
@@ -323,7 +323,7 @@ def _time_of_message(consume: Consume) -> float | None:
 
 
 def pace_of_key(consume: Consume) -> Pace | None:
-    """Return the messages per second of one key, if its order keeps that below the consumer's pace; else None."""
+    """Return the throughput for one key, if ordering holds it below the consumer's throughput, or None."""
     if not _handles_in_order(consume):
         return None
     time = _time_of_message(consume)
@@ -394,7 +394,7 @@ def may_batch(consume: Consume) -> bool:
 
 
 def _takes_one_at_a_time(consume: Consume) -> bool:
-    """Return whether the consumer reads a partitioned log, and its service states no way to work in parallel."""
+    """Return whether the consumer reads a partitioned log, and its service declares no way to work in parallel."""
     service = consume.consumer
     topic = consume.topic
     if topic is None or stated(service.spec, "capacity.concurrency") is not None:
@@ -441,7 +441,7 @@ def _ordered_sequences(consume: Consume) -> float | None:
 
 
 def _key_count(topic: Topic) -> float:
-    """Return the number of different partition keys of the topic, times their `split`; 0 if not stated."""
+    """Return the number of different partition keys of the topic, times their `split`, or 0 if unset."""
     return key_of(topic).count or 0.0
 
 
@@ -483,7 +483,7 @@ def _serial_batch_assumption(consume: Consume) -> str:
 
 
 def _pace_from_capacity(consume: Consume) -> Pace | None:
-    """Return the pace of a consumer from the stated capacity of a replica of its service, or None."""
+    """Return the pace of a consumer from the declared capacity of a replica of its service, or None."""
     service = consume.consumer
     if is_function(service) and stated(service.spec, "capacity.per_replica") is None:
         return None  # its service time is that of a run, which may take a batch
@@ -493,7 +493,7 @@ def _pace_from_capacity(consume: Consume) -> Pace | None:
 
 
 def _pace_from_service_time(consume: Consume) -> Pace | None:
-    """Return the pace of a consumer from the time that its service states, else from the time of its calls."""
+    """Return the pace of a consumer from the time that its service declares, else from the time of its calls."""
     service = consume.consumer
     if not is_function(service):
         return _pace_from_time(consume, stated(service.spec, "capacity.service_time") or _time_of_calls(consume))
@@ -516,7 +516,7 @@ def _time_of_calls(consume: Consume) -> float:
 
 @once
 def most_handled(consume: Consume) -> float:
-    """Return the messages a second that the consumers of one service can take; infinity if unknown.
+    """Return the messages per second that the consumers of one service can take; infinity if unknown.
 
     Further messages wait in the topic, and cause no calls yet.
     """

@@ -34,7 +34,7 @@ _KINDS_WITH_NODES = (Datastore, Cache, Broker, Network)
 class Scale:
     """How many instances a component has, at least and at most.
 
-    `target` is the share of an instance's rate at which autoscaling holds it; None where it is not stated.
+    `target` is the share of an instance's rate at which autoscaling holds it; None where it isn't set.
     """
 
     least: int
@@ -81,7 +81,7 @@ def replication_factor(component: Component) -> int | None:
 
 
 def instances_field(component: Component) -> str:
-    """Return the name of the field that states the number of instances: `nodes` or `replicas`."""
+    """Return the name of the field that declares the number of instances: `nodes` or `replicas`."""
     return "nodes" if isinstance(component, _KINDS_WITH_NODES) else "replicas"
 
 
@@ -134,7 +134,7 @@ def _instance_bound(component: Component, end: str) -> Known[int] | Unknown:
 
 
 def _autoscaling_target(component: Component) -> float | None:
-    """Return the share of an instance's capacity at which autoscaling holds it, at most 1; None if not stated."""
+    """Return the share of an instance's capacity at which autoscaling holds it, at most 1, or None if unset."""
     target = stated(component.spec, "autoscaling.target")
     if not isinstance(target, float | int) or not target:
         return None
@@ -148,7 +148,7 @@ def _autoscaling_target(component: Component) -> float | None:
 
 
 def zones(component: Component) -> tuple[str, ...]:
-    """Return the zones that a component states, in their order; empty if it states none."""
+    """Return the zones that a component declares, in their order; empty if it declares none."""
     stated_zones = stated(component.spec, "zones")
     return () if stated_zones is None or stated_zones == NONE else tuple(stated_zones)
 
@@ -166,7 +166,7 @@ def possible_zones(component: Component) -> tuple[str, ...]:
 
 
 def placement(component: Component, instances: int) -> Mapping[str, int]:
-    """Return how many of `instances` run in each zone: in the stated proportions, else spread evenly."""
+    """Return how many of `instances` run in each zone, using the declared proportions or an even spread."""
     stated_zones = stated(component.spec, "zones")
     if isinstance(stated_zones, dict):
         stated_total = sum(stated_zones.values())
@@ -201,7 +201,7 @@ def most_runs(service: Component) -> int | None:
 
 
 def slots_of(component: Component) -> int | None:
-    """Return how many requests one replica works on at once, or None if not stated; 1 for a function."""
+    """Return one replica's concurrency, or None if it isn't set. For a function, the default is 1."""
     concurrency: int | None = stated(component.spec, "capacity.concurrency")
     return 1 if concurrency is None and is_function(component) else concurrency
 
@@ -216,7 +216,7 @@ def rate_of_one(component: Component) -> Known[float] | Unknown:
 
 
 def measured_rate(component: Component) -> Known[float] | Unknown:
-    """Return the requests per second of one replica: as stated, else the most that it served in a load test."""
+    """Return one replica's declared requests per second, or otherwise its best load test result."""
     exact = rate_of_one(component)
     if not isinstance(exact, Unknown):
         return exact
@@ -258,7 +258,7 @@ def servers(component: Component) -> Known[int] | Unknown:
 
 
 def longest_in_queue(service: Component) -> float:
-    """Return the most seconds that a request waits in a replica's queue; infinity if no bound is stated."""
+    """Return the maximum seconds that a request waits in a replica's queue, or infinity if no bound is set."""
     if stated(service.spec, "queue") == NONE:
         return 0.0
     depth = stated(service.spec, "queue.depth")
@@ -296,7 +296,7 @@ def surge(component: Component, instances: int) -> int:
 
 
 def fullest_zone(component: Component, instances: int) -> int:
-    """Return how many of `instances` run in the zone that holds most of them; 0 if no zone is stated."""
+    """Return how many of `instances` run in the zone that holds most of them, or 0 if no zone is set."""
     names = getattr(component.spec, "zones", None)
     if names and type(names) is list:  # fast path for searches: an even spread, rounded up
         return -(-instances // len(names))
@@ -304,7 +304,7 @@ def fullest_zone(component: Component, instances: int) -> int:
 
 
 def states_only_machines(component: Component) -> bool:
-    """Return whether a store, cache or broker states its technology and machine size, but no capacity."""
+    """Return whether a store, cache or broker declares its technology and machine size, but no capacity."""
     if not isinstance(component, Datastore | Cache | Broker) or component.spec.technology is None:
         return False
     has_size = component.spec.settings or stated(component.spec, "scheduling.limits.cpu")

@@ -111,7 +111,7 @@ def _part(name: str) -> KeyPart:
 
 
 def _seconds_of_period(name: str) -> float | None:
-    """Return the length of the shortest period that the name has, such as `day` or `10 days`; or None."""
+    """Return the length of the shortest period that the name has, such as `day` or `10 days`, or None."""
     lengths = [_PERIODS_BY_WORD[word] for word in _words(name) if word in _PERIODS_BY_WORD]
     if not lengths:
         return None

@@ -59,7 +59,7 @@ class HotKey(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Key:
-    """The key in `field` of a store, cache, topic or index. A key that is not stated has no name and no figures.
+    """The key in `field` of a datastore, cache, topic or index. An undeclared key has no name or distribution.
 
     With `is_in_order`, neighbouring values are stored together; else they are hashed. `hottest` is the share of
     accesses of the most frequent value, and `largest` the bytes of the largest, both before the `split`.
@@ -88,7 +88,7 @@ class Key:
 
     @property
     def count(self) -> float | None:
-        """Return the number of different keys: the values times their split. None if not stated."""
+        """Return the number of different keys: the values times their split. None if unset."""
         return self.values * self.split.figure if self.values else None
 
     @property
@@ -143,7 +143,7 @@ class Key:
 
     @property
     def may_be_sparse(self) -> bool:
-        """Return whether an index states a lower `hottest` than is possible if each write reaches it."""
+        """Return whether an index declares a lower `hottest` than is possible if each write reaches it."""
         is_too_low = self.hottest is not None and self.hottest.shortfall is not None
         return self.is_of_index and self.share_of_writes is None and is_too_low
 
@@ -209,7 +209,7 @@ def _stated_split(component: Component, field: str, key_spec: PartitionKeySpec |
 
 
 def hottest_share_of(key_spec: PartitionKeySpec | None) -> Believed | None:
-    """Return the share of the key's most frequent value before a split, stated or by Zipf; or None."""
+    """Return the hottest value's share before any split, as declared or derived from `zipf`, or None."""
     share = stated(key_spec, "hottest")
     values = stated(key_spec, "cardinality")
     exponent = stated(key_spec, "zipf")

@@ -16,7 +16,7 @@ from archlint.records import NamedTuple
 from archlint.system.elements import stated
 
 ROUNDING = 0.9
-"""A figure that is within this factor of what other figures give was only rounded, as 33% for a third."""
+"""A declared value within this factor of the derived one counts as rounded, such as 33% for a third."""
 
 ZIPF_FIT = 0.5
 """A fitted distribution is rough at its first rank. A measured share may be this part of it."""
@@ -30,7 +30,7 @@ class Believed(NamedTuple):
 
 
 class HottestShare(NamedTuple):
-    """The stated `share` of a key's hottest value. `by_zipf` is what its distribution gives. Gives a share."""
+    """The declared `share` of a key's hottest value, to compare with its cardinality and Zipf distribution."""
 
     share: float
     values: float | None
@@ -38,7 +38,7 @@ class HottestShare(NamedTuple):
 
 
 class GrowingKey(NamedTuple):
-    """The stated `share` of the hottest value of a key that grows. Gives the share of the writes.
+    """The declared `share` of an increasing key's hottest value. `believe` returns its share of the writes.
 
     `first` is the part that grows, if the key has several and is kept in order.
     """
@@ -49,7 +49,7 @@ class GrowingKey(NamedTuple):
 
 
 class KeyOfMessages(NamedTuple):
-    """The stated `share` of a key's hottest value, and the one that it has `in_topic`. Gives the share of the writes.
+    """The declared `share` of a key's hottest value, to compare with its share `in_topic` upstream.
 
     The messages of the topic cause the part `of_writes` of them.
     """
@@ -62,30 +62,30 @@ class KeyOfMessages(NamedTuple):
 
 
 class Split(NamedTuple):
-    """A key that is split into `parts`; None if only a pattern says so. Gives the parts that share its load."""
+    """A key that is split into `parts`, or None if only a pattern declares the split."""
 
     parts: int | None
     keeps_order: bool
 
 
 class Partitions(NamedTuple):
-    """The partitions of a topic, and the `consumers` that read them. Gives how many share the work."""
+    """A topic's partition and consumer counts. `believe` returns how many of them share the work."""
 
     partitions: int
     consumers: int | None
 
 
 class Assignment(NamedTuple):
-    """Consumers that each read whole partitions of a log. Gives the share of the messages that the busiest gets."""
+    """Consumers that each read whole partitions. `believe` returns the busiest one's share of the messages."""
 
     partitions: int
     consumers: int
 
 
 class MoreConsumers(NamedTuple):
-    """The consumers that are `needed`, those that are `running`, and how many can work `at_once`. Gives those at work.
+    """How many consumers are `needed`, are `running`, and can be active `at_once`.
 
-    `limit` is what bounds them, in words, unless that is the number of partitions.
+    `limit` describes what caps them, unless it is the partition count.
     """
 
     needed: float
@@ -95,7 +95,7 @@ class MoreConsumers(NamedTuple):
 
 
 class Backlog(NamedTuple):
-    """A queue of a `length` that overflows unless its consumers handle the `needed` rate. Gives the rate to handle."""
+    """A queue of `length` messages that overflows unless its consumers reach the `needed` rate."""
 
     topic: str
     length: float
@@ -104,19 +104,19 @@ class Backlog(NamedTuple):
 
 
 class ConsumerRate(NamedTuple):
-    """The `rate` of a consumer that works on at most `slots` messages at once, for `time` each. Gives its rate.
+    """A consumer's declared `rate`, to compare with its `concurrency` and its `time` per message.
 
     With `in_calls`, that time is what a message waits for its calls.
     """
 
     rate: float
-    slots: float
+    concurrency: float
     time: float
     in_calls: bool = False
 
 
 class ConsumerGroup(NamedTuple):
-    """Consumers that handle `rate` together, in a service that admits only so much. Gives the rate of all."""
+    """Consumers with a combined `rate`, in a service whose rate limit allows `admitted`."""
 
     consumer: str
     rate: float
@@ -124,7 +124,7 @@ class ConsumerGroup(NamedTuple):
 
 
 class SharedService(NamedTuple):
-    """Consumers that need `rate` together, in replicas that serve only so much. Gives the rate of all."""
+    """Consumers that need a combined `rate`, on replicas whose capacity is `served`."""
 
     consumer: str
     rate: float
@@ -132,7 +132,7 @@ class SharedService(NamedTuple):
 
 
 class ParallelWork(NamedTuple):
-    """Threads or batches that give a consumer its `rate`, where a key keeps its order. Gives the rate of one key."""
+    """A consumer whose `rate` relies on threads or batches, although each key must be processed in order."""
 
     rate: float
     time: float
@@ -140,7 +140,7 @@ class ParallelWork(NamedTuple):
 
 
 class CacheInFront(NamedTuple):
-    """A cache that the share `passing` of a store's reads or writes goes to. Gives the share that is left."""
+    """A cache that receives the share `passing` of a datastore's reads or writes."""
 
     cache: str
     of_reads: bool
@@ -149,7 +149,7 @@ class CacheInFront(NamedTuple):
 
 
 class RateLimit(NamedTuple):
-    """A service that admits only so much of the `peak` that is sent to it. Gives the load that must be served."""
+    """A service whose rate limit allows `admitted` of the `peak` that is sent to it."""
 
     limiter: str
     admitted: float
@@ -157,7 +157,7 @@ class RateLimit(NamedTuple):
 
 
 class StatedLoad(NamedTuple):
-    """The `rate` in a `field` of a component, and what is surely `sent` to it. Gives the load that it gets."""
+    """The `rate` declared in a component's `field`, and the load that is known to be `sent` to it."""
 
     component: str
     field: str
@@ -302,13 +302,13 @@ def _rate_for_backlog(queue: Backlog) -> Believed:
 
 
 def _reachable_rate(consumer: ConsumerRate) -> Believed:
-    most = consumer.slots / consumer.time  # Little's law
+    most = consumer.concurrency / consumer.time  # Little's law
     if most >= ROUNDING * consumer.rate:
         return Believed(consumer.rate)
     gap = gaps.RATE_BEYOND_CALLS if consumer.in_calls else gaps.RATE_BEYOND_SLOTS
     shortfall = gap.shortfall(
         stated=format_quantity(consumer.rate, "rate"),
-        slots=f"{consumer.slots:,.3g}",
+        slots=f"{consumer.concurrency:,.3g}",
         time=format_duration(consumer.time),
     )
     return Believed(most, shortfall)

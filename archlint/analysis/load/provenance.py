@@ -1,4 +1,4 @@
-"""Tells whether a figure was measured, estimated, or typed by a person."""
+"""Tells whether a value was measured, estimated, or typed by a person."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def was_measured(element: Element, field: str) -> bool:
 
 
 def is_typed(element: Element, field: str) -> bool:
-    """Return whether the manifest states the field without an origin, so that a person has typed it."""
+    """Return whether the manifest declares the field without an origin, so that a person has typed it."""
     path = (*element.path, *field.split("."))
     # The spec cannot tell, because it also has the defaults of the language.
     return value_at(element.system.document.data, path) is not ABSENT and path not in _origins(element.system)
@@ -38,7 +38,7 @@ def estimates_behind_objectives(systems: Iterable[System]) -> list[str]:
 
 
 def all_estimates(systems: Iterable[System]) -> list[str]:
-    """Return a phrase that names the estimated figures, or nothing if there are none."""
+    """Return a phrase that names the estimated values, or nothing if there are none."""
     return _describe(_estimated_paths(systems), most=100)
 
 
@@ -53,7 +53,7 @@ def _describe(paths: Iterable[Path], most: int) -> list[str]:
 
 
 def _short_name(path: Path) -> str:
-    """Return the element of a figure and its outermost field, such as `store.failover` or `changes.code`."""
+    """Return a path's element and outermost field, such as `store.failover` or `changes.code`."""
     start = 1 if path[0] in COMPONENTS or path[0] == "flows" else 0
     return ".".join(map(str, path[start : start + 2]))
 

@@ -34,7 +34,7 @@ OF_US = frozenset(
 
 
 def counted_by(component: Component) -> str:
-    """Return `rate_limit.per` in lower case with hyphens; empty if it is not stated."""
+    """Return `rate_limit.per` in lower case with hyphens, or empty if it isn't set."""
     return str(present(stated(component.spec, "rate_limit.per")) or "").lower().replace("_", "-").replace(" ", "-")
 
 
@@ -44,7 +44,7 @@ def is_per_instance(component: Component) -> bool:
 
 
 def limiters(component: Component) -> int | None:
-    """Return how many separate limiters each admit the stated rate; None if per client, or unknown."""
+    """Return how many separate limiters each admit the declared rate, or None if per client, or unknown."""
     per = counted_by(component)
     if per in _PER_WHOLE or (isinstance(component, External) and per in OF_US):
         return 1
@@ -52,7 +52,7 @@ def limiters(component: Component) -> int | None:
 
 
 def rate_limit(component: Component) -> float | None:
-    """Return the requests a second that the whole component admits at full scale; None if the sum is unbounded."""
+    """Return the requests per second that the whole component admits at full scale; None if the sum is unbounded."""
     limit = present(getattr(component.spec, "rate_limit", None))
     if limit is None or (count := limiters(component)) is None:
         return None
@@ -63,7 +63,7 @@ def rate_limit(component: Component) -> float | None:
 
 
 def admitted_in_a_second(component: Component) -> float:
-    """Return the most requests that the component admits in one second, with its `burst`; infinity if unbounded."""
+    """Return the maximum requests that the component admits in one second, with its `burst`; infinity if unbounded."""
     rate = rate_limit(component)
     if rate is None:
         return math.inf
@@ -71,9 +71,9 @@ def admitted_in_a_second(component: Component) -> float:
 
 
 def admitted(component: Component) -> float:
-    """Return the requests a second that a service's rate limit admits; infinity without one.
+    """Return the requests per second that a service's rate limit admits; infinity without one.
 
-    The service refuses the rest, and makes no calls for them.
+    The service rejects the rest, and makes no calls for them.
     """
     limit = rate_limit(component) if isinstance(component, Service) else None
     return math.inf if limit is None else limit

@@ -25,12 +25,12 @@ class Model:
 
     @property
     def bends_in_sight(self) -> bool:
-        """Return whether the peak of throughput is stated or within the tested sizes, and so no extrapolation."""
+        """Return whether the throughput peak is declared or within the tested sizes, so it isn't extrapolated."""
         return self.fitted is None or (self.law.peak or math.inf) <= self.fitted.largest
 
 
 def shares_state(service: Service) -> bool:
-    """Return whether the manifest states how capacity grows with the replicas, by `usl` or load tests."""
+    """Return whether the manifest declares how capacity grows with the replicas, by `usl` or load tests."""
     capacity = service.spec.capacity
     return capacity is not None and (capacity.usl is not None or capacity.measured is not None)
 
@@ -41,7 +41,7 @@ def scales_below_linear(service: Service) -> bool:
 
 
 def model_of(service: Service) -> Model:
-    """Return the service's scalability law, stated or fitted. Raises Unknown if there are too few load tests."""
+    """Return the service's scalability law, declared or fitted. Raises Unknown if there are too few load tests."""
     usl = stated(service.spec, "capacity.usl")
     points = tuple((point.replicas, float(point.rate)) for point in stated(service.spec, "capacity.measured") or ())
     fitted = fit(points)
@@ -57,7 +57,7 @@ def model_of(service: Service) -> Model:
 def best_case_of(service: Service) -> Model:
     """Return the service's scalability law like `model_of`, but also from only one or two load tests.
 
-    Two sizes show only contention, so the law is then an upper bound of what more replicas serve.
+    Two sizes show only contention, so the law is then an upper bound on what more replicas serve.
     """
     rates = {point.replicas: float(point.rate) for point in stated(service.spec, "capacity.measured") or ()}
     if len(rates) == 1 and (per_replica := stated(service.spec, "capacity.per_replica")):
@@ -80,7 +80,7 @@ def best_case_of(service: Service) -> Model:
 
 
 def measured_fall(service: Service, instances: int) -> tuple[tuple[int, float], tuple[int, float]] | None:
-    """Return the best load test and the largest one up to `instances`, if that served clearly less; else None.
+    """Return the best load test and the largest one up to `instances`, if that served clearly less, or None.
 
     Each test is a pair of replicas and rate.
     """
@@ -110,7 +110,7 @@ def best_size(service: Service, model: Model, rate: float, most: int) -> tuple[i
 
 
 def capacity_with_contention(service: Component, most: int) -> float | None:
-    """Return the requests a second that up to `most` replicas serve; None unless contention is stated."""
+    """Return the requests per second that up to `most` replicas serve, or None unless contention is set."""
     if not isinstance(service, Service) or not most or not scales_below_linear(service):
         return None
     try:

@@ -1,4 +1,4 @@
-"""The conditions of rows that ask whether a stated load arrives, and whether a stated ceiling gets a load."""
+"""The conditions of rows that ask whether a declared load arrives, and whether a declared ceiling gets a load."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from archlint.system.schedules import read_schedule
 from archlint.time_units import DAY
 
 ARRIVES = 0.8
-"""A stated rate counts as arriving where at least this share of it does."""
+"""A declared rate counts as arriving where at least this share of it does."""
 
 _RATE_FIELDS = (
     "capacity.per_replica", "capacity.reads", "capacity.writes", "capacity.rate", "rate_limit", "rate_limit.rate",
@@ -46,7 +46,7 @@ def _has_no_load(fact: Fact) -> bool:
 
 
 def _targets_have_no_load(fact: Fact) -> bool:
-    """Return whether the component calls something with a stated rate, and no load is known of any target."""
+    """Return whether the component calls something with a declared rate, and no load is known of any target."""
     calls = getattr(fact.element.component, "calls", ())
     targets = [target for call in calls if not stays_open(call) for target in call.targets]
     has_rate = any(_least_stated_rate(target) < inf for target in targets)
@@ -76,7 +76,7 @@ def _does_not_pass(fact: Fact) -> bool:
 
 
 def _may_be_too_much(rate: float, component: Component) -> bool:
-    """Return whether the rate is above one that the component states, or that its technology has as a limit."""
+    """Return whether the rate is above one that the component declares, or that its technology has as a limit."""
     technology = known_technology(component)
     limits = () if technology is None else technology.limits
     rates = [limit.amount for limit in limits if limit.bounds is not None and limit.bounds.dimension == "per_second"]
@@ -84,13 +84,13 @@ def _may_be_too_much(rate: float, component: Component) -> bool:
 
 
 def _least_stated_rate(component: Component) -> float:
-    """Return the lowest rate that the component states as a capacity or limit; infinity if it states none."""
+    """Return the lowest rate that the component declares as a capacity or limit; infinity if it declares none."""
     rates = (stated(component.spec, field) for field in _RATE_FIELDS)
     return min((rate for rate in rates if isinstance(rate, float)), default=inf)
 
 
 def _has_ceiling(component: Component) -> bool:
-    """Return whether the component states what it can handle, or its technology has limits."""
+    """Return whether the component declares what it can handle, or its technology has limits."""
     if any(stated(component.spec, field) not in (None, NONE) for field in ("capacity", "rate_limit")):
         return True
     technology = known_technology(component)
@@ -141,7 +141,7 @@ def _sends_no_messages(fact: Fact) -> bool:
 
 
 def _leads_to_own_pace(fact: Fact) -> bool:
-    """Return whether the flow or call leads to a job or to clients whose work follows no request."""
+    """Return whether the flow or call targets a job or client whose work isn't driven by requests."""
     element = fact.element
     target = element.target if isinstance(element, Call) else element.component
     if not isinstance(target, Job | Client):
@@ -151,7 +151,7 @@ def _leads_to_own_pace(fact: Fact) -> bool:
 
 
 def _has_other_pace(fact: Fact) -> bool:
-    """Return whether the `every` of a call gives another rate than its `rate`."""
+    """Return whether a call's `every` implies a clearly higher rate than its `rate`."""
     call = fact.element
     assert isinstance(call, Call)
     count = greatest(call.caller)

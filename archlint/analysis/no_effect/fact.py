@@ -1,4 +1,4 @@
-"""One stated fact, as the conditions of a row see it."""
+"""One declared fact, as the conditions of a row see it."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class Fact(NamedTuple):
 
     @property
     def named(self) -> Component | None:
-        """Return the component of this run that the value names, as linking has resolved it; else None."""
+        """Return the component of this run that the value names, as linking has resolved it, or None."""
         element = self.element
         if isinstance(element, Flow) and self.field == "entry":
             return _if_known(element.entry)

@@ -34,19 +34,19 @@ def unused_limits(component: Component) -> Iterator[NoEffect]:
     technologies = [
         technology for technology in (own_technology, *_technologies_used(component)) if technology is not None
     ]
-    for key, figure in (stated(component.as_written, "limits") or {}).items():
+    for key, value in (stated(component.as_written, "limits") or {}).items():
         if not is_handwritten(component.system, (*component.path, "limits", key)):
             continue
         limits = [limit for technology in technologies for limit in technology.limits if key in (limit.id, limit.name)]
         settable = [limit for limit in limits if _can_be_set(limit)]
-        if not settable and any(isclose(limit.amount, figure) for limit in limits):
-            continue  # it confirms the figure of the catalogue
+        if not settable and any(isclose(limit.amount, value) for limit in limits):
+            continue  # it confirms the value of the catalogue
         if not settable:
-            because, write = _why_not_settable(limits[0]) if limits else _why_unknown(component, own_technology, figure)
+            because, write = _why_not_settable(limits[0]) if limits else _why_unknown(component, own_technology, value)
             yield NoEffect(component, key_route("limits", key), because, write, shown=f"limits.{key}")
         # With `per_key`, the setting is a multiplier of the limit, so the two values can't conflict.
         elif own_technology is not None and settable[0] in own_technology.limits and settable[0].per_key is None:
-            yield from _overridden_by(component, own_technology, key, settable[0], float(figure))
+            yield from _overridden_by(component, own_technology, key, settable[0], float(value))
 
 
 def _can_be_set(limit: Limit) -> bool:
@@ -77,14 +77,14 @@ def _why_not_settable(limit: Limit) -> tuple[str, str]:
     return because, write
 
 
-def _why_unknown(component: Component, technology: Technology | None, figure: float) -> tuple[str, str]:
+def _why_unknown(component: Component, technology: Technology | None, value: float) -> tuple[str, str]:
     """Return the reason and the Fix for a key that names no limit."""
     if technology is None and technology_of(component) is None:
         return "`limits` only applies when `technology` is set", _OWN_FIELDS
     limits = [] if technology is None else list(filter(_can_be_set, technology.limits))
     if technology is None or not limits:
         return "archlint knows no adjustable limits for this technology", _OWN_FIELDS
-    limits.sort(key=lambda limit: not _has_unit_of(limit, figure))
+    limits.sort(key=lambda limit: not _has_unit_of(limit, value))
     ids = list(dict.fromkeys(f"`{limit.id}`" for limit in limits))
     write = f"Use one of these limits: {', '.join(ids[:IDS_SHOWN])}."
     if len(ids) > IDS_SHOWN:
@@ -92,11 +92,11 @@ def _why_unknown(component: Component, technology: Technology | None, figure: fl
     return f"{technology.name} has no limit with that name", write
 
 
-def _has_unit_of(limit: Limit, figure: float) -> bool:
+def _has_unit_of(limit: Limit, value: float) -> bool:
     from archlint.analysis.limits.stated_limits import DIMENSIONS
     from archlint.knowledge.measures import UNITS
 
-    return DIMENSIONS.get(UNITS[limit.unit].dimension) == getattr(figure, "dimension", "amount")
+    return DIMENSIONS.get(UNITS[limit.unit].dimension) == getattr(value, "dimension", "amount")
 
 
 def _overridden_by(
@@ -109,9 +109,9 @@ def _overridden_by(
     fields = [known.field for known in technology.settings if known.key == limit.key]
     fields += [default.field for default in technology.defaults if default.key == limit.key]
     field = next(filter(None, fields), None)
-    figure = None if field is None else stated(component.as_written, field)
-    if field is not None and isinstance(figure, int | float):
-        is_different = not isclose(figure, amount)
+    value = None if field is None else stated(component.as_written, field)
+    if field is not None and isinstance(value, int | float):
+        is_different = not isclose(value, amount)
         if is_different and is_handwritten(component.system, (*component.path, *field.split("."))):
             yield NoEffect(component, field, f"{because} for this limit", KEEP_ONE)
     setting = StatedSettings().find(component, technology, limit.key, *limit.also) if limit.key else None

@@ -1,4 +1,4 @@
-"""Finds the figures under `settings` that the technology does not have, and that a limit or a field would take."""
+"""Finds numeric `settings` that the technology doesn't have, and that belong in a limit or a field."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _BECAUSE = "no check reads a setting with that name"
 
 
 def misplaced_settings(component: Component) -> Iterator[NoEffect]:
-    """Yield each handwritten figure under an unknown key of `settings` that belongs under `limits` or in a field."""
+    """Yield each handwritten value under an unknown key of `settings` that belongs under `limits` or in a field."""
     settings = stated(component.as_written, "settings")
     numeric_keys = [
         key for key, value in settings.items() if str(value)[:1].isdigit() and plain(key) not in READ_BY_NAME

@@ -1,4 +1,4 @@
-"""A stated fact that has no effect."""
+"""A declared fact that has no effect."""
 
 from __future__ import annotations
 

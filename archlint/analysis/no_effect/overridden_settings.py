@@ -16,7 +16,7 @@ ROUNDING = 0.1
 
 
 def overridden_settings(component: Component) -> Iterator[NoEffect]:
-    """Yield each handwritten setting whose figure differs from that of the handwritten field for the same fact."""
+    """Yield each handwritten setting whose value differs from that of the handwritten field for the same fact."""
     system = component.system
     seen = set()
     for setting, field, configured in figures_of_settings(component):

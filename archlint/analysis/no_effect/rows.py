@@ -1,4 +1,4 @@
-"""Finds the stated facts for which a row of knowledge/no_effect.tsv holds."""
+"""Finds the declared facts for which a row of knowledge/no_effect.tsv holds."""
 
 from __future__ import annotations
 

@@ -25,7 +25,7 @@ def _has_word(fact: Fact, field: str, word: str) -> bool:
 
 
 def _is_above(fact: Fact, other: str) -> bool:
-    """Return whether the figure of the fact is above that of another field of its element."""
+    """Return whether the value of the fact is above that of another field of its element."""
     return bool(stated(fact.element.spec, fact.field) > stated(fact.element.spec, other))
 
 

@@ -20,7 +20,7 @@ def values_at(value: object, steps: Path, path: Path = ()) -> Iterator[tuple[Pat
 
 
 def is_handwritten(system: System, path: Path) -> bool:
-    """Return whether the manifest itself states the value at `path`, and no importer has written it."""
+    """Return whether the manifest itself declares the value at `path`, and no importer has written it."""
     document = system.document
     value = value_at(document.data, path)
     if value is ABSENT:

@@ -22,7 +22,7 @@ def allowance_of(flow: Flow) -> Allowance | None:
     budget = Budget.of_flow(flow)
     if budget is None:
         return None
-    # An objective like `slo: 99.9%` states no window. Then 30 days are meant.
+    # An SLO like `slo: 99.9%` has no window, so use 30 days.
     if budget.in_window is None:
         return Allowance(flow, (1 - budget.availability) * THIRTY_DAYS, "per 30 days")
     return Allowance(flow, budget.in_window, "per SLO window")

@@ -26,7 +26,7 @@ def configured_backup(store: Datastore) -> str | None:
 
 
 def backup_of(store: Datastore) -> object:
-    """Return the store's stated backup, or else the configured one, or None if nothing is known.
+    """Return the store's declared backup, or otherwise the configured one, or None if nothing is known.
 
     A backup with a retention of 0 counts as `none`.
     """

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Lasting:
-    """The seconds until a buffer is full. `size` and `rate` are per instance, and None if the time is stated."""
+    """The seconds until a buffer is full. `size` and `rate` are per instance, and None if the time is set."""
 
     seconds: float
     size: float | None = None
@@ -53,7 +53,7 @@ class Backlog:
 def buffer_of(publish: Publish, load: Load) -> Derived[Lasting]:
     """Return how long the producer's buffer lasts at peak while the broker is down.
 
-    This is the stated time, or else size / (messages a second of one instance x their size).
+    This is the declared time, or otherwise size / (messages per second of one instance x their size).
     """
     buffer = publish.spec.buffer
     if buffer == NONE:
@@ -122,7 +122,7 @@ def _time_to_fill(publish: Publish, size: float, count: Derived[int], load: Load
     topic_message_size = None if publish.topic is None else stated(publish.topic.spec, "message_size")
     message_size = publish.spec.size if publish.spec.size is not None else topic_message_size
     if isinstance(rate, Unknown) or isinstance(count, Unknown) or message_size is None:
-        missing = [field for figure in (rate, count) if isinstance(figure, Unknown) for field in figure.fields]
+        missing = [field for term in (rate, count) if isinstance(term, Unknown) for field in term.fields]
         return Unknown(*missing, *(["size"] if message_size is None else []))
     bytes_per_second = rate.value / max(1, count.value) * float(message_size)
     seconds = float(size) / bytes_per_second if bytes_per_second else float("inf")
@@ -147,7 +147,7 @@ def length_of(topic: Topic) -> float | None:
 
 
 def bytes_of_log(topic: Topic) -> float | None:
-    """Return the bytes beyond which all partitions of a log delete their oldest messages, or None if not stated."""
+    """Return the bytes beyond which all partitions of a log delete their oldest messages, or None if unset."""
     size = topic.spec.max_size
     partitions = topic.spec.partitions
     if not isinstance(size, float | int) or not partitions or topic.spec.cleanup in (NONE, "compact"):
@@ -169,13 +169,13 @@ def memory_for(topic: Topic) -> float | None:
 
 
 def refuses_without_memory(topic: Topic, settings: HasSettings) -> bool:
-    """Return whether a broker whose memory is full refuses messages. Only `allkeys` policies evict a queue."""
+    """Return whether a broker whose memory is full rejects messages. Only `allkeys` policies evict a queue."""
     policy = setting(topic, "maxmemory-policy", settings=settings)
     return policy is None or not str(policy.value).lower().startswith("allkeys")
 
 
 def time_until_refused(topic: Topic, load: Load, settings: HasSettings) -> float | None:
-    """Return the seconds at peak until a queue that nothing consumes refuses messages; None if that is not known."""
+    """Return the seconds at peak until an unconsumed queue starts rejecting messages, or None if unknown."""
     times = []
     if refuses_when_full(topic, settings) and isinstance(lasting := queue_of(topic, load), Known):
         times.append(lasting.value.seconds)
@@ -197,7 +197,7 @@ def queue_of(topic: Topic, load: Load) -> Derived[Lasting] | None:
 
 
 def refuses_when_full(topic: Topic, settings: HasSettings) -> bool:
-    """Return whether the queue is set to refuse new messages when it is full, and not to remove its oldest."""
+    """Return whether the queue is set to reject new messages when it is full, and not to remove its oldest."""
     policy = setting(topic, "overflow", "x-overflow", "discard", settings=settings)
     return policy is not None and str(policy.value).lower() in ("reject-publish", "reject-publish-dlx", "new")
 
@@ -223,9 +223,9 @@ def outages_of(broker: Component) -> list[Outage]:
 
 
 def manual_recovery(system: System) -> list[Outage]:
-    """Return the outage of a manual recovery in a list, or an empty list if none of its times is stated.
+    """Return the outage of a manual recovery in a list, or an empty list if none of its times is set.
 
-    The sum of the stated times is a lower bound.
+    The sum of the declared times is a lower bound.
     """
     time = response_time(system)
     return [] if time is None else [Outage(time, "a manual recovery takes")]

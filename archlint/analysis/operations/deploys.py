@@ -53,7 +53,7 @@ def _min_instances(component: Component) -> int:
 
 
 def overlaps(component: Component) -> bool:
-    """Return whether the manifest states that a deploy runs new and old instances at the same time."""
+    """Return whether the manifest declares that a deploy runs new and old instances at the same time."""
     strategy = stated(component.spec, "deploy.strategy")
     return strategy == "canary" or (
         strategy != "recreate" and added_by_a_deploy(component, _min_instances(component)) > 0
@@ -61,7 +61,7 @@ def overlaps(component: Component) -> bool:
 
 
 def may_overlap(component: Component) -> bool:
-    """Return whether a deploy runs new and old instances at the same time, or nothing stated rules that out."""
+    """Return whether a deploy runs new and old instances together, or the manifest doesn't rule that out."""
     if overlaps(component):
         return True
     return (
@@ -80,7 +80,7 @@ def stops_all_old(component: Component) -> bool:
 
 
 def started_together(component: Component) -> int:
-    """Return how many new instances a deploy starts at the same time, as far as that is stated."""
+    """Return how many new instances a deploy starts at the same time, as far as that is set."""
     count = _min_instances(component)
     if stated(component.spec, "deploy.strategy") == "recreate":
         return count

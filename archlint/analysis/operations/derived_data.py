@@ -19,7 +19,7 @@ def fills_again(store: Datastore) -> bool:
 
 
 def has_a_source(store: Component) -> bool:
-    """Return whether the store is stated to be a replica of another, or a projection that can be rebuilt."""
+    """Return whether the store is declared to be a replica of another, or a projection that can be rebuilt."""
     return stated(store.spec, "replica_of") is not None or bool(rebuilds_of(store))
 
 

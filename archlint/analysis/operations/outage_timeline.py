@@ -22,7 +22,7 @@ from archlint.system.elements import Component, Flow, stated
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """What happens to a component `seconds` after the loss. `seconds` and `automatic` are None if not stated."""
+    """What happens to a component `seconds` after the loss. `seconds` and `automatic` are None if unset."""
 
     kind: Literal["failover", "autoscaling", "removal", "expiry"]
     component: Component
@@ -40,7 +40,7 @@ class Moment:
 
     @property
     def after(self) -> float | None:
-        """Return the seconds from the loss to the last of the events, or None if an event states no time."""
+        """Return the seconds from the loss to the last of the events, or None if an event declares no time."""
         times = [event.seconds for event in self.events]
         return None if None in times else max(filter(None, times), default=0.0)
 
@@ -180,7 +180,7 @@ def _failovers(model: OutageModel, initial: Cascade) -> Iterator[Event]:
         if any(map(initial.answers.is_down, failover_controllers(component))):
             automatic = False
         if automatic is False and stated(component.spec, "failover.automatic") is not False:
-            time = None  # the stated time is not that of a manual failover
+            time = None  # the declared time is not that of a manual failover
         yield Event("failover", component, None if time is None else time.seconds, automatic)
 
 

@@ -25,7 +25,7 @@ QUANTILES = {"p50": 0.5, "p90": 0.9, "p95": 0.95, "p99": 0.99, "p999": 0.999}
 class Start:
     """The seconds that an instance gets to start before `probe` restarts it: grace + interval x failures.
 
-    `assumed` means that no grace is stated, so it is 0, as on the common platforms.
+    `assumed` means that no grace is set, so it is 0, as on the common platforms.
     """
 
     probe: Any
@@ -47,9 +47,9 @@ class Start:
 
 @dataclass(frozen=True, slots=True)
 class Slow:
-    """A probe that takes as long as a request, and whose `timeout` is below the `latency` at a stated `quantile`.
+    """A probe that takes as long as a request, and whose `timeout` is below the `latency` at a declared `quantile`.
 
-    It acts after `failures` timeouts in a row. Each try counts as independent.
+    It acts after `failures` timeouts in a row. Attempts are treated as independent.
     """
 
     probe: Any
@@ -113,7 +113,7 @@ def deep_probes(component: Component) -> list[Any]:
 
 
 def kind_of(probe: Any) -> str:
-    """Return the probe's kind, or "balancer" if it states none."""
+    """Return the probe's kind, or "balancer" if it declares none."""
     return str(probe.kind or "balancer")
 
 
@@ -150,7 +150,8 @@ def start_of(component: Component, *, scheduled: bool) -> Known[Start] | Unknown
 def is_as_slow_as_requests(component: Component, probe: Any) -> bool:
     """Return whether the probe takes as long as a request.
 
-    A shallow probe (`deep: false`) does less than a request, but has to wait for one if an instance has only one slot.
+    A shallow probe (`deep: false`) does less than a request, but has to wait for one if the instance has a single
+    worker.
     """
     return probe.deep is not False or stated(component.spec, "capacity.concurrency") == 1
 
@@ -173,14 +174,14 @@ def slow_probe(component: Component, probe: Any, *, scheduled: bool) -> Known[Sl
 
 def starved_probe(component: Component, probe: Any, *, scheduled: bool) -> Starved | None:
     """Return how the probe competes with requests for a worker, or None if it doesn't or a value is unknown."""
-    slots = stated(component.spec, "capacity.concurrency")
-    if not probe.takes_slot or not slots:
+    concurrency = stated(component.spec, "capacity.concurrency")
+    if not probe.takes_slot or not concurrency:
         return None
     interval, failures = _interval_and_failures(probe, scheduled=scheduled)
     timeout = TIMEOUT if probe.timeout is None and scheduled else probe.timeout
     if timeout is None or interval is None or failures is None:
         return None
-    return Starved(float(slots), float(timeout), interval, failures)
+    return Starved(float(concurrency), float(timeout), interval, failures)
 
 
 def _interval_and_failures(probe: Any, *, scheduled: bool) -> tuple[float | None, int | None]:

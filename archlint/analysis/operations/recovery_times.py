@@ -1,4 +1,4 @@
-"""Computes how long a store needs to serve again after each class of failure, from the stated steps."""
+"""Computes how long a store needs to serve again after each class of failure, from the declared steps."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ class Step:
 class Recovery:
     """The recovery time that is `promised` for a class of failure, and the steps until the store serves again.
 
-    `by` is "failover" or "restore"; `route` is the field that states the promise.
+    `by` is "failover" or "restore", and `route` is the field that sets the RTO.
     """
 
     kind: str
@@ -50,21 +50,21 @@ class Recovery:
 
     @property
     def total(self) -> float:
-        """Return the seconds of all stated steps: a lower bound of the recovery time."""
+        """Return the seconds of all declared steps: a lower bound on the recovery time."""
         return sum(step.seconds or 0.0 for step in self.steps)
 
     @property
     def missing(self) -> tuple[str, ...]:
-        """Return the fields of the steps whose time is not stated."""
+        """Return the fields of the steps whose time isn't set."""
         return tuple(step.field for step in self.steps if step.seconds is None)
 
     def without(self, name: str) -> float:
-        """Return the seconds of all stated steps except the step with this name."""
+        """Return the seconds of all declared steps except the step with this name."""
         return sum(step.seconds or 0.0 for step in self.steps if step.name != name)
 
 
 def recoveries(store: Component, geography: Geography) -> Iterator[Recovery]:
-    """Yield the steps of recovery for each class of failure for which the store promises an RTO."""
+    """Yield the recovery steps for each failure class for which the datastore declares an RTO."""
     for kind, route, rto in promised_times(store):
         scope = failover_scope(store, geography)
         if kind != "corruption" and scope is not None and _REACHES[scope] >= _REACHES[kind]:
@@ -78,7 +78,7 @@ def recoveries(store: Component, geography: Geography) -> Iterator[Recovery]:
 
 
 def rebuild_time(store: Component, geography: Geography) -> float:
-    """Return the seconds of the stated steps that restore the store in another region."""
+    """Return the seconds of the declared steps that restore the store in another region."""
     return sum(step.seconds or 0.0 for step in _restore_steps(store, "region", geography))
 
 
@@ -96,7 +96,7 @@ def _needs_restore(store: Component, kind: str, rto: float, geography: Geography
 
 
 def has_copy_far_away(store: Component, geography: Geography) -> bool:
-    """Return whether the store's nodes and replicas span regions, or its failover is stated to reach another."""
+    """Return whether the store's nodes and replicas span regions, or its failover is declared to reach another."""
     copies = (store, *(edge.source for edge in store.incoming if edge.kind == "replica_of"))
     regions = {region for copy in copies for region in geography.regions(copy)}
     return len(regions) > 1 or failover_scope(store, geography) in FAR
@@ -105,7 +105,7 @@ def has_copy_far_away(store: Component, geography: Geography) -> bool:
 def failover_scope(store: Component, geography: Geography) -> str | None:
     """Return the largest loss that the store's failover covers, such as "zone", or None without a failover.
 
-    If no scope is stated, it follows from the regions that the failover goes to.
+    If no scope is set, it follows from the regions that the failover goes to.
     """
     if stated(store.spec, "failover") in (None, NONE):
         return None
@@ -118,7 +118,7 @@ def failover_scope(store: Component, geography: Geography) -> str | None:
 
 
 def promised_times(store: Component) -> Iterator[tuple[str, str, float]]:
-    """Yield the class of failure, the field and the seconds of each RTO that the store states.
+    """Yield the class of failure, the field and the seconds of each RTO that the store declares.
 
     An RTO without a class is for the loss of a zone if the failover covers that, and else of an instance.
     """
@@ -184,7 +184,7 @@ def _response_steps(system: System) -> Iterator[Step]:
 
 
 def _replay_time(store: Component) -> float:
-    """Return the seconds to replay the events since the store's last snapshot, or 0 if that is not stated."""
+    """Return the seconds to replay the events since the store's last snapshot, or 0 if that isn't set."""
     names = {store.name, f"{store.system.name}/{store.name}"}
     times = []
     for snapshot in store.system.manifest.snapshots.values():
@@ -197,7 +197,7 @@ def _replay_time(store: Component) -> float:
 
 
 def _writes_between_snapshots(store: Component, snapshot: Any) -> float:
-    """Return the number of writes between two snapshots, or 0 if the interval or the mean rate is not stated."""
+    """Return the number of writes between two snapshots, or 0 if the interval or the mean rate isn't set."""
     return (_seconds_or_none(snapshot.every) or 0.0) * float(stated(store.spec, "load.writes_mean") or 0.0)
 
 

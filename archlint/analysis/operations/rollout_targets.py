@@ -53,7 +53,7 @@ def around_entry(spec: ChangeSpec, flow: Flow) -> list[Component]:
 
 @once
 def _asynchronous_workers(flow: Flow) -> list[Component]:
-    """Return the consumers of the flow's messages and what they need, if the flow promises a `completion` time."""
+    """Return the consumers of the flow's messages and their dependencies, if the flow has a `completion` SLO."""
     if flow.entry is None or getattr(SloScope.objective(flow), "completion", None) is None:
         return []
     work = work_started_by([(flow, flow.entry)])

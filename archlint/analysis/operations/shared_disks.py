@@ -22,7 +22,7 @@ _WORDS_FOR_SPACE = ("disk", "space", "storage", "volume", "quota", "bytes")
 
 @dataclass(frozen=True, slots=True)
 class Neighbour:
-    """A component on the disk of another. `forever` has its topics that are stated to keep everything."""
+    """A component on the disk of another. `forever` has its topics that are declared to keep everything."""
 
     component: Component
     forever: tuple[Topic, ...]
@@ -48,7 +48,7 @@ def neighbours_of(store: Component, settings: HasSettings | None = None) -> list
 def crowded_by(component: Component, settings: HasSettings | None = None) -> list[tuple[Component, Neighbour]]:
     """Return the stores of record whose disk the component can fill, each with the component as its neighbour.
 
-    This covers the case in which only the log, index or broker states that they share a disk.
+    This covers the case in which only the log, index or broker declares that they share a disk.
     """
     is_record = isinstance(component, Datastore) and component.spec.tier != "best-effort" and not fills_again(component)
     if is_record or is_bounded(component, settings):
@@ -114,7 +114,7 @@ def _retention_value(topic: Topic, settings: HasSettings | None) -> object:
 
 
 def _unlimited_topics(component: Component, settings: HasSettings | None) -> list[Topic]:
-    """Return the component's topics that are stated to keep their messages without a limit."""
+    """Return the component's topics that are declared to keep their messages without a limit."""
     return [
         topic
         for topic in _topics_of(component)

@@ -39,7 +39,7 @@ def withdrawal_of(image: str) -> Withdrawal | None:
 class Support:
     """The end of support of a version. Standard support had ended by `end`.
 
-    After `last`, `provider` no longer runs the version or refuses updates. `follows` is a word of `support_terms.tsv`;
+    After `last`, `provider` no longer runs the version or rejects updates. `follows` is a word of `support_terms.tsv`;
     it and `provider` are empty if only the fixes stop. `is_announced` means that `end` was still ahead when the table
     was made, and such dates often move.
     """

@@ -79,7 +79,7 @@ def limits_before(service: Component) -> dict[Component, float]:
 
 
 def _calls_allowed_by_limit(caller: Service, target: Component) -> float | None:
-    """Return the calls a second to the target that the caller's rate limit allows.
+    """Return the calls per second to the target that the caller's rate limit allows.
 
     Returns None without a limit, or if the caller also calls without a request.
     """
@@ -93,6 +93,6 @@ def _calls_allowed_by_limit(caller: Service, target: Component) -> float | None:
 
 
 def _share_of_operation(call: Call) -> float:
-    """Return the share of the caller's requests that are for the call's operation; 1 if not stated."""
+    """Return the share of the caller's requests that are for the call's operation, or 1 if unset."""
     share = call.caller.operations[call.operation].share if call.operation else None
     return 1.0 if share is None else float(share)

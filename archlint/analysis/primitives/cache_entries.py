@@ -28,7 +28,7 @@ def memory_of(cache: Cache, settings: HasSettings) -> float | None:
 
 
 def working_set_of(cache: Cache) -> float | None:
-    """Return the bytes of the cache's working set: as stated, else keys x entry size, else its size; or None."""
+    """Return the cache's working set in bytes: declared, or keys x entry size, or its size, or None."""
     spec = cache.spec
     used = stated(cache.spec, "memory.working_set")
     if used is None:
@@ -37,7 +37,7 @@ def working_set_of(cache: Cache) -> float | None:
 
 
 def reads_of(cache: Cache, load: Load) -> Known[float] | Unknown:
-    """Return the cache's reads a second at peak. Load that is no stated write, such as a flow's, counts as reads."""
+    """Return the cache's peak reads per second. Load with unknown access, such as a flow's, counts as reads."""
     reads = load.reads(cache)
     requests = load.requests(cache)
     if isinstance(reads, Known) or isinstance(requests, Unknown):
@@ -46,13 +46,13 @@ def reads_of(cache: Cache, load: Load) -> Known[float] | Unknown:
 
 
 def hottest_reads(cache: Cache, load: Load) -> float | None:
-    """Return the reads a second of the hottest entry: as stated, or from the Zipf distribution; else None."""
+    """Return the reads per second of the hottest entry: as declared, or from the Zipf distribution, or None."""
     reads = reads_of(cache, load)
     return hottest_entry_reads(cache, reads.value if isinstance(reads, Known) else None)
 
 
 def ttl_of(cache: Cache) -> float | None:
-    """Return the seconds that an entry lives; infinity if entries never expire, None if not stated."""
+    """Return the seconds that an entry lives, or infinity if entries never expire, None if unset."""
     ttl = cache.spec.ttl
     # For Memcached, a TTL of 0 means that entries never expire.
     if ttl == NONE or (ttl == 0 and runs(cache, "memcached")):

@@ -63,7 +63,7 @@ def entry_losses(cache: Cache) -> Iterator[EntryLoss]:
 
 
 def copies_survive(cache: Cache, loss: str, nodes: int) -> bool | None:
-    """Return whether a copy of each entry survives the loss of an instance or a zone; None if not stated."""
+    """Return whether a copy of each entry survives the loss of an instance or a zone, or None if unset."""
     if nodes == 1 or runs(cache, "memcached"):
         return False
     replicated = _is_replicated(cache)
@@ -80,7 +80,7 @@ def copies_survive(cache: Cache, loss: str, nodes: int) -> bool | None:
 
 
 def _is_replicated(cache: Cache) -> bool | None:
-    """Return whether each entry has a second copy; None if that is not stated."""
+    """Return whether each entry has a second copy, or None if that isn't set."""
     if isinstance(copies := copies_of(cache), Known):
         return copies.value > 1
     size = redundancy(cache)
@@ -91,7 +91,7 @@ def _is_replicated(cache: Cache) -> bool | None:
 
 
 def _fails_over_automatically(cache: Cache) -> bool | None:
-    """Return whether a copy takes over automatically, as stated or by its technology; None if unknown."""
+    """Return whether a copy takes over automatically, as declared or by its technology, or None if unknown."""
     if has_two_failovers(cache):
         return True
     automatic = stated(cache.spec, "failover.automatic")
@@ -131,12 +131,12 @@ def serving_misses(cache: Cache, reads: Known[float] | Unknown, capacity: Capaci
 
 
 def _holder_of_read_capacity(store: Component) -> Component:
-    """Return the store if it states `capacity.reads`, and otherwise the server that it runs on, if any."""
+    """Return the store if it declares `capacity.reads`, and otherwise the server that it runs on, if any."""
     return with_capacity(store, "capacity.reads")
 
 
 def read_limit(store: Component, capacity: Capacity) -> Known[tuple[str, float]] | Unknown | None:
-    """Return the field that limits the reads a second of what backs a cache, and the limit; None if none can."""
+    """Return the field that limits the reads per second of what backs a cache, and the limit; None if none can."""
     if isinstance(store, Service):
         count = capacity.most_at_peak(store)
         rate = rate_of_one(store)
@@ -168,7 +168,7 @@ def _stated_limit(store: Component, field: str, route: str) -> Known[tuple[str, 
 
 
 def reads_before(store: Component, misses: float, load: Load) -> tuple[float, tuple[str, ...]]:
-    """Return the store's reads a second while the cache is warm; if unknown, `misses` and the missing field."""
+    """Return the store's reads per second while the cache is warm; if unknown, `misses` and the missing field."""
     reads = load.reads(store) if isinstance(store, Datastore | Cache) else load.requests(store)
     return (reads.value, ()) if isinstance(reads, Known) else (misses, ("datastores.*.load.reads",))
 
@@ -197,7 +197,10 @@ class ColdReads:
 
 
 def cold_reads(cache: Cache, capacity: Capacity) -> ColdReads | None:
-    """Return what an empty cache does to its store; None without a store or a load. Without a ratio, all reads hit."""
+    """Return the reads that an empty cache sends to its datastore, or None without a datastore or a load.
+
+    If `hit_ratio` isn't set, all reads are assumed to hit while the cache is warm.
+    """
     reads = reads_of(cache, capacity.load)
     store = serving_misses(cache, reads, capacity)
     if store is None or not isinstance(reads, Known):
@@ -215,7 +218,7 @@ def readers_hold_back(cache: Cache, store: Component) -> bool:
 
 
 def keeps_serving(cache: Cache, store: Component, capacity: float) -> bool:
-    """Return whether the store surely works on no more than `capacity`, however many reads miss the cache."""
+    """Return whether the store definitely works on no more than `capacity`, however many reads miss the cache."""
     if isinstance(store, Service):
         admitted = rate_limit(store)
         if sheds_load(store) or (admitted is not None and admitted <= capacity):

@@ -1,4 +1,4 @@
-"""Finds the writes that a stated transaction commits together, and whether its stores can do that."""
+"""Finds the writes that a declared transaction commits together, and whether its stores can do that."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _ATOMIC = ("local", "2pc")
 
 
 def commits_with(write: Call) -> Iterator[tuple[Transaction, Call]]:
-    """Yield each other write that is stated to commit whenever this one does, with the transaction of both."""
+    """Yield each other write that is declared to commit whenever this one does, with the transaction of both."""
     for transaction in write.system.transactions.values():
         if _is_step(write, transaction):
             others = (call for call in write.caller.calls if call is not write and _is_step(call, transaction))

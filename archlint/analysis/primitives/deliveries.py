@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 def deliveries_of(consume: Consume) -> float | None:
-    """Return the most deliveries of one message; infinity if stated to be unlimited, None if not stated."""
+    """Return the maximum deliveries of one message: infinity if unlimited, or None if it isn't set."""
     max_deliveries = consume.spec.max_deliveries
     if max_deliveries is not None:
         return math.inf if max_deliveries == "unlimited" else float(max_deliveries)
@@ -50,7 +50,7 @@ def hides_deliveries(consume: Consume) -> bool:
 
 
 def lease_of(consume: Consume) -> float | None:
-    """Return the seconds until an unacknowledged message is delivered again, or None if not stated."""
+    """Return the seconds until an unacknowledged message is delivered again, or None if unset."""
     if consume.spec.lease is not None:
         return float(consume.spec.lease)
     return seconds_in(_first_setting(consume, "lease"))

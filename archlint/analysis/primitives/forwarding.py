@@ -19,7 +19,7 @@ def only_call(service: Component | None, access: str) -> Call | None:
 def reads_for(call: Call) -> list[Call]:
     """Return the call and the chain of reads that pass it on, up to a read with its own `max_staleness`.
 
-    Such a read is judged separately, and is not included.
+    Such a read is checked separately, and is not included.
     """
     chain = {call: None}
     while True:

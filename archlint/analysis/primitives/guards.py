@@ -1,6 +1,6 @@
-"""Judges whether a store refuses repeated work before that gets to a later write.
+"""Checks whether a datastore rejects duplicate work before it reaches a later write.
 
-A guard is stated (`guard: true`), or only suggested by a keyed write that comes first.
+A guard is either declared with `guard: true`, or only suggested by an earlier write with a key.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from archlint.system.naming import name_targets
 
 @once
 def guards_of(caller: Caller) -> list[Call]:
-    """Return the writes by which a store can refuse a request, and those that are stated to."""
+    """Return the caller's writes that can reject a duplicate request, or that set `guard: true`."""
     return list(filter(_may_guard, effects_of(caller)))
 
 
@@ -35,7 +35,7 @@ def _may_guard(call: Call) -> bool:
 
 
 def verdict_of_guards(write: Call | Publish, guards: list[Call], flow: Flow | None) -> Protection | Shortfall | None:
-    """Return whether a stated guard stops the repeat before the write; None without guards.
+    """Return whether a declared guard stops the repeat before the write, or None without guards.
 
     The repeat is a request of the `flow`, or else a message or a run.
     """
@@ -51,7 +51,7 @@ def verdict_of_guards(write: Call | Publish, guards: list[Call], flow: Flow | No
 
 
 def verdict_of_stated_guards(write: Call | Publish) -> Protection | Shortfall | None:
-    """Return whether a stated guard stops any repeated work before the write; None if none is stated."""
+    """Return whether a declared guard stops any repeated work before the write, or None if none is set."""
     return verdict_of_guards(write, [call for call in _guards_of_same_work(write) if call.spec.guard], None)
 
 
@@ -60,7 +60,7 @@ def is_guarded(write: Call | Publish) -> bool:
 
 
 def suggested_guard(write: Call | Publish) -> Call | None:
-    """Return a keyed write that would stop a repeat before this one, if its call stated `guard: true`."""
+    """Return a keyed write that would stop duplicates before this one if it set `guard: true`, or None."""
     unstated = (call for call in _guards_of_same_work(write) if call.spec.guard is None and is_guard(call))
     return next((guard for guard in unstated if guard is not write and not _shortfall(guard, write, None)), None)
 

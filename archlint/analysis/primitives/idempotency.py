@@ -1,4 +1,4 @@
-"""Judges a stated `idempotency` or `dedupe` by the other stated facts, whatever the cause of a repeat is."""
+"""Checks a declared `idempotency` or `dedupe` against the rest of the manifest, whatever causes the duplicate."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ def _idempotent_steps(system: System) -> dict[tuple[str | None, str | None], Ide
 
 
 def has_key(call: Call) -> bool:
-    """Return whether the call states an idempotency key, and not a protection that needs none."""
+    """Return whether the call declares an idempotency key, and not a protection that needs none."""
     return idempotency_of(call) not in (None, NONE, *REPEATABLE)
 
 
@@ -82,7 +82,7 @@ def takes_no_key(call: Call) -> bool:
 
 @once
 def shortfall_of_idempotency(call: Call) -> Shortfall | None:
-    """Return why the stated idempotency of the call does not hold; None if it does, or if none is stated."""
+    """Return why the declared idempotency of the call does not hold, or None if it does, or if none is set."""
     idempotency = idempotency_of(call)
     if idempotency in (None, NONE):
         return None
@@ -107,7 +107,7 @@ def _idempotency_shortfalls(call: Call, idempotency: IdempotencySpec | str) -> I
 
 @once
 def shortfall_of_dedupe(consume: Consume) -> Shortfall | None:
-    """Return why the stated `dedupe` recognises no second message; None if it does, or if none is stated."""
+    """Return why the consumer's `dedupe` misses duplicates, or None if it works or isn't set."""
     dedupe = consume.spec.dedupe
     if dedupe in (None, NONE, "natural"):
         return None
@@ -122,7 +122,7 @@ def shortfall_of_dedupe(consume: Consume) -> Shortfall | None:
 
 
 def verdict_of_transaction(write: Call) -> Protection | Shortfall | None:
-    """Return whether the write is rolled back with another whose key is refused; None if no transaction joins them."""
+    """Return whether the write rolls back when another's key is rejected, or None if they share no transaction."""
     for transaction, other in commits_with(write):
         has_key_or_condition = idempotency_of(other) not in (None, NONE, "natural")
         if has_key_or_condition:
@@ -167,7 +167,7 @@ def _multi_leader_shortfall(call: Call) -> Shortfall | None:
 
 
 def contradicting_write(call: Call) -> Shortfall | None:
-    """Return the shortfall of a call that is said to change nothing a second time, but causes an unsafe write."""
+    """Return a shortfall if a supposedly idempotent call causes a non-idempotent write downstream, or None."""
     if write := unsafe_write_behind(call):
         return UNSAFE_WRITE_BEHIND.shortfall(service=write.caller.label, target=name_targets(write))
     return None
@@ -205,7 +205,7 @@ def _lets_repeats_pass(sent: Sent) -> bool:
 
 
 def is_unsafe(write: Call) -> bool:
-    """Return whether the write states that nothing recognises a repeat, and a repeat may do harm."""
+    """Return whether the write declares that nothing recognises a repeat, and a repeat may do harm."""
     return idempotency_of(write) == NONE and may_do_harm(write) and verdict_of_transaction(write) is not ONE_TRANSACTION
 
 
@@ -244,7 +244,7 @@ def _unsaved_key(write: Call) -> Shortfall | None:
         return None  # the key can be saved with the write
     records = [effect for effect in effects_of(service) if stays_in_a_store(effect)]
     if not records and is_stateful is None:
-        return None  # its store may not be stated
+        return None  # its datastore may be missing from the manifest
     earlier = [record for record in records if _is_done_before(record, write)]
     if is_stateful and not any(map(is_guard, earlier)):
         return None  # it can keep the keys itself, and no call says that they go elsewhere

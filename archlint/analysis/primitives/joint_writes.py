@@ -48,7 +48,7 @@ _AUXILIARY_BEHAVIOURS: tuple[BehaviourName, ...] = (
 
 
 def writes_with(publish: Publish) -> list[tuple[Call, bool]]:
-    """Return the writes to stores that the publishing request may also make, each with whether it surely does."""
+    """Return the writes to stores that the publishing request may also make, each with whether it definitely does."""
     pairs = (
         (call, _same_request_makes(call, publish)) for call in _datastore_writes(publish.publisher) if _must_last(call)
     )
@@ -56,7 +56,7 @@ def writes_with(publish: Publish) -> list[tuple[Call, bool]]:
 
 
 def write_of_another(publish: Publish) -> Call | None:
-    """Return the publishing request's write to a service that stores it and publishes nothing; else None."""
+    """Return the publishing request's write to another service that stores data but doesn't publish, or None."""
     for call in publish.publisher.calls:
         target = call.target
         stores_it = (
@@ -68,7 +68,7 @@ def write_of_another(publish: Publish) -> Call | None:
 
 
 def _must_last(call: Call) -> bool:
-    """Return whether the write must be kept: it is required, and is no file, lock or best-effort data."""
+    """Return whether the write must be durable: it is required, and isn't a file, lock or best-effort data."""
     store = reached_by(call)[0]
     # A file or a lock does no harm without its message.
     is_auxiliary = keeps_objects(store) or stated(store.spec, "model") in APART or does(store, "coordinates")
@@ -108,7 +108,7 @@ def is_caused_by_messages(call: Call) -> bool:
 
 
 def is_reconciled(*items: Publish | Component) -> bool:
-    """Return whether one of the items states a reconciliation, which finds and repairs what only one place has."""
+    """Return whether one of the items declares a reconciliation, which finds and repairs what only one place has."""
     jobs = (present(getattr(item.spec, "reconciliation", None)) for item in items)
     return any(job is not None and job.repairs is not False and works(job) for job in jobs)
 
@@ -146,7 +146,7 @@ def writes_before(call: Call, writes: list[Call]) -> list[Call]:
 
 
 def may_keep_only_keys(call: Call) -> bool:
-    """Return whether the call saves a key that expires, in a store for which the manifest shows no other use."""
+    """Return whether the call's datastore appears to hold nothing but expiring idempotency keys."""
     store = reached_by(call)[0]
     is_kept = any(stated(store.spec, field) not in (None, NONE) for field in ("backup", "rpo"))
     if is_kept or any(edge.call is None for edge in store.incoming):
@@ -171,7 +171,7 @@ def _writes_store_of_record(call: Call) -> bool:
 
 
 def in_one_request(one: Call, other: Call) -> bool:
-    """Return whether one of the two calls is surely made by every request that makes the other."""
+    """Return whether one of the two calls is definitely made by every request that makes the other."""
     return bool(_same_request_makes(one, other)) or bool(_same_request_makes(other, one))
 
 
@@ -223,7 +223,7 @@ def _datastore_writes(caller: Caller) -> Iterator[Call]:
 
 
 def _same_request_makes(call: Call, other: Call | Publish) -> bool | None:
-    """Return whether the request that makes `other` also makes the call: True surely, False maybe, None never."""
+    """Return whether the request that makes `other` also makes the call: True definitely, False maybe, None never."""
     cause = other.spec.cause if isinstance(other, Publish) else None
     operations = other.owner.operations
     if cause is not None and cause not in operations:

@@ -1,4 +1,4 @@
-"""Judges whether the place that has saved an idempotency key or a lock still has it, and is asked, at the repeat."""
+"""Checks whether a saved idempotency key or lock still exists, and is consulted, when a duplicate arrives."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def shortfall_of_key_store(record: Call, write: Call | Publish) -> Shortfall | N
 def shortfall_of_lock_store(lock: Lock, write: Call | None) -> Shortfall | None:
     """Return why the store of a lock can forget it while its holder makes the `write`.
 
-    A lock is needed only for a short time, so a cache that states nothing is believed to keep it.
+    A lock is needed only for a short time, so a cache that declares nothing is believed to keep it.
     Without a known write, only eviction counts: a failure of the store may lose the work along with the lock.
     """
     named = lock.system.components.get(lock.spec.store or "")
@@ -142,7 +142,7 @@ def _keeps_only_in_memory(store: Datastore | Cache) -> bool:
 
 
 def _is_stated_in_memory(store: Datastore | Cache) -> bool | None:
-    """Return whether the store acknowledges a write that is only in memory; None if that is not stated."""
+    """Return whether the store acknowledges a write that is only in memory, or None if that isn't set."""
     if durability := stated(store.spec, "durability.acknowledged_after"):
         return bool(durability == "memory")
     has_log = flag(word_in(store.spec.settings or {}, "appendonly", "aof_enabled"))

@@ -1,4 +1,4 @@
-"""Judges whether an ID is the same each time that its request or message comes."""
+"""Checks whether an ID is the same each time that its request or message comes."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def shortfall_of_id(key: str, consumes: Iterable[Consume]) -> Shortfall | None:
 
 
 def verdict_of_publish(publish: Publish) -> Protection | Shortfall | None:
-    """Return whether the broker drops a message that is published again; None if no deduplication ID is stated."""
+    """Return whether the broker drops a message that is published again, or None if no deduplication ID is set."""
     idempotency = present(publish.spec.idempotency)
     if idempotency is None or publish.topic is None:
         return None

@@ -18,7 +18,7 @@ def forgets_consumed_messages(topic: Topic) -> bool:
         return True
     if not runs(topic, "rabbitmq"):
         return behaves(topic, "deletes-handled-messages")
-    # RabbitMQ also has streams, and a stated retention may mean one.
+    # RabbitMQ also has streams, and a declared retention may mean one.
     kind = named_setting(topic, "x-queue-type")
     return topic.spec.retention is None and "stream" not in str(kind.value if kind else mode_of(topic))
 
@@ -57,7 +57,7 @@ def _technology_default(topic: Topic, field: str, measures: Others) -> float | N
 
 
 def least_redelivery(consume: Consume, measures: Others) -> float:
-    """Return a lower bound of the seconds over which a message can be delivered again, redrives included."""
+    """Return a lower bound on the seconds over which a message can be delivered again, redrives included."""
     from archlint.analysis.primitives.deliveries import deliveries_of, lease_of
     from archlint.analysis.timing.retries import time_of_deliveries
 
@@ -92,12 +92,12 @@ def keeps_expired(consume: Consume, topic: Topic, measures: Others) -> bool:
 
 
 def sequences_of(topic: Topic) -> int | None:
-    """Return the number of partitions (in Kinesis: shards), each of which has its own order; None if unstated."""
+    """Return the number of independently ordered partitions (shards in Kinesis), or None if it isn't set."""
     count = topic.spec.partitions or (topic.broker.spec.shards if behaves(topic, "calls-partitions-shards") else None)
     return None if count is None else int(count)
 
 
 def is_spread_at_random(topic: Topic) -> bool:
-    """Return whether messages go to several partitions without a key, as the topic or a publisher states."""
+    """Return whether messages go to several partitions without a key, as the topic or a publisher declares."""
     keys = [publish.spec.key or topic.spec.key for publish in topic.publishers] or [topic.spec.key]
     return NONE in keys and (sequences_of(topic) or 1) > 1

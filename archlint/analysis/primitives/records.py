@@ -1,4 +1,4 @@
-"""Judges whether an earlier write is the record of an effect outside the system, such as a charge."""
+"""Checks whether an earlier write is the record of an effect outside the system, such as a charge."""
 
 from __future__ import annotations
 

@@ -67,7 +67,7 @@ def _works_by_caller(worker: Service | Job) -> bool:
 
 
 def relays_repeats(link: Link) -> bool:
-    """Return whether the link brings a repeated write on as it is: to a subscribed queue, or to a network's backend."""
+    """Return whether the link forwards duplicates unchanged, to a subscribed queue or a network's only backend."""
     return link.kind == "subscription" or (link.kind == "route" and len(link.targets) == 1)
 
 

@@ -14,7 +14,8 @@ from archlint.system.elements import Call, Component, Consume, Datastore, Flow, 
 def starts_only_side_work(publish: Publish, objectives: Objectives) -> bool:
     """Return whether each consumer only sends notices, or writes buckets, indexes or the publisher's own stores.
 
-    It is False without a stated consumer, and where a tier, a guarantee or a `completion` shows that the work matters.
+    It is False without a declared consumer, and where a tier, a guarantee or a `completion` shows that the work
+    matters.
     """
     topic = publish.topic
     if topic is None or must_be_kept(publish.publisher, topic):

@@ -44,7 +44,7 @@ def calls_for(transaction: Transaction, step: Any) -> list[Call]:
 
 
 def changes(transaction: Transaction, step: Any) -> bool:
-    """Return whether the step changes something, judged by its `undo`, its calls or its name."""
+    """Return whether the step changes anything, based on its `undo`, its calls or its name."""
     if can_be_undone(step):
         return True
     if {call.access for call in calls_for(transaction, step)} == {"read"}:
@@ -76,7 +76,7 @@ def can_be_declined(transaction: Transaction, step: Any) -> bool:
 
 
 def lifetime_of(system: System, reservation: Any) -> float | str | None:
-    """Return the `ttl` of a reservation, or else that of the cache that keeps it; None if neither states one."""
+    """Return the `ttl` of a reservation, or else that of the cache that keeps it; None if neither declares one."""
     ttl = reservation.ttl
     cache = system.caches.get(reservation.store or "")
     lifetime: float | str | None = ttl if isinstance(ttl, float) or cache is None else cache.spec.ttl or ttl
@@ -97,18 +97,18 @@ def timeout_of(transaction: Transaction, step: Any) -> float | None:
 
 
 def longest_time(transaction: Transaction, step: Any) -> float | None:
-    """Return the most seconds that a step takes, with all tries of a call that retries timeouts; or None."""
+    """Return the maximum seconds that a step takes, with all attempts of a call that retries timeouts, or None."""
     timeout = timeout_of(transaction, step)
-    # A step's own timeout covers its tries.
+    # A step's own timeout covers its attempts.
     if timeout is None or step.timeout is not None:
         return timeout
-    return min(_time_of_tries(call, timeout) for call in calls_for(transaction, step))
+    return min(_time_of_attempts(call, timeout) for call in calls_for(transaction, step))
 
 
 def total_time(transaction: Transaction, *, with_endless: bool = False) -> float:
-    """Return the most seconds that the steps with a timeout take. Calls of the same `stage` run in parallel.
+    """Return the maximum seconds that the steps with a timeout take. Calls of the same `stage` run in parallel.
 
-    With `with_endless`, a step that is stated to have no timeout makes the result infinite.
+    With `with_endless`, a step that explicitly has no timeout makes the result infinite.
     """
     stages: dict[object, dict[str, float]] = {}
     for index, step in enumerate(transaction.steps):
@@ -124,12 +124,17 @@ def total_time(transaction: Transaction, *, with_endless: bool = False) -> float
     return sum(max(time_by_target.values()) for time_by_target in stages.values())
 
 
-def _time_of_tries(call: Call, one_try: float) -> float:
-    """Return the most seconds that all tries of a call take, if each takes `one_try`."""
-    tries = attempts(call)
-    if not retries_timeouts(call) or has_deadline(call) or not isinstance(tries, Known) or tries.value == math.inf:
-        return one_try
-    return min(tries.value * one_try, call.total_timeout)
+def _time_of_attempts(call: Call, attempt_time: float) -> float:
+    """Return the maximum seconds that all attempts of a call take, if each takes `attempt_time`."""
+    attempt_count = attempts(call)
+    if (
+        not retries_timeouts(call)
+        or has_deadline(call)
+        or not isinstance(attempt_count, Known)
+        or attempt_count.value == math.inf
+    ):
+        return attempt_time
+    return min(attempt_count.value * attempt_time, call.total_timeout)
 
 
 def ends_in_time(transaction: Transaction) -> bool:
@@ -138,7 +143,7 @@ def ends_in_time(transaction: Transaction) -> bool:
 
 
 def is_done_twice(transaction: Transaction, step: Any) -> bool:
-    """Return whether the step, or else each of its writes, states that nothing detects a duplicate."""
+    """Return whether the step, or else each of its writes, declares that nothing detects a duplicate."""
     if step.idempotency is not None:
         return bool(step.idempotency == NONE)
     if not calls_for(transaction, step) and step.on != transaction.spec.orchestrator:

@@ -74,7 +74,7 @@ def exposed_effects_of(consume: Consume) -> list[Call]:
 
 
 def is_sent_once(publish: Publish) -> bool:
-    """Return whether work that is done again sends the consumers no second message."""
+    """Return whether repeating the publisher's work can't send consumers a duplicate message."""
     return commits_with_write(publish) or is_deduplicated(publish) or is_guarded(publish)
 
 
@@ -145,7 +145,7 @@ def _repeats_safely(target: Component) -> bool:
 
 
 def _is_safe_for_any_caller(call: Call) -> bool:
-    """Return whether a write is repeatable, is a stated guard, or is behind one. A key alone may be new each time."""
+    """Return whether a write is repeatable, is a declared guard, or is behind one. A key alone may be new each time."""
     return call.spec.idempotency in REPEATABLE or bool(call.spec.guard and is_guard(call)) or is_guarded(call)
 
 
@@ -176,7 +176,7 @@ def _ends_in_unsafe_writes(call: Call) -> bool:
 
 
 def _may_be_safe(call: Call) -> bool:
-    """Return whether the call states a protection, or states nothing and leads to no further write."""
+    """Return whether the call declares a protection, or declares nothing and leads to no further write."""
     if call.spec.idempotency is None:
         return not _effects_of_each_request(call.target)
     return bool(call.spec.idempotency != NONE)
@@ -234,7 +234,7 @@ def beyond_saved_ids(writes: Sequence[Call]) -> list[Call]:
 
 
 def keys_of_consumers(queue: Component | None) -> list[str]:
-    """Return the sender's keys by which the consumers of a topic or broker skip duplicates; none unless all do."""
+    """Return the sender-assigned keys that a topic's or broker's consumers deduplicate by, if all of them do."""
     consumes = consumes_of(queue)
     keys = [str(present(stated(consume.spec, "dedupe.by")) or "") for consume in consumes]
     if all(keys) and all(map(skips_resent_messages, consumes)):
@@ -243,7 +243,7 @@ def keys_of_consumers(queue: Component | None) -> list[str]:
 
 
 def keys_downstream(call: Call) -> list[str]:
-    """Return the keys by which the consumers of a call's target skip its duplicates; none unless all do."""
+    """Return the keys that the consumers of the call's target deduplicate by, if all of them do."""
     if call.spec.idempotency is not None:
         return []
     # A fallback to files, or to another queue of the same consumers, changes nothing.
@@ -275,20 +275,20 @@ def is_stated_harmful(consume: Consume) -> bool:
 
 
 def only_reads(consume: Consume) -> bool:
-    """Return whether the consumer states calls, and none of them changes anything."""
+    """Return whether the consumer declares calls, and none of them changes anything."""
     calls = calls_of_message(consume)
     return bool(calls) and not any(call.may_write for call in calls) and not states_an_effect(consume)
 
 
 def tolerates_duplicates(consume: Consume, analyses: HasMeasures) -> bool:
-    """Return whether all stated effects of the consumer can happen twice without harm, or commit with its position."""
+    """Return whether all the consumer's declared effects are safe to repeat, or commit with its offset."""
     if verdict_of_deliveries(consume) is ONE_DELIVERY:
         return True
     return has_only_safe_effects(consume) or _is_one_transaction(consume, analyses)
 
 
 def verdict_of_deliveries(consume: Consume) -> Protection | Shortfall | None:
-    """Return whether `max_deliveries: 1` keeps a message from coming again; None if that is not stated."""
+    """Return whether `max_deliveries: 1` keeps a message from coming again, or None if that isn't set."""
     spec = consume.spec
     if spec.max_deliveries != 1:
         return None
@@ -307,7 +307,7 @@ def _reads_own_dead_letters(consume: Consume) -> bool:
 
 
 def has_only_safe_effects(consume: Consume) -> bool:
-    """Return whether all that the consumer is stated to do can be done again."""
+    """Return whether all the consumer's declared effects are safe to repeat."""
     publishes = publishes_of_message(consume)
     if not effects_of_message(consume):
         only_forwards = bool(publishes) and all(map(is_deduplicated, publishes))

@@ -1,4 +1,4 @@
-"""What protects against a partition that is beyond its ceiling. `analysis/load/plausibility.py` judges each."""
+"""The protections against an overloaded partition. `analysis/load/plausibility.py` checks each of them."""
 
 from __future__ import annotations
 

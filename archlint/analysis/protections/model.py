@@ -21,7 +21,7 @@ class Condition(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Shortfall:
-    """A stated protection that does not suffice. `reason` is a whole clause for the message of the finding.
+    """A declared protection that does not suffice. `reason` is a whole clause for the message of the finding.
 
     `assumes` is what the verdict reads into a name, for the line "Assumes".
     """
@@ -35,7 +35,7 @@ class Shortfall:
 class Gap:
     """One way in which a protection can break a condition.
 
-    `when` is for the page of the check. `reason` is for the finding, with the names and figures in braces. So is
+    `when` is for the page of the check. `reason` is for the finding, with the names and values in braces. So is
     `assumes`, which a gap has if only the name of a key or an ID shows it.
     """
 
@@ -58,10 +58,10 @@ def assumed_by(*shortfalls: Shortfall | None) -> tuple[str, ...]:
 
 @dataclass(frozen=True, slots=True)
 class Protection:
-    """A kind of stated fact that removes or lowers a finding of the `checks`.
+    """A kind of declared fact that removes or lowers a finding of the `checks`.
 
-    `stated` says how a manifest states it, and `covers` what it does then. `facts` are single fields that can take a
-    finding away, as `calls.required=false`, or as `consumes.per_instance` with any figure. Adding another field must
+    `stated` says how a manifest declares it, and `covers` what it does then. `facts` are single fields that can take a
+    finding away, as `calls.required=false`, or as `consumes.per_instance` with any value. Adding another field must
     hide no finding of the three risks.
     """
 

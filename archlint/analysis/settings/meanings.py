@@ -63,7 +63,7 @@ def counts_for(meaning: Meaning, owner: Component) -> list[int]:
 
 
 def switch_for(meaning: Meaning, owner: Component) -> bool | None:
-    """Return whether any of the owner's flags with this meaning is on, or None if none is stated."""
+    """Return whether any of the owner's flags with this meaning is on, or None if none is set."""
     flags = [flag(setting.value) for setting in settings_for(meaning, owner)]
     known = [is_on for is_on in flags if is_on is not None]
     return any(known) if known else None
@@ -106,7 +106,7 @@ def _matching_settings(
 
 @lru_cache(maxsize=4096)
 def _possible_keys(name: str, variables: tuple[str, ...], *, nested: bool) -> frozenset[str]:
-    """Return the normalised keys that a stated name may mean. It is cached: most components state the same names."""
+    """Return the normalised keys that a setting's name may mean. Cached, because components share most names."""
     from archlint.knowledge.keys import plain, spellings
 
     endings = _endings(name) if nested else ()

@@ -41,7 +41,7 @@ class StatedSettings:
         return self._read[owner, technology.slug]
 
     def find(self, owner: Element, technology: Technology, *keys: str) -> Setting | None:
-        """Return the owner's setting for the first of the keys that is stated, or None."""
+        """Return the owner's setting for the first of the keys that is set, or None."""
         settings = self.of(owner, technology)
         if not settings:
             return None
@@ -51,7 +51,7 @@ class StatedSettings:
 
 
 def _index_settings(stated: Mapping[str, Value], technology: Technology) -> Mapping[str, Setting]:
-    """Return the stated settings under every key and spelling that they may mean."""
+    """Return the declared settings under every key and spelling that they may mean."""
     from archlint.knowledge.keys import spellings
 
     # A setting under its own key wins over one under another name.

@@ -116,6 +116,6 @@ def _store_usages(store: Component, amount: Amount, loss: Scenario) -> Iterator[
 
 
 def without_access(load: Amount) -> float:
-    """Return the requests a second that are known neither as reads nor as writes."""
+    """Return the requests per second that are known neither as reads nor as writes."""
     rest = load.total.value - load.reads.value - load.writes.value
     return rest if rest > TOLERANCE * load.total.value else 0.0

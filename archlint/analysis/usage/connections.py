@@ -64,13 +64,13 @@ def connects_on_demand(call: Call) -> bool:
 def connections_held(
     in_flight: Mapping[Call, float], instances: Callable[[Component], int | None], *, counts_idle: bool
 ) -> float:
-    """Return the connections that the calls hold at a server, within each caller's pools, bulkheads and slots."""
+    """Return the connections that the calls hold at a server, within each caller's pools, bulkheads and workers."""
     total = 0.0
     # Each `pools` is one caller's pools, and each pool is a list of calls.
     for pools in _group_by(_group_by(in_flight, pool_of), lambda calls: calls[0].caller):
         caller = pools[0][0].caller
         count = instances(caller) or math.inf
-        slots = (stated(caller.spec, "capacity.concurrency") or math.inf) * count
+        concurrency = (stated(caller.spec, "capacity.concurrency") or math.inf) * count
         busy = 0.0
         idle = 0.0
         for calls in pools:
@@ -83,7 +83,7 @@ def connections_held(
                 idle += most
             else:
                 busy += used
-        total += idle + min(busy, slots)
+        total += idle + min(busy, concurrency)
     return total
 
 

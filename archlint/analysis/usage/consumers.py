@@ -248,9 +248,10 @@ def share_of_busiest(consume: Consume, active: int) -> Believed:
 
 
 def consumers_for(consume: Consume, busy: float, hot: float = 0.0) -> float:
-    """Return how many consumers a load needs that keeps `busy` of them at work, with more partitions if necessary.
+    """Return how many consumers to run for a load that would saturate `busy` evenly loaded consumers.
 
-    The result is infinite if the key with the share `hot` saturates a consumer by itself.
+    Partitions are added if necessary. The result is infinite if the key with the share `hot` saturates a consumer by
+    itself.
     """
     if hot * busy >= 1:
         return math.inf
@@ -279,7 +280,7 @@ def replicas_that_relieve(consume: Consume, replicas: int) -> int | None:
 
 
 def _assigned_partitions(consume: Consume) -> int | None:
-    """Return the partitions of a log that the consumers divide among themselves; else None."""
+    """Return the partitions of a log that the consumers divide among themselves, or None."""
     topic = consume.topic
     if topic is None or is_function(consume.consumer) or consume.spec.broadcast:
         return None

@@ -115,7 +115,7 @@ class Usage:
         return exceeds(self.used, 1.0)
 
     def enough(self, target: float = 1.0) -> str:
-        """Return the smallest value of `field` at which the demand uses this share, or "" if the field is no size."""
+        """Return the lowest value of `field` that keeps utilisation at `target`, or "" if the field isn't a size."""
         if self.field in ("instances", "connections.reuse", "settings") or not self.serving or self.taken >= 1:
             return ""
         today = stated(self.element.spec, self.field)

@@ -163,7 +163,7 @@ def _pooler_usages(pooler: Network, load: Load, nodes: int) -> Iterator[Usage]:
 
 
 def _growth(service: Service, load: Load) -> Growth | None:
-    """Return how autoscaling follows the service's requests, or None if it does not or a figure is unknown."""
+    """Return how autoscaling follows the service's requests, or None if it does not or a value is unknown."""
     size = scale(service)
     if not isinstance(size, Known) or size.value.is_fixed or size.value.target is None:
         return None
@@ -176,11 +176,11 @@ def _growth(service: Service, load: Load) -> Growth | None:
 
 def _concurrency_usage(template: Usage, service: Service, load: Load, latencies: Latencies) -> Iterator[Usage]:
     """Yield the usage of the service's workers, unless a service time makes them part of a replica's rate."""
-    slots = stated(service.spec, "capacity.concurrency")
-    if slots and stated(service.spec, "capacity.service_time") is None and not load.only_consumes(service):
+    concurrency = stated(service.spec, "capacity.concurrency")
+    if concurrency and stated(service.spec, "capacity.service_time") is None and not load.only_consumes(service):
         time = stated(service.spec, slot_time_field(service))
         demand = load.at_least(service) * (time or max(latencies.path_of(service).mean, time_by_operations(service)))
-        yield replace(template, resource="slots", field="capacity.concurrency", peak=demand, each=slots)
+        yield replace(template, resource="slots", field="capacity.concurrency", peak=demand, each=concurrency)
 
 
 def _memory_usage(template: Usage, service: Service, load: Load) -> Iterator[Usage]:
@@ -222,5 +222,5 @@ def _call_usages(template: Usage, call: Call, load: Load, new_connections: float
 
 
 def _connections_in_use_by(calls: list[Call], load: Load) -> float:
-    """Return a lower bound of the connections that the calls keep busy at runtime."""
+    """Return a lower bound on the connections that the calls keep busy at runtime."""
     return lower_bound_sum(connections_in_use(call, load) for call in calls if call.spec.phase == "runtime")[0].value

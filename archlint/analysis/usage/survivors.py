@@ -111,9 +111,9 @@ def is_asked_whole(store: Component) -> bool:
 
 
 def readers(store: Component, nodes: int) -> int:
-    """Return how many of this many nodes of the store answer reads.
+    """Return how many nodes serve reads when the datastore has `nodes` left.
 
-    A replica replaces a lost primary, and the last node answers alone.
+    A replica replaces a lost primary, and the last node serves all reads.
     """
     source = _source_of_reads(store)
     primaries = int(stated(store.spec, "shards") or 1)

@@ -70,7 +70,7 @@ def _has_no_destination(schedule: Object, database: Object) -> bool:
 
 
 def _is_backup_plugin(plugin: Part) -> bool:
-    """Return whether a plug-in of CloudNativePG is enabled and archives the log or is Barman."""
+    """Return whether a plugin of CloudNativePG is enabled and archives the log or is Barman."""
     is_for_backups = plugin["isWALArchiver"].flag() or "barman" in (plugin["name"].text() or "")
     return is_for_backups and plugin["enabled"].flag() is not False
 
@@ -123,7 +123,7 @@ def _check_percona(database: Object, objects: Objects) -> NoEffect | None:
 
 
 def _check_storage_names(schedules: Part, storages: Part) -> NoEffect | None:
-    """Return a verdict if each schedule names a storage that does not exist, which Percona skips; else None."""
+    """Return a verdict if each schedule names a storage that does not exist, which Percona skips, or None."""
     names = [schedule["storageName"] for schedule in schedules.each()]
     if names and all(name and is_certain(name) and not storages[name.text() or ""] for name in names):
         return NoEffect(str(schedules.name), "no-destination", names[0].origin, meant_for="backup")
@@ -131,13 +131,13 @@ def _check_storage_names(schedules: Part, storages: Part) -> NoEffect | None:
 
 
 def _check_innodb(database: Object, objects: Objects) -> NoEffect | None:
-    """Return a verdict if an InnoDB cluster has backup schedules and all of them are disabled; else None."""
+    """Return a verdict if an InnoDB cluster has backup schedules and all of them are disabled, or None."""
     schedules = database.spec["backupSchedules"]
     return None if _may_run(schedules) else _unscheduled_verdict(schedules)
 
 
 def _check_crunchy(database: Object, objects: Objects) -> NoEffect | None:
-    """Return a verdict if a Crunchy cluster has backup repositories but no schedule; else None."""
+    """Return a verdict if a Crunchy cluster has backup repositories but no schedule, or None."""
     repositories = database.spec.at("backups", "pgbackrest", "repos")
     if database.spec["standby"]["enabled"].flag() or any(repo["schedules"].value for repo in repositories.each()):
         return None

@@ -1,6 +1,6 @@
 """Finds keys of safeguards that are in a place where Kubernetes does not know them, are misspelt, or are repeated.
 
-Only these keys are judged, so the fields that later versions of Kubernetes add are no mistakes.
+Only these keys are checked, so fields from later Kubernetes versions aren't reported as mistakes.
 """
 
 from __future__ import annotations

@@ -30,9 +30,9 @@ class Strays(Generic[W]):
         self._is_rendered = not objects.templates and not objects.twice
 
     def autoscaler(self, item: Object, is_scaled: Callable[[W], object]) -> tuple[W, NoEffect] | None:
-        """Return the workload that an autoscaler without a target is probably meant for, with a verdict; or None."""
+        """Return the workload that an autoscaler without a target is probably meant for, with a verdict, or None."""
         target = item.spec["scaleTargetRef"]
-        # Resources of operators can be scaled too, so other kinds are not judged.
+        # Resources of operators can be scaled too, so other kinds are not checked.
         if not is_certain(target) or target["kind"].text() not in (None, *SCALED):
             return None
         intended = self._intended_workload(
@@ -46,7 +46,7 @@ class Strays(Generic[W]):
     def budget(
         self, item: Object, selector: Selector | None, has_none: Callable[[W], bool]
     ) -> tuple[W, NoEffect] | None:
-        """Return the workload that a budget without pods is probably meant for, with a verdict; or None.
+        """Return the workload that a budget without pods is probably meant for, with a verdict, or None.
 
         `has_none` tells whether a workload has no budget.
         """

@@ -77,7 +77,7 @@ def broker_client_throughput_per_node(subject: Subject) -> Found:
 
 
 def broker_read_throughput(subject: Subject) -> Found:
-    """Yield the bytes a second that consumers read from the broker. Each group reads all of its topic."""
+    """Yield the bytes per second that consumers read from the broker. Each group reads all of its topic."""
     inflows = [(Inflow(subject, topic), count_groups(topic)) for topic in topics_of(subject) if topic.consumers]
     total = sum(inflow.bytes * groups for inflow, groups in inflows)
     missing = tuple(sorted({name for inflow, _ in inflows for name in inflow.lacks_bytes}))
@@ -107,7 +107,7 @@ def broker_read_throughput_per_node(subject: Subject) -> Found:
 
 
 def broker_operation_rate(subject: Subject) -> Found:
-    """Yield the messages a second that are sent to the broker, plus those that each consumer group receives."""
+    """Yield the messages per second that are sent to the broker, plus those that each consumer group receives."""
     sent, received, missing = _messages_in_and_out(subject)
     if sent:
         yield Figure(
@@ -120,7 +120,7 @@ def broker_operation_rate(subject: Subject) -> Found:
 
 
 def broker_fan_out_rate(subject: Subject) -> Found:
-    """Yield the messages a second that all consumer groups receive, if these are more than the broker takes in."""
+    """Yield the messages per second that all consumer groups receive, if these are more than the broker takes in."""
     sent, received, missing = _messages_in_and_out(subject)
     if received > sent:
         formula = "sum of rate x consumer groups"
@@ -130,7 +130,7 @@ def broker_fan_out_rate(subject: Subject) -> Found:
 
 
 def _messages_in_and_out(subject: Subject) -> tuple[float, float, tuple[str, ...]]:
-    """Return the messages a second that publishers send, those that consumers receive, and the missing fields."""
+    """Return the messages per second that publishers send, those that consumers receive, and the missing fields."""
     inflows = [(Inflow(subject, topic), count_groups(topic)) for topic in topics_of(subject)]
     sent = sum(inflow.messages for inflow, _ in inflows)
     received = sum(inflow.messages * groups for inflow, groups in inflows)
@@ -139,7 +139,7 @@ def _messages_in_and_out(subject: Subject) -> tuple[float, float, tuple[str, ...
 
 
 def _total_inflow(subject: Subject, *, of_bytes: bool, each_node: bool, with_copies: bool = False) -> Found:
-    """Yield the messages or bytes a second that all topics of a broker take in, in total or for each node.
+    """Yield the messages or bytes per second that all topics of a broker take in, in total or for each node.
 
     The load is assumed to spread evenly over the nodes. `with_copies` adds what followers take in.
     """
@@ -185,10 +185,14 @@ def _total_inflow(subject: Subject, *, of_bytes: bool, each_node: bool, with_cop
 def broker_data_per_node(subject: Subject) -> Found:
     broker = subject.component
     nodes = greatest(subject.component)
-    sizes = [figure for topic in topics_of(subject) for figure in topic_size(subject._replace(component=topic))]
-    total = sum(figure.value for figure in sizes if isinstance(figure, Figure))
+    sizes = [measured for topic in topics_of(subject) for measured in topic_size(subject._replace(component=topic))]
+    total = sum(measured.value for measured in sizes if isinstance(measured, Figure))
     missing = sorted(
-        {name for figure in sizes for name in (figure.fields if isinstance(figure, Unknown) else figure.missing)}
+        {
+            name
+            for measured in sizes
+            for name in (measured.fields if isinstance(measured, Unknown) else measured.missing)
+        }
     )
     if isinstance(nodes, Unknown) or not total or not nodes.value:
         unknown = (*missing, *(nodes.fields if isinstance(nodes, Unknown) else ()))

@@ -75,7 +75,7 @@ def async_request_size(subject: Subject) -> Found:
 
 
 def streams_per_connection(subject: Subject) -> Found:
-    """Yield the concurrent streams on one connection of each call: as stated, or by Little's law."""
+    """Yield the concurrent streams on one connection of each call: as declared, or by Little's law."""
     for call in calls_of(subject):
         streams = stated(call.spec, "connections.streams")
         if isinstance(streams, int):
@@ -93,7 +93,7 @@ def _streams_by_littles_law(subject: Subject, call: Call, pool: int) -> Found:
     instances = most_instances(call.caller)
     mean = mean_time(call.targets[0]) if len(call.targets) == 1 else None
     if isinstance(rate, Unknown) or isinstance(instances, Unknown) or mean is None or not instances.value:
-        unknown = [name for figure in (rate, instances) if isinstance(figure, Unknown) for name in figure.fields]
+        unknown = [name for term in (rate, instances) if isinstance(term, Unknown) for name in term.fields]
         yield Unknown(*unknown, *missing_if(mean is None or not unknown, "services.*.latency.mean"))
         return
     streams = rate.value * mean / (pool * instances.value)
@@ -107,7 +107,7 @@ def _streams_by_littles_law(subject: Subject, call: Call, pool: int) -> Found:
 
 
 def pool_size(subject: Subject) -> Found:
-    """Yield the stated pool size of each call that the subject makes."""
+    """Yield the declared pool size of each call that the subject makes."""
     component = subject.component
     for call in component.calls if isinstance(component, Caller) else ():
         size = stated(call.spec, "pool.size")
@@ -117,13 +117,13 @@ def pool_size(subject: Subject) -> Found:
 
 
 def _call_field_measure(field: str, means: str, unit: str = "") -> MeasureFunction:
-    """Return a measure function that yields the number which this field states in each call.
+    """Return a measure function that yields the number which this field declares in each call.
 
     A call without the field yields nothing, because the technology's default applies then.
     """
 
     def measure(subject: Subject) -> Found:
-        """Yield the stated value of the field for each call of the subject."""
+        """Yield the declared value of the field for each call of the subject."""
         for call in calls_of(subject):
             value = stated(call.spec, field)
             if isinstance(value, int | float):
@@ -145,7 +145,7 @@ def connection_idle_time(subject: Subject) -> Found:
 
 
 def connection_rate(subject: Subject) -> Found:
-    """Yield the new connections a second that the subject gets from the calls that reuse none."""
+    """Yield the new connections per second that the subject gets from the calls that reuse none."""
     rates = {call: subject.load.of_call(call) for call in calls_of(subject) if connects_each_time(call)}
     known = {call: rate.value for call, rate in rates.items() if not isinstance(rate, Unknown)}
     missing = sorted({name for rate in rates.values() if isinstance(rate, Unknown) for name in rate.fields})

@@ -86,10 +86,10 @@ def message_processing_time(subject: Subject) -> Found:
 
 
 def _consume_field_measure(field: str, means: str, unit: str = "") -> MeasureFunction:
-    """Return a measure function that yields the number which this field states for each consumer of a topic."""
+    """Return a measure function that yields the number which this field declares for each consumer of a topic."""
 
     def measure(subject: Subject) -> Found:
-        """Yield the stated value of the field for each consumer of the topic."""
+        """Yield the declared value of the field for each consumer of the topic."""
         for consume in as_topic(subject).consumers:
             value = stated(consume.spec, field)
             if isinstance(value, int | float):
@@ -102,7 +102,7 @@ def _consume_field_measure(field: str, means: str, unit: str = "") -> MeasureFun
 def batch_of(subject: Subject, consume: Consume) -> tuple[int | None, str]:
     """Return how many messages a consumer takes at once, or None, and a label for that number.
 
-    The number is the stated one, else that of a setting, else the technology's default.
+    The number comes from `batch`, a setting or the technology's default, in that order.
     """
     size = stated_batch(consume)
     default = subject.defaults.get("batch")

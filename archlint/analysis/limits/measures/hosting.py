@@ -41,7 +41,7 @@ def background_time(subject: Subject) -> Found:
 
 
 def shutdown_time(subject: Subject) -> Found:
-    """Yield the seconds that the service needs after the stop signal, unless it states how long it gets."""
+    """Yield the seconds that the service needs after the stop signal, unless it declares how long it gets."""
     service = subject.component
     if not isinstance(service, Service) or stated(service.spec, "deploy.drain") is not None:
         return  # OPS096 compares the two
@@ -54,7 +54,7 @@ def shutdown_time(subject: Subject) -> Found:
 
 
 def replicas(subject: Subject) -> Found:
-    """Yield the most replicas of the service, without those that a deploy adds."""
+    """Yield the maximum replicas of the service, without those that a deploy adds."""
     most = greatest(subject.component)
     if isinstance(most, Known):
         yield Figure(most.value, subject.component, "replicas", "most")
@@ -75,7 +75,7 @@ def _most_per_request(call: Call) -> float:
 
 
 def calls_made_per_request(subject: Subject) -> Found:
-    """Yield the most calls to services and externals that one request or run makes."""
+    """Yield the maximum calls to services and externals that one request or run makes."""
     caller = subject.component
     assert isinstance(caller, Caller)
     calls = [call for call in caller.calls if isinstance(call.target, Service | External)]

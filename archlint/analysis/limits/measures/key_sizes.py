@@ -16,7 +16,7 @@ from archlint.system.elements import Component, given, stated
 
 
 def partition_size(subject: Subject) -> Found:
-    """Yield each figure for the bytes under the largest value of the key, and of each index key."""
+    """Yield each size estimate in bytes for the largest value of the partition key and of each index key."""
     yield from _of_largest_value(subject, "size", "B")
     store = subject.component
     for data in largest_values_of_indexes(store):
@@ -57,7 +57,7 @@ def _of_largest_value(subject: Subject, field: str, unit: str) -> Found:
 
 def _with_derivation(store: Component, data: KeyData, value: float, total: Term) -> Figure:
     """Return one key value's size as a `Figure`, with the terms and formula that derive it."""
-    figure = Figure(value, store, "partition_key", "held_by_largest", assumes=data.assumes, data=data)
+    measured = Figure(value, store, "partition_key", "held_by_largest", assumes=data.assumes, data=data)
     if data.inflow is not None:
         terms = (
             Term("data added", data.inflow.rate, "B/s"),
@@ -67,17 +67,17 @@ def _with_derivation(store: Component, data: KeyData, value: float, total: Term)
         formula = "data added x hottest key share x time"
         if key_of(store).largest is not None:
             formula = f"largest + {formula}"
-        return figure._replace(
+        return measured._replace(
             means="added_to_hottest", of=(format_duration(data.seconds),), terms=terms, formula=formula, certain=False
         )
     if data.origin == "mean":
         keys = Term("partition keys", key_of(store).count or 0.0)
         formula = "total / partition keys"
-        return figure._replace(
+        return measured._replace(
             means="held_per_partition", terms=(total, keys), formula=formula, certain=not data.assumes
         )
     if data.origin == "load":
         share = Term("share of the hottest key", data.share or 0.0, "fraction")
         formula = "total x hottest key share"
-        return figure._replace(means="held_by_hottest", terms=(total, share), formula=formula, certain=False)
-    return figure
+        return measured._replace(means="held_by_hottest", terms=(total, share), formula=formula, certain=False)
+    return measured

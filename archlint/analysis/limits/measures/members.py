@@ -113,26 +113,26 @@ def replicas_per_shard(subject: Subject) -> Found:
 
 
 def replication_factor(subject: Subject) -> Found:
-    """Yield the stated replication factor. Copies that the technology makes automatically do not count."""
+    """Yield the declared replication factor. Copies that the technology makes automatically do not count."""
     field = "replication_factor" if isinstance(subject.component, Topic) else "replication.factor"
     return of_field(field, "replication_factor")(subject)
 
 
 def _runs_of_functions(subject: Subject, pools: list[Pool]) -> list[Term]:
-    """Return the runs at once of each function whose pools cannot be counted: its requests x its mean time."""
+    """Return the concurrent invocations (rate x mean duration) of each function whose pool size is unknown."""
     functions = dict.fromkeys(pool.holder for pool in pools if pool.missing and is_function(pool.holder))
     runs = {function: subject.load.at_least(function) * (usual_time(function) or 0.0) for function in functions}
     return [Term(f"from {function.label}", math.ceil(count)) for function, count in runs.items() if count]
 
 
 def connections(subject: Subject) -> Found:
-    """Yield the most connections to a server without a stated limit: of all pools, or a higher measured peak.
+    """Yield the maximum connections to a server with no declared limit: all pools, or a higher measured peak.
 
-    With a pool of unknown size, the figure is a lower bound.
+    With a pool of unknown size, the value is a lower bound.
     """
     store = subject.component
     if connection_limit(store) is not None or server_of(store) is not None:
-        return  # LAW022 compares them with a stated limit; those of a logical store count for its server
+        return  # LAW022 compares them with a declared limit; those of a logical store count for its server
     pools = pools_at(store)
     total = sum(pool.deploying for pool in pools)
     missing = sorted({name for pool in pools for name in pool.missing})
@@ -160,7 +160,7 @@ def connections(subject: Subject) -> Found:
 
 
 def connections_per_client(subject: Subject) -> Found:
-    """Yield the most connections that one instance of any caller holds, over all its pools to the component."""
+    """Yield the maximum connections that one instance of any caller holds, over all its pools to the component."""
     store = subject.component
     by_caller = dict[Component, int]()
     has_unknown_pool = False
@@ -182,7 +182,7 @@ def connections_per_client(subject: Subject) -> Found:
 
 
 def clients(subject: Subject) -> Found:
-    """Yield the most instances of all callers together that can connect to the component."""
+    """Yield the maximum instances of all callers together that can connect to the component."""
     store = subject.component
     counts = {caller: most_instances(caller) for caller in clients_of(store)}
     known = {caller: count.value for caller, count in counts.items() if isinstance(count, Known)}

@@ -39,7 +39,7 @@ def upstream_wait(subject: Subject) -> Found:
 
 
 def route_request_rate(subject: Subject) -> Found:
-    """Yield the requests a second on the busiest route of a gateway, whose throttle counts each route alone.
+    """Yield the requests per second on the busiest route of a gateway, whose throttle counts each route alone.
 
     Requests for one target and operation are assumed to take one route.
     """
@@ -64,7 +64,7 @@ def route_request_rate(subject: Subject) -> Found:
 
 
 def keyed_request_rate(subject: Subject) -> Found:
-    """Yield the gateway's requests a second, on the assumption that each needs an API key."""
+    """Yield the gateway's requests per second, on the assumption that each needs an API key."""
     # API keys can be made at run time, and a method may need none. So no file proves that usage plans are full.
     network = subject.component
     total = subject.load.requests(network)
@@ -77,7 +77,7 @@ def keyed_request_rate(subject: Subject) -> Found:
 
 
 def network_throughput(subject: Subject) -> Found:
-    """Yield the bytes a second of the requests and responses that pass the network."""
+    """Yield the bytes per second of the requests and responses that pass the network."""
     load = subject.load
     network = subject.component
     total = 0.0
@@ -122,7 +122,7 @@ def requests_in_flight(subject: Subject) -> Found:
 
 
 def targets(subject: Subject) -> Found:
-    """Yield the most instances behind the network, over all its targets."""
+    """Yield the maximum instances behind the network, over all its targets."""
     network = subject.component
     counts = [(target, most_instances(target)) for target in asked_through(network)]
     known = [(target, count.value) for target, count in counts if isinstance(count, Known)]

@@ -50,7 +50,7 @@ def requests_per_day(subject: Subject) -> Found:
         yield from provider_requests_per_day(subject)
         return
     if isinstance(component, Service) and not (component.entered_by or component.incoming_calls or component.spec.load):
-        return  # a platform, whose services have their own figures, or a consumer, which gets batches
+        return  # a platform, whose services are measured separately, or a consumer, which gets batches
     yield from _per_day(subject, "requests", subject.load.mean_of(component), request_rate(subject))
 
 

@@ -57,7 +57,7 @@ def pods_per_cluster(subject: Subject) -> Found:
 
 
 def pods_per_workload(subject: Subject) -> Found:
-    """Yield the most instances of the largest workload on a platform; of the component itself if it hosts none."""
+    """Yield the maximum instances of the largest workload on a platform; of the component itself if it hosts none."""
     component = subject.component
     counts = _instances_by_workload(component) or {component: most_instances(component)}
     known = {workload: count.value for workload, count in counts.items() if isinstance(count, Known)}
@@ -101,10 +101,12 @@ def _account_measure(means: str, count: Callable[[Subject], Found]) -> Callable[
         if peers.first is not subject.component and len(peers.members) > 1:
             return
         members = (member._replace(others=subject.others) for member in peers.members)  # at the subject's load
-        results = [(member, figure) for member in members for figure in count(member)]
-        known = [(member, figure) for member, figure in results if isinstance(figure, Figure)]
+        results = [(member, measured) for member in members for measured in count(member)]
+        known = [(member, measured) for member, measured in results if isinstance(measured, Figure)]
         missing = [
-            name for _, figure in results for name in (figure.fields if isinstance(figure, Unknown) else figure.missing)
+            name
+            for _, measured in results
+            for name in (measured.fields if isinstance(measured, Unknown) else measured.missing)
         ]
         if not known:
             if missing:
@@ -118,27 +120,27 @@ def _account_measure(means: str, count: Callable[[Subject], Found]) -> Callable[
 def _account_total(
     subject: Subject, means: str, known: Sequence[tuple[Subject, Figure]], missing: tuple[str, ...], *, certain: bool
 ) -> Figure:
-    """Return one figure that sums those of the components, with a remedy at the largest of them."""
-    largest = max([figure for _, figure in known], key=lambda figure: figure.value)
-    total = sum(figure.value for _, figure in known)
-    terms = [Term(f"of {member.component.label}", figure.value) for member, figure in known[:_MOST_NAMED]]
+    """Return the sum of the components' values, with the fix pointing at the largest."""
+    largest = max([measured for _, measured in known], key=lambda measured: measured.value)
+    total = sum(measured.value for _, measured in known)
+    terms = [Term(f"of {member.component.label}", measured.value) for member, measured in known[:_MOST_NAMED]]
     if len(known) > _MOST_NAMED:
-        terms.append(Term("of all others", sum(figure.value for _, figure in known[_MOST_NAMED:])))
+        terms.append(Term("of all others", sum(measured.value for _, measured in known[_MOST_NAMED:])))
     is_single = len(known) == 1
     return Figure(
         total, largest.at, largest.field, largest.means if is_single else means,
         of=largest.of if is_single else (subject.technology.name,),
         terms=largest.terms if is_single else tuple(terms),
         formula=largest.formula if is_single else "sum over components in the same account and region",
-        missing=missing, certain=certain and all(figure.certain for _, figure in known),
+        missing=missing, certain=certain and all(measured.certain for _, measured in known),
         relation=_relation_of_total(largest, total), owners=tuple(member.component for member, _ in known),
     )  # fmt: skip
 
 
 def _relation_of_total(largest: Figure, total: float) -> Relation | None:
-    """Return how the total follows from the field of the largest figure, while the others stay as they are.
+    """Return how the total follows from the field of the largest value, while the others stay as they are.
 
-    Returns None if that figure has no relation, or an inverse one, which does not hold for a sum.
+    Returns None if that value has no relation, or an inverse one, which does not hold for a sum.
     """
     relation = largest.relation
     if relation is None:
@@ -157,7 +159,7 @@ def _executions_on(subject: Subject) -> Found:
 
 
 def _count_as_one(subject: Subject) -> Found:
-    """Yield a figure of 1, so that a sum counts the components."""
+    """Yield a value of 1, so that a sum counts the components."""
     yield Figure(1, subject.component, "technology", "account_component")
 
 

@@ -22,11 +22,11 @@ def _provider(subject: Subject) -> External:
 
 
 def provider_request_rate(subject: Subject) -> Found:
-    """Yield the requests a second that reach a provider at peak."""
+    """Yield the requests per second that reach a provider at peak."""
     provider = _provider(subject)
     quota = quota_of(provider)
     if quota is not None and not quota.counts_mean:
-        return  # the stated limit replaces the documented one, and LIM009 compares it
+        return  # the declared limit replaces the documented one, and LIM009 compares it
     requests = subject.load.requests(provider)
     least = subject.load.at_least(provider)
     missing = requests.fields if isinstance(requests, Unknown) else ()
@@ -38,7 +38,7 @@ def provider_request_rate(subject: Subject) -> Found:
 
 
 def http_request_rate(subject: Subject) -> Found:
-    """Yield the requests a second that servers send to a provider at peak, except over an open stream."""
+    """Yield the requests per second that servers send to a provider at peak, except over an open stream."""
     calls = dict.fromkeys(_provider(subject).incoming_calls)
     http_calls = [call for call in calls if not isinstance(call.caller, Client) and not stays_open(call)]
     if not http_calls:
@@ -112,7 +112,7 @@ def _tokens_per_minute(means: str, *parts: str) -> MeasureFunction:
 
 
 def _rate_at_provider(subject: Subject, call: Call) -> tuple[float, tuple[str, ...]]:
-    """Return a lower bound of a call's requests a second to the provider at peak, and the missing fields."""
+    """Return a lower bound on a call's requests per second to the provider at peak, and the missing fields."""
     provider = _provider(subject)
     stated_peak = stated(provider.spec, "load.peak")
     if stated_peak is not None and len(set(provider.incoming_calls)) == 1:

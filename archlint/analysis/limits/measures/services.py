@@ -43,7 +43,7 @@ TIME_WAIT = 60.0
 
 
 def instances(subject: Subject) -> Found:
-    """Yield the most instances that the component runs, including those added during a deploy."""
+    """Yield the maximum instances that the component runs, including those added during a deploy."""
     component = subject.component
     most = most_instances(subject.component)
     if isinstance(most, Unknown):
@@ -56,7 +56,7 @@ def instances(subject: Subject) -> Found:
 
 
 def service_request_rate(subject: Subject) -> Found:
-    """Yield the component's requests a second at peak; a lower bound if the load of some callers is unknown."""
+    """Yield the component's requests per second at peak; a lower bound if the load of some callers is unknown."""
     component = subject.component
     load = subject.load
     requests = load.requests(component)
@@ -73,7 +73,7 @@ def service_request_rate(subject: Subject) -> Found:
 
 
 def request_rate(subject: Subject) -> Found:
-    """Yield the requests a second at peak to a store, cache, service, network or external."""
+    """Yield the requests per second at peak to a store, cache, service, network or external."""
     if isinstance(subject.component, External):
         return provider_request_rate(subject)
     is_store = isinstance(subject.component, Datastore | Cache)
@@ -84,7 +84,7 @@ def concurrent_executions(subject: Subject) -> Found:
     """Yield how many requests or messages are handled at once, by Little's law: rate x mean time."""
     component = subject.component
     if not isinstance(component, Service) and not component.incoming_calls:
-        return  # a platform, whose services have their own figures
+        return  # a platform, whose services are measured separately
     if isinstance(component, Service) and subject.load.only_consumes(component):
         yield from _concurrent_message_executions(subject, component)
         return
@@ -154,7 +154,7 @@ def response_time(subject: Subject) -> Found:
 
 
 def longest_wait(calls: Iterable[Call]) -> Figure | None:
-    """Return a lower bound of the caller's latency: that of the slowest target that it waits for, up to a timeout."""
+    """Return a lower bound on the caller's latency: that of the slowest target that it waits for, up to a timeout."""
     waits: dict[Call, float] = {}
     for call in calls:
         if not call.follows_request or call.target is None:
@@ -200,7 +200,7 @@ def instance_memory(subject: Subject) -> Found:
 
 
 def used_memory(component: Component) -> Figure | None:
-    """Return the bytes that an instance needs for one request, or None if they are not stated."""
+    """Return the bytes that an instance needs for one request, or None if they aren't set."""
     base = stated(component.spec, "memory.working_set") or 0.0
     per_request = stated(component.spec, "memory.per_request") or 0.0
     if not base and not per_request:
@@ -217,14 +217,14 @@ def instance_cpu(subject: Subject) -> Found:
 
 
 def memory_share(subject: Subject) -> Found:
-    """Yield the share of its memory limit that an instance uses when all its slots are busy."""
+    """Yield the share of its memory limit that an instance uses when all its workers are busy."""
     component = subject.component
     names = ("memory.working_set", "memory.limit", "memory.per_request", "capacity.concurrency")
-    working_set, limit, per_request, slots = (stated(component.spec, name) for name in names)
+    working_set, limit, per_request, concurrency = (stated(component.spec, name) for name in names)
     if working_set is None or not limit:
         yield Unknown(*missing_if(working_set is None, "memory.working_set"), *missing_if(not limit, "memory.limit"))
         return
-    requests = per_request * slots if per_request is not None and slots is not None else 0.0
+    requests = per_request * concurrency if per_request is not None and concurrency is not None else 0.0
     yield Figure(
         (working_set + requests) / limit, component, "memory.limit",
         "memory_share",
@@ -237,7 +237,7 @@ def memory_share(subject: Subject) -> Found:
 def sockets_per_instance(subject: Subject) -> Found:
     """Yield the sockets of one full instance: requests in service, queued requests and pooled connections.
 
-    Pools without a stated size are not counted.
+    Pools without a declared size are not counted.
     """
     component = subject.component
     missing = set[str]()
@@ -251,18 +251,18 @@ def sockets_per_instance(subject: Subject) -> Found:
             pooled += size * of_processes(component)
         if name is not None:
             counted_pools.add(name)
-    slots = stated(component.spec, "capacity.concurrency")
+    concurrency = stated(component.spec, "capacity.concurrency")
     depth = stated(component.spec, "queue.depth")
-    missing.update(missing_if(slots is None, "capacity.concurrency"))
+    missing.update(missing_if(concurrency is None, "capacity.concurrency"))
     # Only a finite depth counts (`depth == depth` excludes NaN).
     waiting = depth if isinstance(depth, int | float) and depth == depth and depth != float("inf") else 0
-    total = pooled + (slots or 0) + waiting
+    total = pooled + (concurrency or 0) + waiting
     if not total:
         yield Unknown(*(missing or {"capacity.concurrency"}))
         return
     yield Figure(
         total, component, None, "sockets_per_instance",
-        terms=(Term("in service", slots or 0), Term("waiting", waiting), Term("pools", pooled)),
+        terms=(Term("in service", concurrency or 0), Term("waiting", waiting), Term("pools", pooled)),
         formula="concurrency + queue depth + pool size x processes", missing=tuple(sorted(missing)), certain=False,
     )  # fmt: skip
 
@@ -286,7 +286,7 @@ def _ports_in_time_wait(subject: Subject, call: Call, instance_count: Known[floa
     """Yield the ports that one instance's closed connections still hold, for a call that reuses none."""
     rate = subject.load.of_call(call)
     if isinstance(rate, Unknown) or isinstance(instance_count, Unknown) or not instance_count.value:
-        unknown = [name for figure in (rate, instance_count) if isinstance(figure, Unknown) for name in figure.fields]
+        unknown = [name for term in (rate, instance_count) if isinstance(term, Unknown) for name in term.fields]
         yield Unknown(*(unknown or ("replicas",)))
         return
     rate_per_instance = rate.value / instance_count.value

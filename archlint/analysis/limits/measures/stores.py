@@ -99,13 +99,13 @@ def stored_per_node(subject: Subject) -> Found:
 
 
 def records(subject: Subject) -> Found:
-    """Yield the stated number of records of a datastore, or of keys of a cache."""
+    """Yield the declared number of records of a datastore, or of keys of a cache."""
     field = "keys" if isinstance(subject.component, Cache) else "records"
     return of_field(field, "held", needed=True)(subject)
 
 
 def item_size(subject: Subject) -> Found:
-    """Yield the bytes of one item: the stated entry size or else the mean record size, and each write's payload."""
+    """Yield item sizes in bytes: the declared entry size or the mean record size, and each write's payload."""
     store = subject.component
     entry_size, size, count = (stated(store.spec, name) for name in ("entry_size", "size", "records"))
     if entry_size is not None:
@@ -127,7 +127,7 @@ def item_size(subject: Subject) -> Found:
 
 
 def _largest_entry(subject: Subject) -> Found:
-    """Yield the stated size of the largest key of a cache, where each key is one entry."""
+    """Yield the declared size of the largest key of a cache, where each key is one entry."""
     store = subject.component
     key = key_of(store)
     if key.largest is not None and (isinstance(store, Cache) or subject.technology.kinds[0] == "cache"):
@@ -152,7 +152,7 @@ def read_rate_per_shard(subject: Subject) -> Found:
 
 
 def _rate_per_shard(subject: Subject, access: Access, shards: int) -> Found:
-    """Yield the store's reads or writes a second at peak, divided evenly by `shards`."""
+    """Yield the store's reads or writes per second at peak, divided evenly by `shards`."""
     store = subject.component
     rate, missing = at_peak(subject, access)
     if missing and not rate:
@@ -168,7 +168,7 @@ def _rate_per_shard(subject: Subject, access: Access, shards: int) -> Found:
 
 
 def at_peak(subject: Subject, part: Access) -> tuple[float, tuple[str, ...]]:
-    """Return a lower bound of the store's reads or writes a second at peak, and the fields missing for the rest."""
+    """Return a lower bound on the store's reads or writes per second at peak, and the fields missing for the rest."""
     store = subject.component
     load = subject.load
     rate = load.writes(store) if part == "writes" else load.reads(store)
@@ -178,14 +178,14 @@ def at_peak(subject: Subject, part: Access) -> tuple[float, tuple[str, ...]]:
 
 
 def _relation_of_rate(store: Component, access: str, rate: float, shards: int) -> Relation | None:
-    """Return how the rate per shard follows from the field that a remedy changes; None if that is not stated."""
+    """Return how the rate per shard follows from the field that a remedy changes, or None if that isn't set."""
     if shards > 1:
         return Relation(factor=rate, inverse=True)
     return Relation(unit="/s") if stated(store.spec, f"load.{access}") is not None else None
 
 
 def store_request_rate(subject: Subject) -> Found:
-    """Yield the store's reads and writes a second together, including calls without a stated `access`."""
+    """Yield the store's reads and writes per second together, including calls without a declared `access`."""
     store = subject.component
     load = subject.load
     requests = load.requests(store)
@@ -201,7 +201,7 @@ def store_request_rate(subject: Subject) -> Found:
 
 
 def hottest_key_rate(subject: Subject) -> Found:
-    """Yield the requests a second of one record or entry: as a cache states them, or by the share of its key."""
+    """Yield the requests per second of one record or entry: as a cache declares them, or by the share of its key."""
     store = subject.component
     is_stated = stated(store.spec, "hottest_key") is not None
     # A near cache or key splitting changes the distribution, so the readers' one no longer applies.
@@ -234,7 +234,7 @@ def key_read_rate(subject: Subject) -> Found:
 
 
 def sequential_write_rate(subject: Subject) -> Found:
-    """Yield the writes a second that go to the end of one range, because a key of the store or of an index rises."""
+    """Yield the writes per second that go to the end of one range, because a key of the store or of an index rises."""
     for key in rising_keys(subject.component):
         for rate in _rates_of_key(write_rate(subject), Busiest("range", key), "writes"):
             yield rate if isinstance(rate, Unknown) else rate._replace(field="load.writes", means="writes_to_range")
@@ -264,7 +264,7 @@ def _rates_of_key(rates: Found, busiest: Busiest, noun: str) -> Found:
 
 
 def _rate_of_busiest_shard(subject: Subject, access: Access) -> Found:
-    """Yield the reads or writes a second of the busiest shard or prefix: an even share, or more from a hot key."""
+    """Yield the reads or writes per second of the busiest shard or prefix: an even share, or more from a hot key."""
     store = subject.component
     shards = shards_of(subject)
     busiest = busiest_unit(store, "prefix" if keeps_objects(store) else "shard", of_writes=access == "writes")
@@ -276,8 +276,8 @@ def _rate_of_busiest_shard(subject: Subject, access: Access) -> Found:
 
 
 def _with_key_share(even_shares: Found, busiest: Busiest) -> Found:
-    for figure in even_shares:
-        yield figure if isinstance(figure, Unknown) else figure._replace(key_share=busiest.of_key)
+    for measured in even_shares:
+        yield measured if isinstance(measured, Unknown) else measured._replace(key_share=busiest.of_key)
 
 
 def _rate_of_uncounted_prefix(subject: Subject, access: Access, busiest: Busiest) -> Found:
@@ -321,7 +321,7 @@ def write_throughput_per_shard(subject: Subject) -> Found:
 
 
 def memory_size(subject: Subject) -> Found:
-    """Yield the stated bytes of memory of a cache, divided by its nodes."""
+    """Yield the declared bytes of memory of a cache, divided by its nodes."""
     per_node = ratio(of_field("memory.size", "held", needed=True), "", "nodes", "held_per_node", unit="B")
     return per_node(subject)
 
@@ -352,7 +352,7 @@ def shard_count(subject: Subject) -> Found:
 
 
 def shards_of(subject: Subject) -> int:
-    """Return the stated number of shards, at least 1."""
+    """Return the declared number of shards, at least 1."""
     return max(1, stated(subject.component.spec, "shards") or 1)
 
 

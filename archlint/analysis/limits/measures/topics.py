@@ -121,7 +121,7 @@ def key_message_rate(subject: Subject) -> Found:
 
 
 def partition_read_throughput(subject: Subject) -> Found:
-    """Yield the bytes a second that all consumer groups read from the busiest partition."""
+    """Yield the bytes per second that all consumer groups read from the busiest partition."""
     groups = count_polling_groups(as_topic(subject))
     if not groups:
         return
@@ -137,7 +137,7 @@ def partition_read_throughput(subject: Subject) -> Found:
 
 
 def partition_read_calls(subject: Subject) -> Found:
-    """Yield the calls a second that read one partition: one of each consumer group that polls."""
+    """Yield the calls per second that read one partition: one of each consumer group that polls."""
     topic = as_topic(subject)
     polling = polling_consumes(topic)
     if polling:
@@ -167,7 +167,7 @@ def count_polling_groups(topic: Topic) -> int:
 
 
 def _inflow_share(subject: Subject, *, of_bytes: bool, scope: str) -> Found:
-    """Yield the messages or bytes a second of a topic, of its busiest partition, or of its hottest key.
+    """Yield the messages or bytes per second of a topic, of its busiest partition, or of its hottest key.
 
     `scope` is "topic", "partition" or "key".
     """
@@ -191,13 +191,13 @@ def _inflow_share(subject: Subject, *, of_bytes: bool, scope: str) -> Found:
     share_label = "share of the key" if scope == "key" else "share of one partition"
     spread_field = "partitions" if is_even else "partition_key"
     at, field = _rate_field(topic) if scope == "topic" else (topic, spread_field)
-    figure = Figure(
+    measured = Figure(
         rate * busiest.least, at, field, f"{prefix}{scope}_{counted}", of=(topic,),
         terms=() if scope == "topic" else (Term(noun, rate, unit), Term(share_label, busiest.least, "fraction")),
         formula=_formula(of_bytes, scope), missing=missing, certain=inflow.certain or not of_bytes,
         relation=Relation(factor=rate, inverse=True) if is_even else None,
     )  # fmt: skip
-    yield figure.of_unit(busiest) if busiest.is_by_key else figure._replace(key_share=busiest.of_key)
+    yield measured.of_unit(busiest) if busiest.is_by_key else measured._replace(key_share=busiest.of_key)
 
 
 def _unit_of_scope(topic: Topic, scope: str) -> Busiest | None:
@@ -345,13 +345,13 @@ def count_groups(topic: Topic) -> int:
 
 
 def consumers_in_group(consume: Consume) -> int | None:
-    """Return the most consumers in one group, or None if unknown. In a broadcast, each instance is a group."""
+    """Return the maximum consumers in one group, or None if unknown. In a broadcast, each instance is a group."""
     count = consumers(consume)
     return max(1, (count or 1) // copies_read(consume)) if consume.spec.broadcast else count
 
 
 def consumers(consume: Consume) -> int | None:
-    """Return the most consumers: as stated, or the listener threads of all instances; None if unknown."""
+    """Return the maximum consumers: as declared, or the listener threads of all instances, or None if unknown."""
     stated_count = consume.spec.instances
     if stated_count is not None:
         return int(stated_count)

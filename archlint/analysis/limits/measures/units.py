@@ -1,6 +1,6 @@
 """Computes the load of a table, key or queue in the capacity units that managed stores and queues count.
 
-archlint/knowledge/measures.py defines the measures. A larger item takes several units. If no size is stated, each
+archlint/knowledge/measures.py defines the measures. A larger item takes several units. If no size is set, each
 request counts as one unit, which is the least that it can be.
 """
 
@@ -42,7 +42,7 @@ https://learn.microsoft.com/azure/cosmos-db/understand-request-unit-consumption.
 """
 
 _STRONG_CONSISTENCY = frozenset({"linearizable", "serializable", "snapshot", "bounded"})
-"""Levels of consistency whose reads cost twice as much. If none is stated, the cheaper reads are the default."""
+"""Levels of consistency whose reads cost twice as much. If none is set, the cheaper reads are the default."""
 _SIZE_OF: dict[Access, str] = {"reads": "response", "writes": "payload"}
 
 
@@ -125,13 +125,13 @@ def _access_load(subject: Subject, access: Access, tariff: _Tariff) -> _AccessLo
     return _AccessLoad(access, rate, min_units, missing_with_size)
 
 
-def _with_whole_items(figure: Figure, loads: list[_AccessLoad]) -> Figure:
-    """Return the figure with the assumption that requests are for items of the mean size, if that raises it."""
+def _with_whole_items(measured: Figure, loads: list[_AccessLoad]) -> Figure:
+    """If the mean item size raised the value, return it marked with that assumption, and otherwise unchanged."""
     total = sum(load.rate * load.units for load in loads)
     by_calls = sum(load.rate * (load.by_calls or load.units) for load in loads)
     if not exceeds(total, by_calls):
-        return figure
-    return figure.assuming("each request is charged for a whole item of average size", by_calls / total)
+        return measured
+    return measured.assuming("each request is charged for a whole item of average size", by_calls / total)
 
 
 def hottest_key_write_units(subject: Subject) -> Found:
@@ -165,7 +165,7 @@ def write_units(subject: Subject) -> Found:
 
 
 def index_write_units(subject: Subject) -> Found:
-    """Yield the least write units a second of an index: one for each write, as it may hold only the keys."""
+    """Yield the least write units per second of an index: one for each write, as it may hold only the keys."""
     writes = _access_load(subject, "writes", _WRITE_UNITS)
     shares = [key.share_of_writes for key in keys_of(subject.component).values() if key.share_of_writes is not None]
     writes = writes._replace(rate=writes.rate * min(shares, default=1.0), units=1.0, by_calls=None)
@@ -190,13 +190,13 @@ def read_units(subject: Subject) -> Found:
 
 
 def _capacity_setting(subject: Subject, *keys: str) -> float | None:
-    """Return the number in the first of these settings that is stated, or None."""
+    """Return the number in the first of these settings that is set, or None."""
     setting = subject.others.setting(subject.component, *keys)
     return float(setting.value) if setting is not None and str(setting.value).isdecimal() else None
 
 
 def request_units(subject: Subject) -> Found:
-    """Yield the request units a second in one region: for every write, and at best an even part of the reads."""
+    """Yield the request units per second in one region: for every write, and at best an even part of the reads."""
     reads, writes = _request_unit_loads(subject)
     reads = reads._replace(rate=reads.rate / _region_count(subject.component))
     return _table_units(subject, [reads, writes], "request_units")
@@ -210,21 +210,21 @@ def _region_count(store: Component) -> int:
 
 
 def _table_units(subject: Subject, loads: list[_AccessLoad], means: str, assumes: str = "") -> Found:
-    """Yield the units a second of the whole table, summed over these reads and writes."""
+    """Yield the units per second of the whole table, summed over these reads and writes."""
     missing = tuple(sorted({name for load in loads for name in load.missing}))
     total = sum(load.rate * load.units for load in loads)
     if total:
-        figure = Figure(
+        measured = Figure(
             total, subject.component, None, means, terms=tuple(term for load in loads for term in load.terms),
             formula=" + ".join(f"{load.what} x units per request" for load in loads), missing=missing, assumes=assumes,
         )  # fmt: skip
-        yield _with_whole_items(figure, loads)
+        yield _with_whole_items(measured, loads)
     elif "load.reads" in missing or "load.writes" in missing:
         yield Unknown(*missing)
 
 
 def delivery_rate(subject: Subject) -> Found:
-    """Yield the mean messages a second that a queue must deliver, or its peak if no mean is stated."""
+    """Yield the mean messages per second that a queue must deliver, or its peak if no mean is set."""
     topic = as_topic(subject)
     load = subject.load
     # Messages can wait, so the mean decides. Without one, nothing shows that the queue drains after a peak.
@@ -271,7 +271,7 @@ def _has_strong_consistency(store: Component) -> bool:
 
 
 def _hottest_key_units(subject: Subject, loads: list[_AccessLoad], means: str) -> Found:
-    """Yield the units a second of each key's hottest value. An unknown share is between an even one and all."""
+    """Yield the units per second of each key's hottest value. An unknown share is between an even one and all."""
     store = subject.component
     missing = {name for load in loads for name in load.missing}
     total = sum(load.rate * load.units for load in loads)
@@ -297,16 +297,16 @@ def _units_of_key(store: Component, key: HotKey, loads: list[_AccessLoad], means
         share = max(share * written / total, key.stated_share)
     terms = [term for load in loads for term in load.terms]
     total_formula = " + ".join(f"{load.what} x units per request" for load in loads)
-    figure = Figure(
+    measured = Figure(
         total * share, store, key.field, means,
         terms=(*terms, Term("share of the hottest key", share, "fraction")),
         formula=f"({total_formula}) x hottest key share",
     )  # fmt: skip
-    return _with_whole_items(figure, loads).of_unit(Busiest("key", key._replace(share=share)))
+    return _with_whole_items(measured, loads).of_unit(Busiest("key", key._replace(share=share)))
 
 
 def topic_call_rate(subject: Subject) -> Found:
-    """Yield the calls a second that send to a topic: one for each message, or for each stated batch."""
+    """Yield the calls per second that send to a topic: one for each message, or for each declared batch."""
     topic = as_topic(subject)
     if not topic.publishers and is_dead_letter(topic):
         return

@@ -33,7 +33,7 @@ def calls_at(component: Component) -> list[Call]:
 
 
 def most_instances(caller: Component) -> Known[float] | Unknown:
-    """Return the most instances of a caller, including those added during a deploy."""
+    """Return the maximum instances of a caller, including those added during a deploy."""
     if isinstance(caller, Job):
         return Known(float(caller.spec.replicas or 1))
     if isinstance(caller, Client):
@@ -132,7 +132,7 @@ def opened_by(pooler: Component) -> int | None:
 
 
 def mean_time(component: Component) -> float | None:
-    """Return the component's stated mean latency at peak in seconds, or None."""
+    """Return the component's declared mean latency at peak in seconds, or None."""
     mean = stated(component.spec, "latency.mean")
     return None if mean is None or mean == NONE else float(mean)
 

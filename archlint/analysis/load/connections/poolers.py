@@ -12,14 +12,14 @@ from archlint.system.elements import Call, Component, present, stated
 
 
 def stated_pool_mode(pooler: Component) -> str | None:
-    """Return the pool mode that the pooler states in its field or its settings, or None."""
-    # A pooler that is stated as a service has no field for the mode, only settings.
+    """Return the pool mode that the pooler declares in its field or its settings, or None."""
+    # A pooler that is declared as a service has no field for the mode, only settings.
     setting = named_setting(pooler, "pool_mode", "pgbouncer_pool_mode")
     return stated(pooler.spec, "pool_mode") or (None if setting is None else str(setting.value).lower())
 
 
 def pool_mode(pooler: Component) -> str | None:
-    """Return the pooler's mode: as stated, else the default of its technology, else None."""
+    """Return the pooler's declared mode, or its technology's default, or None."""
     default = defaults_of(pooler).get("pool_mode")
     return stated_pool_mode(pooler) or (None if default is None else str(default))
 

@@ -1,9 +1,9 @@
 """Computes how retries multiply the load of a failing component, and whether it recovers once the cause is gone.
 
-A = product, over the layers above the component, of min(attempts, 1 + budget), clients included: each layer tries
-again what the layer below has given up. A layer counts only where the failure reaches it (a required, synchronous
-call without a fallback, of the same flow) and where it retries such failures. Consumers of messages, jobs, and clients
-that reconnect with backoff and jitter are no layers.
+The amplification is the product of min(attempts, 1 + budget) over all layers above the component, including clients,
+because each layer retries what the layer below gave up on. A layer only counts if the failure reaches it (through a
+required, synchronous call without a fallback, in the same flow) and it retries such failures. Message consumers, jobs,
+and clients that reconnect with backoff and jitter don't count.
 
 Sources: B. Beyer et al. (ed.), "Site Reliability Engineering", chapter 22, O'Reilly, 2016; N. Bronson et al.,
 "Metastable Failures in Distributed Systems", HotOS 2021; L. Huang et al., "Metastable Failures in the Wild", OSDI 2022.
@@ -75,23 +75,23 @@ While the first retries still wait for their timeouts, less arrives than is serv
 """
 
 MOST_TRIES = 1e9
-"""The cap on products of tries. It is as good as infinite, and keeps the arithmetic finite."""
+"""The cap on multiplied attempts. It is effectively infinite, but keeps the arithmetic finite."""
 
 LONGEST_OUTAGE = 365 * 86_400.0
-"""Seconds. A try that would begin later adds to no overload."""
+"""Attempts that would start after this many seconds don't contribute to an overload."""
 MOST_LAYERS = 32
 """The most layers of a storm that are named. Further layers still count."""
 
 
 def tries_under_failure(attempts: float, budget: float | None = None) -> float:
-    """Return the tries that one request causes while all fail: min(attempts, 1 + budget).
+    """Return the attempts that one request causes while all fail: min(attempts, 1 + budget).
 
     `budget` is the retry budget, as a share of first requests.
     """
     return attempts if budget is None else min(attempts, 1 + budget)
 
 
-def _tries_of_layer(layer: RetriesSpec | RetryLayerSpec, attempts: float, failures: frozenset[str]) -> float:
+def _attempts_of_layer(layer: RetriesSpec | RetryLayerSpec, attempts: float, failures: frozenset[str]) -> float:
     """Return one retry layer's attempts per request, or 1 if it retries none of these failures."""
     if layer.on is not None and failures.isdisjoint(layer.on):
         return 1.0
@@ -99,7 +99,7 @@ def _tries_of_layer(layer: RetriesSpec | RetryLayerSpec, attempts: float, failur
 
 
 def tries_within(attempts: float, one_try: float, pause: float, deadline: float) -> float:
-    """Return how many tries begin before the deadline, if each takes `one_try` and a `pause` follows it."""
+    """Return how many attempts begin before the deadline, if each takes `one_try` and a `pause` follows it."""
     if deadline == math.inf or one_try + pause <= 0:
         return attempts
     begun = deadline / (one_try + pause)
@@ -159,7 +159,7 @@ class Storm:
 class _Chain(NamedTuple):
     """A chain of calls that ends in `call`, with its attempts per request. `flows` is a bitmask of its flows."""
 
-    tries: float
+    attempts: float
     flows: int
     call: Call
     outer: _Chain | None
@@ -172,9 +172,9 @@ class Amplification:
         self.systems = systems
         self.capacity = capacity
         self.retries = retries
-        self._tries_by_call: dict[tuple[Call, frozenset[str]], float] = {}
+        self._attempts_by_call: dict[tuple[Call, frozenset[str]], float] = {}
         self._storms: dict[Call, Storm] = {}
-        self._tries_by_component: dict[Component, Derived[float]] = {}
+        self._attempts_by_component: dict[Component, Derived[float]] = {}
         self._shortest_timeouts: dict[Component, Derived[float]] = {}
 
     def own(self, call: Call) -> float:
@@ -182,31 +182,31 @@ class Amplification:
 
         Conflicts count too, because slow transactions cause them.
         """
-        return self._tries_for_failures(call, WHILE_SLOW)
+        return self._attempts_for_failures(call, WHILE_SLOW)
 
     def relayed(self, call: Call) -> float:
         """Return this call's attempts per request while its target passes on failures from its own dependencies."""
-        return self._tries_for_failures(call, REPORTED)
+        return self._attempts_for_failures(call, REPORTED)
 
     def of_errors(self, call: Call) -> float:
         """Return this call's attempts per request while its target fails immediately."""
-        return self._tries_for_failures(call, ERRORS)
+        return self._attempts_for_failures(call, ERRORS)
 
-    def _tries_for_failures(self, call: Call, failures: frozenset[str]) -> float:
+    def _attempts_for_failures(self, call: Call, failures: frozenset[str]) -> float:
         """Return the attempts per request for these failures, multiplied over the caller, lower layers and proxies."""
         policy = present(call.spec.retries)
         if policy is None and not call.through and not passes_on(call):
             return 1.0
-        cached = self._tries_by_call.get((call, failures))
+        cached = self._attempts_by_call.get((call, failures))
         if cached is not None:
             return cached
-        caller_tries, *lower_tries = self._tries_per_layer(call, failures)
-        if caller_tries == math.inf:
-            caller_tries = ENDLESS
-        total = caller_tries * math.prod(lower_tries) * tries_on_the_path(call, failures)
+        caller_attempts, *lower_attempts = self._attempts_per_layer(call, failures)
+        if caller_attempts == math.inf:
+            caller_attempts = ENDLESS
+        total = caller_attempts * math.prod(lower_attempts) * tries_on_the_path(call, failures)
         if layers_below(call):
             total = min(total, MOST_TRIES)
-        self._tries_by_call[call, failures] = total
+        self._attempts_by_call[call, failures] = total
         return total
 
     @once  # each layer of the storm asks
@@ -220,14 +220,18 @@ class Amplification:
     @once  # a call is a layer of all storms below it
     def _factors_of_call(self, call: Call, failures: frozenset[str]) -> Sequence[float]:
         """Return the attempt counts above 1 of the caller, its load balancer and the lower retry layers."""
-        caller_tries, *lower_tries = self._tries_per_layer(call, failures)
-        balancer_tries: float = tries_on_the_path(call, failures)
-        if balancer_tries == ENDLESS:
-            balancer_tries = math.inf
-        return [tries for tries in (caller_tries, balancer_tries, *lower_tries) if tries > 1]
+        caller_attempts, *lower_attempts = self._attempts_per_layer(call, failures)
+        balancer_attempts: float = tries_on_the_path(call, failures)
+        if balancer_attempts == ENDLESS:
+            balancer_attempts = math.inf
+        return [
+            attempt_count
+            for attempt_count in (caller_attempts, balancer_attempts, *lower_attempts)
+            if attempt_count > 1
+        ]
 
-    def _tries_per_layer(self, call: Call, failures: frozenset[str]) -> list[float]:
-        """Return the tries of the caller's retry policy, then those of each layer below it.
+    def _attempts_per_layer(self, call: Call, failures: frozenset[str]) -> list[float]:
+        """Return the attempts of the caller's retry policy, then those of each layer below it.
 
         The result is [1] without retries, or if a circuit breaker stops them.
         """
@@ -238,32 +242,34 @@ class Amplification:
             return [1.0]
         if not isinstance(count, Known) or can_trip(call, self.capacity) is True:
             return [1.0]
-        caller_tries = _tries_of_layer(policy, count.value, failures)
-        caller_tries = self._tries_before_deadline(call, caller_tries) if caller_tries > 1 else caller_tries
-        lower_tries = (_tries_of_layer(layer, layer.attempts, failures) for layer in layers_below(call))
-        return [caller_tries, *lower_tries]
+        caller_attempts = _attempts_of_layer(policy, count.value, failures)
+        caller_attempts = (
+            self._attempts_before_deadline(call, caller_attempts) if caller_attempts > 1 else caller_attempts
+        )
+        lower_attempts = (_attempts_of_layer(layer, layer.attempts, failures) for layer in layers_below(call))
+        return [caller_attempts, *lower_attempts]
 
     def _sets_its_own_pace(self, caller: Component) -> bool:
         """Return whether the caller is a job or only consumes messages, so that no requests pile up behind it."""
         return isinstance(caller, Job) or (isinstance(caller, Service) and self.capacity.load.only_consumes(caller))
 
-    def _tries_before_deadline(self, call: Call, tries: float) -> float:
+    def _attempts_before_deadline(self, call: Call, attempt_count: float) -> float:
         """Return how many of the attempts start before the call's deadline. An unset duration counts as 0."""
         cap = self.retries.cap(call)
         limit = try_limit(call)
         deadline = cap.value if isinstance(cap, Known) else math.inf
         one_try = limit.value if isinstance(limit, Known) else 0.0
         policy = call.spec.retries
-        tries = tries_within(tries, one_try, total_wait(policy, 2), deadline)
-        if tries in (1, math.inf):
-            return tries
+        attempt_count = tries_within(attempt_count, one_try, total_wait(policy, 2), deadline)
+        if attempt_count in (1, math.inf):
+            return attempt_count
         if deadline == math.inf:
             # Even without a deadline, backoff can delay attempts until after any realistic outage.
             deadline, one_try = LONGEST_OUTAGE, 0.0
         # Binary search on each attempt's start time, because the backoff may grow between attempts.
-        counts = range(1, math.ceil(min(tries, sys.maxsize - 1)) + 1)
+        counts = range(1, math.ceil(min(attempt_count, sys.maxsize - 1)) + 1)
         begun = bisect_left(counts, deadline, key=lambda count: (count - 1) * one_try + total_wait(policy, count))
-        return min(tries, max(1.0, float(begun)))
+        return min(attempt_count, max(1.0, float(begun)))
 
     def storm(self, call: Call) -> Storm:
         """Return the retries that reach the call's targets while they are too slow, by the worst chain of callers."""
@@ -273,15 +279,15 @@ class Amplification:
         return storm
 
     def _compute_storm(self, call: Call) -> Storm:
-        call_tries = self.own(call)
+        call_attempts = self.own(call)
         chain = next(self._chains_above(call, self._worst_chains), None)
-        layers = [call] if call_tries > 1 else []
-        tries = min(call_tries * (1.0 if chain is None else chain.tries), MOST_TRIES)
+        layers = [call] if call_attempts > 1 else []
+        attempt_count = min(call_attempts * (1.0 if chain is None else chain.attempts), MOST_TRIES)
         while chain is not None and len(layers) <= MOST_LAYERS:
             if self.relayed(chain.call) > 1:
                 layers.append(chain.call)
             chain = chain.outer
-        return Storm(call, tries, tuple(layers))
+        return Storm(call, attempt_count, tuple(layers))
 
     def _chains_above(self, call: Call, chains_by_component: Mapping[Component, list[_Chain]]) -> Iterator[_Chain]:
         """Yield the chains of callers whose requests make the call and fail with it, the worst first."""
@@ -323,15 +329,15 @@ class Amplification:
         """Return the chains that end at the component and multiply most for some flow; the worst first."""
         chains: list[_Chain] = []
         for call in self._calls_to(component):
-            call_tries = self.relayed(call)
+            call_attempts = self.relayed(call)
             for outer in self._chains_above(call, chains_by_component):
                 arriving = flows_arriving(outer.flows & flows_allowed(call), call, component)
-                chains.append(_Chain(min(call_tries * outer.tries, MOST_TRIES), arriving, call, outer))
-            if call_tries > 1:
-                chains.append(_Chain(call_tries, flows_brought(call, component), call, None))
+                chains.append(_Chain(min(call_attempts * outer.attempts, MOST_TRIES), arriving, call, outer))
+            if call_attempts > 1:
+                chains.append(_Chain(call_attempts, flows_brought(call, component), call, None))
         worst = list[_Chain]()
         covered_flows = dict[Call | None, int]()
-        for chain in sorted(chains, key=lambda chain: -chain.tries):
+        for chain in sorted(chains, key=lambda chain: -chain.attempts):
             # Different calls may request different operations, so track the flow bitmask per call.
             incoming_call = chain.call if stated(component.spec, "operations") else None
             if chain.flows & ~covered_flows.get(incoming_call, 0):
@@ -378,29 +384,29 @@ class Amplification:
         This is the mean over all callers, weighted by their rates. Load that no call brings (cache misses, flows)
         counts once.
         """
-        tries = self._tries_by_component.get(component)
-        if tries is None:
-            tries = self._tries_by_component[component] = self._compute_tries_at(component)
-        return tries
+        attempt_count = self._attempts_by_component.get(component)
+        if attempt_count is None:
+            attempt_count = self._attempts_by_component[component] = self._compute_attempts_at(component)
+        return attempt_count
 
-    def _compute_tries_at(self, component: Component) -> Derived[float]:
+    def _compute_attempts_at(self, component: Component) -> Derived[float]:
         storms = [self.storm(call) for call in self._calls_to(component)]
-        distinct_tries = {self._tries_let_through(storm) for storm in storms}
+        distinct_attempts = {self._attempts_let_through(storm) for storm in storms}
         retried_flows = sum(
             len(causes_of(self.ways_in[flow]).flows) for flow in component.entered_by if flow in self.ways_in
         )
         only_some_flows_retry = 0 < retried_flows < len(component.entered_by)
         if not storms or only_some_flows_retry or is_cached(component):
             # Some load arrives without retries.
-            distinct_tries.add(1.0)
+            distinct_attempts.add(1.0)
         # If all sources have the same factor, the mean doesn't depend on their rates.
-        if len(distinct_tries) == 1:
-            return Known(distinct_tries.pop(), "derived")
+        if len(distinct_attempts) == 1:
+            return Known(distinct_attempts.pop(), "derived")
         return combine(
-            _mean_tries, self.capacity.load.requests(component), gather(self._rates_and_tries(component, storms))
+            _mean_attempts, self.capacity.load.requests(component), gather(self._rates_and_attempts(component, storms))
         )
 
-    def _tries_let_through(self, storm: Storm) -> float:
+    def _attempts_let_through(self, storm: Storm) -> float:
         """Return the storm's attempts per request that get past the call's bulkhead or pool, at least 1."""
         max_rate = rate_while_slow(storm.call)
         rate = self._first_attempt_rate(storm.call)
@@ -419,16 +425,16 @@ class Amplification:
             self._shortest_timeouts[component] = timeout
         return timeout
 
-    def _rates_and_tries(self, component: Component, storms: list[Storm]) -> Iterator[Derived[tuple[float, float]]]:
-        """Yield for each storm its first attempts per second at the component, and its tries per request."""
+    def _rates_and_attempts(self, component: Component, storms: list[Storm]) -> Iterator[Derived[tuple[float, float]]]:
+        """Yield each storm's rate of first attempts at the component, with its attempts per request."""
         for storm in storms:
             rate = self._first_attempt_rate(storm.call)
             target_count = len(storm.call.targets)
-            tries = self._tries_let_through(storm)
+            attempt_count = self._attempts_let_through(storm)
             if isinstance(rate, Unknown):
                 yield Unknown("services.*.calls.*.rate")
             else:
-                yield Known((rate.value / max(1, target_count), tries), "derived")
+                yield Known((rate.value / max(1, target_count), attempt_count), "derived")
 
     @cached_property
     def storms(self) -> Mapping[Call, tuple[tuple[Component, Storm], ...]]:
@@ -464,14 +470,14 @@ class Amplification:
         return [storm for _, storm in (*self.storms.get(call, ()), *self.storms_within.get(call, ()))]
 
     def most_through(self, call: Call) -> float:
-        """Return the most tries per request of any storm in which the call is a layer; 1 if there is none."""
+        """Return the maximum attempts per request of any storm in which the call is a layer, or 1 if there is none."""
         return max((storm.tries for storm in self.through(call)), default=1.0)
 
 
 def reconnects_calmly(call: Call) -> bool:
-    """Return whether the call is a client's one connection, and is retried with backoff and jitter.
+    """Return whether the call is a client's persistent connection, and reconnects with backoff and jitter.
 
-    Its tries then replace its requests, and are spread over time.
+    Its attempts then replace its requests, and are spread over time.
     """
     client = call.caller
     if not isinstance(client, Client) or not backs_off(call) or stated(call.spec, "retries.jitter") in (None, NONE):
@@ -498,12 +504,12 @@ def _has_retry_budget(call: Call) -> bool:
     return stated(call.spec, "retries.budget") not in (None, NONE)
 
 
-def _mean_tries(total: float, storms: list[tuple[float, float]]) -> float:
-    """Return the mean tries per request, from pairs of rate and tries. The rest of `total` counts with 1 try."""
+def _mean_attempts(total: float, storms: list[tuple[float, float]]) -> float:
+    """Return the mean attempts per request, from (rate, attempts) pairs. The rest of `total` isn't retried."""
     by_calls = math.fsum(rate for rate, _ in storms)
     all_requests = max(by_calls, total)
-    all_tries = math.fsum(rate * tries for rate, tries in storms)
-    return (all_tries + all_requests - by_calls) / all_requests if all_requests else 1.0
+    all_attempts = math.fsum(rate * attempt_count for rate, attempt_count in storms)
+    return (all_attempts + all_requests - by_calls) / all_requests if all_requests else 1.0
 
 
 def calls_to(component: Component) -> Iterator[Call]:
@@ -512,12 +518,12 @@ def calls_to(component: Component) -> Iterator[Call]:
 
 
 def ends_given_up_work(call: Call) -> bool:
-    """Return whether the target learns that a request was given up, from its deadline or a cancellation."""
+    """Return whether the target stops abandoned work, through deadline propagation or cancellation."""
     return call.spec.deadline == "propagated" or call.spec.cancellation is True
 
 
 def longest_wait(component: Component, rate_of_one: float) -> float | None:
-    """Return the longest that a request waits in the queue of one instance, in seconds; None if not stated.
+    """Return the longest that a request waits in the queue of one instance, in seconds, or None if unset.
 
     This is the shorter of the queue's timeout and the time to serve a full queue.
     """

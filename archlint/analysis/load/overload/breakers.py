@@ -16,7 +16,7 @@ from archlint.analysis.values import Derived, Known, Unknown, combine
 from archlint.system.elements import Call, Component, is_stated, present, stated, works
 
 FEW = 0.5
-"""The share of a caller's slots that one slow dependency may hold without harm to the other requests."""
+"""The share of a caller's workers that one slow dependency may hold without harm to the other requests."""
 
 
 def holds_few_slots(call: Call) -> bool:
@@ -81,7 +81,7 @@ def can_trip(call: Call, capacity: Capacity) -> bool | None:
 
 
 def most_calls(call: Call, capacity: Capacity) -> float:
-    """Return an upper bound of the calls per second that one breaker counts, for any number of targets."""
+    """Return an upper bound on the calls per second that one breaker counts, for any number of targets."""
     rate = capacity.load.of_call(call)
     count = fewest(call.caller)
     if isinstance(rate, Unknown):

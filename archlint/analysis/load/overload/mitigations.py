@@ -61,7 +61,7 @@ def refuses_excess(component: Component) -> bool:
 def adapts(call: Call) -> bool:
     """Return whether the caller sends less as the target gets slower, by an adaptive concurrency limit.
 
-    A limit that never falls below the caller's slots does not count.
+    A limit whose minimum isn't below the caller's concurrency doesn't count.
     """
     if not works(call.spec.adaptive_concurrency):
         return False
@@ -71,7 +71,7 @@ def adapts(call: Call) -> bool:
 
 
 def _concurrency_limits(call: Call) -> Iterator[float | None]:
-    """Yield the limit of the call's bulkhead and of its adaptive concurrency; None for one without a figure."""
+    """Yield the limit of the call's bulkhead and of its adaptive concurrency; None for one without a value."""
     if call.spec.bulkhead and works(call.spec.bulkhead):
         bulkhead = given(call.spec.bulkhead)
         yield None if bulkhead.max_concurrent is None else bulkhead.max_concurrent + (bulkhead.max_waiting or 0)
@@ -123,7 +123,7 @@ def _sheds_or_forwards_to_shedder(service: Service, call: Call, gateways: int) -
 
 
 def rate_while_slow(call: Call) -> float | None:
-    """Return the tries a second that concurrency limits let through while each times out; None if unknown.
+    """Return the attempts per second that pass the concurrency limits while all time out, or None if unknown.
 
     The rate is instances x limit / timeout. A pool is such a limit, and an adaptive limit is then at its `min`.
     """
@@ -172,9 +172,9 @@ def repaired_share(call: Call, failing: float, callers: int = 3) -> float:
     to `callers` levels away.
     """
     if retries_errors(call) and works(call.spec.retries):
-        tries = attempts(call)
+        attempt_count = attempts(call)
         budget = present(given(call.spec.retries).budget)
-        repaired = 1 - math.pow(failing, tries.value - 1 if isinstance(tries, Known) else 1)
+        repaired = 1 - math.pow(failing, attempt_count.value - 1 if isinstance(attempt_count, Known) else 1)
         return repaired if budget is None else min(repaired, budget * (1 - failing) / failing)
     if not callers or call.caller.entered_by:
         return 0.0

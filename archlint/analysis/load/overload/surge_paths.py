@@ -21,7 +21,7 @@ class SurgePaths:
         self._reached: dict[frozenset[Component], frozenset[Component]] = {}
 
     def solve(self, traffic: TrafficMap) -> Solution:
-        """Return the load that requests cause at the rates of `traffic`, ignoring stated loads."""
+        """Return the load that requests cause at the rates of `traffic`, ignoring declared loads."""
         return self._equations.solve(_load_passed_on, traffic)
 
     def reached_by_requests(self, load: Load) -> frozenset[Component]:

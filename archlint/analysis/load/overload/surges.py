@@ -64,7 +64,7 @@ class Surges:
         self._least_by_system: dict[System, float] = {}
 
     def at(self, component: Component) -> float:
-        """Return the factor by which a surge surely multiplies the component's peak load; 1 if none is stated.
+        """Return the minimum factor by which a surge multiplies the component's peak load, or 1 without a surge.
 
         At an entry, this is the mean of the flows' surges, weighted by their peaks. Elsewhere it is weighted by what
         each flow sends there, or is the least surge of all flows if that is unknown. A rate limit at the entry of a
@@ -125,6 +125,7 @@ class Surges:
         return [sender for sender in senders if self._paths.is_before(sender, target)]
 
     def _ceiling_of_edge(self, edge: Dependency, target: Component) -> float:
+        """Return the highest surge factor that passes the edge's source, its networks and everything upstream."""
         before = self._ceilings[edge.source] if self._paths.is_before(edge.source, target) else math.inf
         networks = () if edge.call is None else edge.call.through
         return min(before, *map(self._max_factor_passed_on, (edge.source, *networks)))
@@ -139,7 +140,7 @@ class Surges:
         return max(1.0, limit / peak.value) if isinstance(peak, Known) and peak.value else math.inf
 
     def _admitted(self, *components: Component) -> float:
-        """Return the requests a second that pass all these components while the load is high."""
+        """Return the requests per second that pass all these components while the load is high."""
         return _lowest_rate_limit(*components)
 
     def _surge_from_flows(self, component: Component) -> float:
@@ -154,7 +155,7 @@ class Surges:
 
     @cached_property
     def _solutions(self) -> tuple[Solution, Solution] | None:
-        """Return the load that requests cause at peak and in the surge, ignoring stated loads; None without surges."""
+        """Return the derived load at peak and in a surge, ignoring declared loads, or None without surges."""
         systems = self.load.systems
         if all(self.of(flow) <= 1 for system in systems.values() for flow in system.flows.values()):
             return None
@@ -171,7 +172,7 @@ class Surges:
         return self._least_by_system[system]
 
     def _stated(self, system: System, flow: Flow | None) -> float:
-        """Return the surge factor that the flow states, else that of the system, else 1."""
+        """Return the surge factor that the flow declares, else that of the system, else 1."""
         return float((flow and flow.spec.surge) or system.spec.surge or 1.0)
 
     def of(self, flow: Flow) -> float:
@@ -181,7 +182,7 @@ class Surges:
         return self._flows[flow]
 
     def peak_of(self, flow: Flow) -> float:
-        """Return the peak rate of the flow: as stated, or else at least its mean; 0 if nothing is known.
+        """Return the flow's declared peak rate, or its mean as a lower bound, or 0 if neither is known.
 
         If the entry has no other flow, the load of the entry counts too.
         """
@@ -192,7 +193,7 @@ class Surges:
         return max(entry_load, float(flow.spec.mean or 0))
 
     def rate_of(self, flow: Flow) -> float:
-        """Return the requests a second that the flow must hold: its peak times its surge factor."""
+        """Return the requests per second that the flow must hold: its peak times its surge factor."""
         return self.peak_of(flow) * self.of(flow)
 
     def _compute_flow_surge(self, flow: Flow) -> float:
@@ -210,7 +211,7 @@ class _Bursts(Surges):
     """The factors of the busiest second, which flows state as `burst`, and services as `load.burst`."""
 
     def _stated(self, system: System, flow: Flow | None) -> float:
-        """Return the flow's `burst` divided by its peak, or 1 if one of them is not stated."""
+        """Return the flow's `burst` divided by its peak, or 1 if one of them isn't set."""
         return flow.spec.burst / flow.spec.peak if flow and flow.spec.burst and flow.spec.peak else 1.0
 
     def _admitted(self, *components: Component) -> float:
@@ -225,7 +226,7 @@ class _Bursts(Surges):
 
     @cached_property
     def _bursts_of_services(self) -> dict[Component, float]:
-        """Return the burst factor of each component that states `load.burst`, and of all that it calls."""
+        """Return the burst factor of each component that declares `load.burst`, and of all that it calls."""
         called = postorder(
             self._paths.with_stated_burst,
             lambda component: (target for call in getattr(component, "calls", ()) for target in call.targets),
@@ -248,14 +249,14 @@ class _Bursts(Surges):
         return 1 + extra / total if total else 1.0
 
     def _stated_burst_factor(self, component: Component) -> float | None:
-        """Return the component's `load.burst` as a factor on its peak, capped by its rate limit; else None."""
+        """Return the component's `load.burst` as a factor on its peak, capped by its rate limit, or None."""
         burst = stated(component.spec, "load.burst")
         peak = self.load.at_least(component) if burst else 0.0
         return max(1.0, min(float(burst), self._admitted(component)) / peak) if peak else None
 
 
 def _weighted_load(component: Component, amount: Amount) -> float:
-    """Return the size of a load: its share of a store's read and write capacity, or else its total rate."""
+    """Return a load as one number: its share of a datastore's read and write capacity, or its total rate."""
     capacities = {part: stated(component.spec, f"capacity.{part}") for part in ("reads", "writes")}
     shares = [amount.part(part).value / float(capacity) for part, capacity in capacities.items() if capacity]
     return sum(shares) if shares else amount.total.value

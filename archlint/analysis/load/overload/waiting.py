@@ -25,14 +25,14 @@ def requests_waiting(calls: Iterable[Call], load: Load, retries: Retries, *, at_
     for call in calls:
         rate = load.of_call_at_least(call) if at_least else load.of_call(call)
         seconds = time_waited(call, retries)
-        missing += [name for figure in (rate, seconds) if isinstance(figure, Unknown) for name in figure.fields]
+        missing += [name for term in (rate, seconds) if isinstance(term, Unknown) for name in term.fields]
         if isinstance(rate, Known) and isinstance(seconds, Known):
             waiting[call] = requests_making(call, rate.value) * seconds.value if rate.value else 0.0
     return Unknown(*missing) if missing else Known(in_sequence(waiting), "derived")
 
 
 def most_waiting(caller: Caller, instances: Derived[int], load: Load, retries: Retries) -> Derived[float]:
-    """Return the most requests in one instance that wait at once for any single slow target."""
+    """Return the maximum requests in one instance that wait at once for any single slow target."""
     by_target: dict[object, list[Call]] = {}
     for call in caller.calls:
         if call.follows_request:
@@ -59,7 +59,7 @@ def _waiting_in_one_instance(
 
 
 def limit_at_pool(call: Call, instances: Derived[int], load: Load) -> float:
-    """Return the most requests of one instance that hold a connection or wait for one; infinity if unbounded.
+    """Return the maximum requests of one instance that hold a connection or wait for one; infinity if unbounded.
 
     They wait until `acquire_timeout`.
     """
@@ -72,7 +72,7 @@ def limit_at_pool(call: Call, instances: Derived[int], load: Load) -> float:
 
 
 def places_of(service: Component) -> Derived[float]:
-    """Return how many requests one instance can hold: its slots plus the depth of its queue."""
+    """Return how many requests one instance can hold: its workers plus the depth of its queue."""
     workers = stated(service.spec, "capacity.concurrency")
     queue = stated(service.spec, "queue")
     if queue == "unbounded":

@@ -6,7 +6,7 @@
 | key | all records with one value of a key | these, and the writes of a period or of an index |
 | range | neighbouring keys, which one node serves | these, and all new values of a key that rises |
 | prefix | the objects whose names begin alike | as a range; as a shard, if `shards` counts the prefixes |
-| shard | one of a stated number of partitions | its hottest key, and an even part of all other keys |
+| shard | one of a declared number of partitions | its hottest key, and an even part of all other keys |
 """
 
 from __future__ import annotations
@@ -85,7 +85,7 @@ class Busiest:
 
 
 def with_other_keys(share: float, count: float | None) -> float:
-    """Return the share of a unit that has a key with this share, and an even part of the other keys."""
+    """Return a unit's load share, given its hot key's `share` and the other keys spread over `count` units."""
     return share + (1 - share) / count if count else share
 
 

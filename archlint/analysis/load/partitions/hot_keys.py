@@ -45,7 +45,7 @@ NEAR_CACHE = frozenset({"client-side-caching", "hot-key-replication", "near-cach
 
 
 def hot_key(component: Component, *, of_writes: bool = True) -> HotKey | None:
-    """Return the component's hottest key, for any technology; None if nothing states how keys are spread.
+    """Return the component's hottest key, for any technology; None if nothing declares how keys are spread.
 
     With `of_writes`, growing keys and secondary indexes count too. All writes of a period have the same date. If keys
     are kept in order, those that only grow end in one partition. Each write also goes to the secondary indexes, and
@@ -89,7 +89,7 @@ def rising_keys(store: Component) -> list[HotKey]:
 
 
 def hottest_entry_reads(cache: Component, reads: float | None) -> float | None:
-    """Return the reads a second of one copy of a cache's hottest entry: as stated, or by Zipf's law; else None."""
+    """Return the reads per second on one copy of a cache's hottest entry, declared or from `zipf`, or None."""
     rate = stated(cache.spec, "hottest_key")
     keys = stated(cache.spec, "keys")
     exponent = stated(cache.spec, "zipf")
@@ -106,7 +106,7 @@ def is_spread_by_key(element: Element) -> bool:
 
 
 def keys_of_unknown_spread(component: Component, *, of_writes: bool) -> list[str]:
-    """Return the fields of the keys that may be hotter than is stated."""
+    """Return the fields of the keys whose hottest share is unknown or only a lower bound."""
     return [field for field, hot in _hot_keys(component, of_writes).items() if hot is None or hot.is_least]
 
 
@@ -223,7 +223,7 @@ def partitions_of(component: Component) -> int | None:
 
 
 def _shards_of_cluster(cache: Component) -> int | None:
-    """Return the shards that the nodes of a cache form, if it states a key and spreads its keys; else None."""
+    """Return the shards that the nodes of a cache form, if it declares a key and spreads its keys, or None."""
     nodes = stated(cache.spec, "nodes")
     if not isinstance(nodes, int) or stated(cache.spec, "partition_key") is None:
         return None
@@ -278,7 +278,7 @@ def can_have_hot_key(component: Component) -> bool:
 
 
 def most_consumers(topic: Topic) -> int:
-    """Return the number of consumers in the topic's largest group; 0 if not stated."""
+    """Return the number of consumers in the topic's largest group, or 0 if unset."""
     counts = (consumers(consume) for consume in topic.consumers)
     return max((count.value for count in counts if isinstance(count, Known)), default=0)
 
@@ -293,6 +293,6 @@ def _is_split_by_pattern(component: Component) -> bool:
 
 
 def _stated_key(component: Component) -> Any:
-    """Return the stated key that chooses the partition, or None."""
+    """Return the declared key that chooses the partition, or None."""
     stated_keys = (stated(component.spec, field) for field in ("partition_key", "key", "indexes.keys"))
     return next((key for key in stated_keys if key not in (None, NONE)), None)

@@ -1,7 +1,7 @@
 """Finds how much data the largest value of a store's partition key holds.
 
-A stated `largest` decides. Else the share of the writes stands for the share of the data; a share of reads says
-nothing of size. The mean is a lower bound. A key with a period holds what is added in one period.
+`largest` takes precedence if it is set. Otherwise a value's share of the data is assumed to equal its share of the
+writes; reads say nothing about size. The mean is a lower bound. A key with a time period holds one period's data.
 """
 
 from __future__ import annotations
@@ -93,7 +93,7 @@ def most_under_one_key(store: Component) -> float | None:
 
 
 def has_local_index(store: Component) -> bool:
-    """Return whether the store states more indexes than global ones."""
+    """Return whether the store declares more indexes than global ones."""
     indexes = stated(store.spec, "indexes.count")
     global_indexes = stated(store.spec, "indexes.global_secondary")
     return indexes is not None and global_indexes is not None and indexes > global_indexes
@@ -119,7 +119,7 @@ def largest_values(store: Component, load: Load) -> list[KeyData]:
 
 
 def largest_values_of_indexes(store: Component) -> list[KeyData]:
-    """Return the largest value of each index key that states it. Such an index is a table of its own."""
+    """Return the largest value of each index key that declares it. Such an index is a table of its own."""
     keys = (key for key in keys_of(store).values() if key.is_of_index)
     return [
         KeyData("largest", key.largest / key.split.figure, None, None, index_key=key) for key in keys if key.largest
@@ -139,7 +139,7 @@ def data_shared_by_load(store: Component, load: Load) -> float | None:
 
 
 def lacks_largest_value(store: Component, load: Load) -> bool:
-    """Return whether the largest value of the store's key may hold more than stated figures show."""
+    """Return whether the largest key value may hold more data than can be derived from the manifest."""
     key = key_of(store)
     if key.largest is not None or key.grows == "each-write" or key.values == 1 or _most_records_of_value(store) == 1:
         return False
@@ -163,7 +163,7 @@ def largest_shard(store: Component, load: Load) -> Busiest:
 
 
 def record_size(store: Component) -> float | None:
-    """Return the mean bytes of a record: as stated, or `size` / `records`. None if it is not known."""
+    """Return the mean bytes of a record: as declared, or `size` / `records`. None if it is not known."""
     entry_size: float | None = stated(store.spec, "entry_size")
     size = stated(store.spec, "size")
     records = stated(store.spec, "records")
@@ -173,7 +173,7 @@ def record_size(store: Component) -> float | None:
 
 
 def inflow_of_hottest(store: Component, load: Load) -> Inflow | None:
-    """Return what the stated growth, or else the writes, add to the store and to its hottest value; or None."""
+    """Return the datastore's growth rate with its hottest key value's share, or None if either is unknown."""
     key = key_of(store)
     hot = hot_value_of_writes(store)
     if hot is not None and hot.stated_by == "hottest" and _is_mostly_read(store, load):
@@ -185,7 +185,7 @@ def inflow_of_hottest(store: Component, load: Load) -> Inflow | None:
 
 
 def _inflow(store: Component, load: Load) -> Inflow | None:
-    """Return the stated growth of the whole store, else what its writes add; None if neither is known."""
+    """Return the whole datastore's growth rate, from `growth` or otherwise from its writes, or None."""
     if (growth := stated(store.spec, "growth")) is not None:
         return Inflow(float(growth), 1.0, "")
     writes = load.access_at_least(store, "writes")
@@ -217,7 +217,7 @@ def _stated_largest(store: Component, key: Key, largest: float) -> KeyData:
 
 
 def _largest_after_growth(store: Component, key: Key, largest: float, load: Load) -> KeyData | None:
-    """Return the largest value after it has grown like an average one, if nothing ends or forecasts its growth."""
+    """Return the largest key value after a year of average growth, unless its growth is bounded or forecast."""
     inflow = _inflow(store, load)
     if inflow is None or not key.count or _time_of_growth(store, key) != LONGEST_GROWTH:
         return None
@@ -283,7 +283,7 @@ def _with_period_assumption(key: Key, assumes: str) -> str:
 
 
 def _most_records_of_value(store: Component) -> float | None:
-    """Return the records that one value can have if each other value has one, or None if that is not known."""
+    """Return the maximum records under one key value, given that every other value has at least one, or None."""
     records = stated(store.spec, "records")
     values = key_of(store).values
     # Fewer records than values cannot be true, and so bound nothing.
@@ -297,7 +297,7 @@ def _is_mostly_read(store: Component, load: Load) -> bool:
 
 
 def _bytes_added(store: Component, load: Load) -> list[float]:
-    """Return the bytes a second at peak of each write. A conditional write may insert too."""
+    """Return the bytes per second at peak of each write. A conditional write may insert too."""
     added = []
     for call in calls_to(store):
         if call.writes and call.spec.payload:

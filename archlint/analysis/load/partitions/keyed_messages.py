@@ -121,7 +121,7 @@ def _load_of(unit: Unit, load: Load) -> float:
 
 @once
 def _rate(step: Step, load: Load) -> float:
-    """Return the known part of the requests a second on a step."""
+    """Return the known part of the requests per second on a step."""
     link = given(step.link)
     send = link.item
     if send is None or isinstance(send, Consume):

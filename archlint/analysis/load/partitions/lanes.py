@@ -1,4 +1,4 @@
-"""Finds each kind of load on a partitioned component, with the stated limit of one partition for it."""
+"""Finds each kind of load on a partitioned component, with the declared limit of one partition for it."""
 
 from __future__ import annotations
 
@@ -183,7 +183,7 @@ def _consumer_lanes(consume: Consume, topic: Topic, load: Load) -> Iterator[Lane
 
 
 def share_of_fullest(component: Component, keys: float, partitions: int) -> float:
-    """Return the share of the load on the fullest partition if so many equal keys are hashed over them."""
+    """Return the busiest partition's load share when `keys` equally busy keys are hashed over `partitions`."""
     from archlint.analysis.formulas.skew import fullest_share
 
     key = hot_key(component, of_writes=False)

@@ -31,7 +31,7 @@ def may_have_many_rows(store: Component) -> bool:
 
 
 def _chooses_a_shard(store: Component) -> bool:
-    """Return whether the key is a shard key, and no figures show that each of its values is one row."""
+    """Return whether the key is a shard key, and the record count doesn't show that each value is one row."""
     has_counts = stated(store.spec, "records") and key_of(store).values
     return (partitions_of(store) or 1) > 1 and (not has_counts or may_have_many_rows(store))
 
@@ -61,7 +61,7 @@ def lane_of_any_row(store: Component, load: Load) -> Lane | None:
 
 
 def _row_lock_time(store: Component, lock_holds: list[float]) -> tuple[float, str]:
-    """Return the seconds for which a write holds its row, and where that figure is from."""
+    """Return how many seconds a write locks its row, and a description of that value's source."""
     if lock_holds:
         return max(lock_holds), "the lock's `hold`"
     holds = [stated(call.spec, "pool.hold") for call in calls_to(store) if call.writes]

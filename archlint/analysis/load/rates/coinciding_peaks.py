@@ -18,7 +18,7 @@ Node = tuple[Component, str]
 
 
 class CoincidingPeaks:
-    """The origins of loads (flows, clients, timers, stated loads), and what each sends to a component."""
+    """The origins of loads (flows, clients, timers, declared loads), and what each sends to a component."""
 
     def __init__(self, systems: Mapping[str, System], terms: Mapping[Component, Traffic] | None = None) -> None:
         """Prepare the analysis. Pass `terms` to reuse peak traffic that has already been collected."""
@@ -78,7 +78,7 @@ class CoincidingPeaks:
                 yield (inflow.source, inflow.part), inflow.factor
 
     def _origins(self, node: Node, is_target: bool) -> Iterator[tuple[float, float]]:
-        """Yield the peak and the mean of each load that begins at the node. A mean that is not stated is 0."""
+        """Yield the peak and the mean of each load that begins at the node. A mean that isn't set is 0."""
         component, part = node
         stated_peak = None if is_target else _stated_peak(node)
         if stated_peak is not None:
@@ -92,7 +92,7 @@ class CoincidingPeaks:
 
 
 def _stated_peak(node: Node) -> float | None:
-    """Return the peak that a component states for this part of its load, or None."""
+    """Return the peak that a component declares for this part of its load, or None."""
     component, part = node
     if part == "total" and isinstance(component, STORES):
         reads = stated(component.spec, "load.reads")

@@ -38,7 +38,7 @@ class HiddenLoad(NamedTuple):
 
 
 class DemandedLoad(KnownLoad):
-    """The load if no rate limit refuses requests, and the `hidden` rates count in place of the stated ones.
+    """The load with rate limits ignored, and with the `hidden` rates replacing the declared ones.
 
     It solves only the components that are asked for.
     """
@@ -71,7 +71,7 @@ class DemandedLoad(KnownLoad):
         return self._assumed.mean_equations.solve(self._handle_on_average)
 
     def _hidden_rate(self, component: Component, field: str) -> float | None:
-        """Return the rate that counts in place of the one that a field states, or None."""
+        """Return the rate that counts in place of the one that a field declares, or None."""
         if stated(component.spec, field) is None:
             return None
         return next((load.rate for load in self._hidden.get(component, ()) if load.field == field), None)
@@ -119,14 +119,14 @@ class DemandedLoad(KnownLoad):
 
 
 def has_partitions(component: Component) -> bool:
-    """Return whether the component is a topic, or a store or cache that states how its load spreads."""
+    """Return whether the component is a topic, or a store or cache that declares how its load spreads."""
     if isinstance(component, STORES):
         return any(stated(component.spec, field) is not None for field in _FIELDS_OF_PARTITIONS)
     return isinstance(component, Topic)
 
 
 class LoadProtections:
-    """The rate limits and stated loads of a run. `assumed` has the defaults of publishes and forwards."""
+    """The rate limits and declared loads of a run. `assumed` has the defaults of publishes and forwards."""
 
     def __init__(self, assumed: KnownLoad, peaks: CoincidingPeaks) -> None:
         self._assumed = assumed
@@ -151,7 +151,7 @@ class LoadProtections:
 
 
 def _counts_less_than_arrives(component: Component, load: Load) -> bool:
-    """Return whether a stated load or a rate limit is below what is sent to the component. This is quick."""
+    """Return whether a declared load or a rate limit is below what is sent to the component. This is quick."""
     has_mean = isinstance(component, Topic) and states_mean(component)
     if has_mean and load.mean_sent_to(component) > load.mean_at_least(component):
         return True
@@ -166,7 +166,7 @@ def _may_lower_load(component: Component) -> bool:
 
 
 def _lets_messages_wait(component: Component, load: Load) -> bool:
-    """Return whether the component only consumes messages, so that its rate limit refuses nobody."""
+    """Return whether the component only consumes messages, so its rate limit delays work instead of rejecting it."""
     return isinstance(component, Service) and load.only_consumes(component)
 
 
@@ -181,7 +181,7 @@ def _hidden_loads(component: Component, load: Load, peaks: CoincidingPeaks) -> I
 def _protections(
     component: Component, load: Load, peaks: CoincidingPeaks
 ) -> Iterator[tuple[str, RateLimit | StatedLoad]]:
-    """Yield the fields by which the component lowers its load, each with what is surely sent to it."""
+    """Yield the fields by which the component lowers its load, each with what is definitely sent to it."""
     if _lets_messages_wait(component, load):
         return
     arriving = load.solution.arriving[component]

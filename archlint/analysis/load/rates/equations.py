@@ -1,6 +1,7 @@
 """Solves the load of single components, from only those that send them load.
 
-The figures are those of `propagation.solve`, to the last digit. `headroom` asks for a few at each of many multiples.
+The results are identical to those of `propagation.solve`. `headroom` needs only a few of them, but at many load
+multiples.
 """
 
 from __future__ import annotations
@@ -30,7 +31,7 @@ class LoadEquations:
         return postorder(components, self._senders)
 
     def solve(self, handled: Handled, rates: TrafficMap | None = None) -> Solution:
-        """Return the load of each component. It is solved when it is first asked for, with the rates stated then.
+        """Return each component's load, solved lazily with the rates that are set at the time of first access.
 
         `rates` replaces the map of the equations. It may differ only in its factors on flows.
         """

@@ -29,7 +29,7 @@ class Forward(NamedTuple):
 
     @property
     def paced_transactions(self) -> list[Transaction]:
-        """Return the transactions in which the target does a step for the source, if each states its `rate`."""
+        """Return the transactions in which the target does a step for the source, if each declares its `rate`."""
         edges = self.source.outgoing if self.link.kind == "step" else ()
         items = dict.fromkeys(edge.item for edge in edges if self.target in edge.targets)
         transactions = [item for item in items if isinstance(item, Transaction)]

@@ -36,7 +36,7 @@ def open_publishes(load: Load) -> dict[Publish, float]:
 
 
 def _needs_default_share(publish: Publish, load: Load) -> bool:
-    """Return whether a publish states no rate or share, so that a default per request is assumed."""
+    """Return whether a publish declares no rate or share, so that a default per request is assumed."""
     topic = publish.topic
     service = publish.publisher
     if topic is None or states_peak(topic) or not (isinstance(service, Service) or is_started_by_requests(service)):
@@ -79,7 +79,7 @@ def assumed_load(load: Load, *, for_each_message: bool = False) -> KnownLoad:
 
 
 def with_defaults(load: Load) -> AssumedLoad:
-    """Return the load with all defaults. Unlike in `assumed_load`, unknown parts stay so."""
+    """Return the load with all defaults applied. Unlike in `assumed_load`, partly known loads stay unknown."""
     if isinstance(load, AssumedLoad):
         return load
     forwards = tuple(find_forwards(load.systems))
@@ -169,7 +169,7 @@ class AssumedLoad(Load):
 
     `shares` are the messages for each request of publishes that state none. `for_each_message` are the calls with two
     rates that count for each message of a batch, or for each request. `splits_evenly` gives each flow its proportional
-    part of a share or rate that is stated for several.
+    part of a share or rate that is set for several.
     """
 
     def __init__(

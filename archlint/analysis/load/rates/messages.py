@@ -43,5 +43,5 @@ def may_be_for_batch(call: Call) -> bool:
 
 
 def messages_in_batch(consume: Consume) -> float:
-    """Return the most messages that the consumer takes at once; infinity for a batch without a size."""
+    """Return the maximum messages that the consumer takes at once; infinity for a batch without a size."""
     return (stated_batch(consume) or math.inf) if may_batch(consume) else 1

@@ -2,7 +2,7 @@
 
 The derived load of a component is the sum over flows, clients, jobs and periodic calls of
 rate x share x per_request along the edges, with cache misses as (1 - hit ratio) to what backs the cache.
-First attempts only: retries enter in failure states. A stated load wins over a derived one, there and
+First attempts only: retries enter in failure states. A declared load wins over a derived one, there and
 downstream. Peaks add, which makes the sum an upper bound. A client counts only where no flow enters its
 target. The requests of a component that nothing calls are the messages that it consumes. One that gets both
 makes its calls for both. An unknown term leaves the others as a lower bound: `known_load.py` builds on that.
@@ -41,7 +41,7 @@ class Load:
     """The offered load of every component of a workspace, in requests per second at peak."""
 
     is_lower_bound = False
-    """Whether more load may arrive than these figures say. Then autoscaling may have started all replicas."""
+    """Whether more load may arrive than these values say. Then autoscaling may have started all replicas."""
 
     def __init__(self, systems: Mapping[str, System]) -> None:
         self.systems = systems
@@ -54,22 +54,22 @@ class Load:
         return self._handled(component).part("total").derived or Unknown(*load_fields(component))
 
     def derived(self, component: Component) -> Known[float] | Unknown:
-        """Return the requests per second that callers, flows and clients send, whatever the component states."""
+        """Return the requests per second that callers, flows and clients send, whatever the component declares."""
         return self._arriving(component).part("total").derived or Unknown(*load_fields(component))
 
     def derived_part(self, store: Component, part: str) -> Known[float] | Unknown:
-        """Return the "reads" or "writes" per second that callers send to a store or cache, whatever it states."""
+        """Return the "reads" or "writes" per second that callers send to a store or cache, whatever it declares."""
         return self._arriving(store).part(part).derived or Unknown(f"load.{part}")
 
     def at_least(self, component: Component) -> float:
-        """Return a lower bound of the peak requests per second: as stated, or the known part of the peak or mean."""
+        """Return a lower bound on the peak requests per second: declared, or the known part of the peak or mean."""
         stated_peak = self._stated_peak(component)
         if stated_peak is not None:
             return stated_peak
         return self._lower_bound_of_part(component, self._handled(component), "total")
 
     def _lower_bound_of_part(self, component: Component, at_peak: Amount, part: str) -> float:
-        """Return a lower bound of one part of the peak load: its known share, or the mean if that is higher."""
+        """Return a lower bound on one part of the peak load: its known share, or the mean if that is higher."""
         peak = at_peak.part(part)
         if peak.complete:
             return peak.value
@@ -80,7 +80,7 @@ class Load:
 
     @cached_property
     def _states_means(self) -> bool:
-        """Return whether any flow, publish or component states a mean load, so that solving for means is useful."""
+        """Return whether any flow, publish or component declares a mean load, so that solving for means is useful."""
         return any(
             any(flow.spec.mean for flow in system.flows.values())
             or any(publish.spec.mean for publish in system.publishes)
@@ -89,7 +89,7 @@ class Load:
         )
 
     def to_keep_up_with(self, service: Service) -> tuple[float, Known[float] | Unknown]:
-        """Return the rate that a service must serve, as a lower bound and as an exact figure.
+        """Return the rate that a service must serve, as a lower bound and as an exact value.
 
         This is its peak. For a service that only consumes, it is the mean, because messages can wait.
         """
@@ -112,12 +112,12 @@ class Load:
         return self._access(store, "writes")
 
     def _access(self, store: Component, part: str) -> Known[float] | Unknown:
-        """Return the "reads" or "writes" per second of a store or cache, stated or else derived."""
+        """Return the "reads" or "writes" per second of a store or cache, declared or otherwise derived."""
         stated_rate = self._stated(store, f"load.{part}")
         return Known(stated_rate) if stated_rate is not None else self.derived_part(store, part)
 
     def access_at_least(self, store: Component, part: str) -> float:
-        """Return a lower bound of the "reads" or "writes" per second of a store or cache."""
+        """Return a lower bound on the "reads" or "writes" per second of a store or cache."""
         stated_rate = self._stated(store, f"load.{part}")
         if stated_rate is not None:
             return float(stated_rate)
@@ -141,7 +141,7 @@ class Load:
         return self.without_access(store) / float(max(reads, stated(store.spec, "capacity.writes") or 0.0))
 
     def without_access(self, store: Component) -> float:
-        """Return the known requests a second to a store that may read or write; 0 if the store states its load."""
+        """Return the known requests per second to a store that may read or write; 0 if the store declares its load."""
         if stated(store.spec, "load") is not None:
             return 0.0
         with_access = sum(self.access_at_least(store, part) for part in ("reads", "writes"))
@@ -158,7 +158,7 @@ class Load:
         )
 
     def _serves_requests(self, service: Service) -> bool:
-        """Return whether the service's stated load is clearly more than the messages that it gets."""
+        """Return whether the service's declared load is clearly more than the messages that it gets."""
         stated_peak = stated_requests(service)
         if stated_peak is None:
             return False
@@ -231,7 +231,7 @@ class Load:
         return rate
 
     def of_topic(self, topic: Topic) -> Known[float] | Unknown:
-        """Return the messages per second that a topic gets at peak: as stated, or the sum over its publishers."""
+        """Return the messages per second that a topic gets at peak: as declared, or the sum over its publishers."""
         stated_peak = self._stated_peak(topic)
         if stated_peak is not None:
             return Known(stated_peak)
@@ -261,17 +261,17 @@ class Load:
         return self.mean_at_least(topic)
 
     def mean_at_least(self, component: Component) -> float:
-        """Return a lower bound of the mean requests per second over 30 days."""
+        """Return a lower bound on the mean requests per second over 30 days."""
         stated_mean = self._stated(component, "load.mean")
         return self.mean_sent_to(component) if stated_mean is None else float(stated_mean)
 
     def mean_part_at_least(self, store: Component, part: str) -> float:
-        """Return a lower bound of the mean "reads" or "writes" per second of a store or cache."""
+        """Return a lower bound on the mean "reads" or "writes" per second of a store or cache."""
         mean = self.mean_part(store, part)
         return mean.value if isinstance(mean, Known) else self._on_average.arriving.get(store, NOTHING).part(part).value
 
     def mean_sent_to(self, component: Component) -> float:
-        """Return the known part of the mean that senders send to a component, whatever it states."""
+        """Return the known part of the mean that senders send to a component, whatever it declares."""
         return self._on_average.arriving.get(component, NOTHING).total.value
 
     @property
@@ -314,7 +314,7 @@ class Load:
         return TrafficMap(self.systems, on_average=on_average)
 
     def _stated(self, component: Component, field: str) -> float | None:
-        """Return the rate that a field of the component's `load` states, or None."""
+        """Return the rate that a field of the component's `load` declares, or None."""
         rate: float | None = stated(component.spec, field)
         return rate
 
@@ -332,7 +332,7 @@ class Load:
         return self._solved.arriving.get(component, NOTHING)
 
     def _handled(self, component: Component) -> Amount:
-        """Return the peak load that the component handles: as stated, or what arrives and is admitted."""
+        """Return the peak load that the component handles: as declared, or what arrives and is admitted."""
         return self._solved.handled.get(component, NOTHING)
 
     @cached_property
@@ -367,16 +367,16 @@ def _load_of_workspace(first_system: System) -> Load:
 STORES = (Datastore, Cache)
 
 MORE = 1.2
-"""A service whose stated load exceeds its messages by this factor must also serve requests."""
+"""A service whose declared load exceeds its messages by this factor must also serve requests."""
 
 
 def load_fields(component: Component) -> tuple[str, ...]:
-    """Return the names of the fields in which a component states its load."""
+    """Return the names of the fields in which a component declares its load."""
     return ("load.reads", "load.writes") if isinstance(component, STORES) else ("load.peak",)
 
 
 def stated_requests(component: Component) -> float | None:
-    """Return the peak load that a component states, or None if it states none or only a part of it."""
+    """Return the peak load that a component declares, or None if it declares none or only a part of it."""
     load = getattr(component.spec, "load", None)
     if load is None:
         return None
@@ -397,7 +397,7 @@ def states_mean(component: Component) -> bool:
 
 
 def handled(component: Component, arriving: Amount) -> Amount:
-    """Return the peak load that a component handles: as stated, or else what arrives and is admitted."""
+    """Return the peak load that a component handles: as declared, or otherwise what arrives and is admitted."""
     load = getattr(component.spec, "load", None)
     if not isinstance(component, STORES):
         if load is not None and load.peak is not None:
@@ -419,7 +419,7 @@ def handled(component: Component, arriving: Amount) -> Amount:
 
 
 def handled_on_average(component: Component, arriving: Amount) -> Amount:
-    """Return the mean load that a component handles over 30 days: as stated, or what arrives and is admitted."""
+    """Return the mean load that a component handles over 30 days: as declared, or what arrives and is admitted."""
     mean = stated(component.spec, "load.mean")
     if mean is None and arriving.total.value > admitted(component):
         mean = admitted(component)
@@ -427,7 +427,7 @@ def handled_on_average(component: Component, arriving: Amount) -> Amount:
 
 
 def _messages_received(consume: Consume, messages: Known[float] | Unknown) -> Known[float] | Unknown:
-    """Return the messages a second that all instances of a consumer get; in a broadcast, each gets all."""
+    """Return the messages per second that all instances of a consumer get; in a broadcast, each gets all."""
     if isinstance(messages, Unknown) or not consume.spec.broadcast:
         return messages
     return Known(messages.value * copies_read(consume), "derived")

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 _Rate = TypeVar("_Rate", bound=Known[float] | Unknown | None)
 
 NOT_AT_PEAK = frozenset({"startup", "recovery", "deploy"})
-"""Phases whose calls no request makes: they count only where a rate is stated."""
+"""Phases whose calls aren't caused by requests. They only add load if they set a rate."""
 
 
 def has_rate_and_share(item: Call | Publish) -> bool:
@@ -70,8 +70,8 @@ def is_rate_of_clients(call: Call) -> bool:
 def stated_or_default_per_request(item: Call | Publish) -> float | None:
     """Return how often one request makes the call or publish; None if unknown.
 
-    A publish without figures is one message for each request, if it is clear which requests these are: those of its
-    operation or flow, or all that a flow sends to a service which does nothing else.
+    A publish without a rate or share sends one message per request, if it is clear which requests are meant: those of
+    its operation or flow, or those of the only flow into a service that does nothing else.
     """
     stated_count = stated_per_request(item.spec)
     if stated_count is not None or item.spec.rate is not None:
@@ -93,7 +93,7 @@ def count_of_named_work(item: Call | Publish) -> float | None:
 
 
 def stated_per_request(spec: CallSpec | PublishSpec) -> float | None:
-    """Return share x per_request, or None if neither is stated.
+    """Return share x per_request, or None if neither is set.
 
     Both have defaults in a call, so None is only for a publish.
     """
@@ -104,7 +104,7 @@ def stated_per_request(spec: CallSpec | PublishSpec) -> float | None:
 
 
 def is_off_peak(call: Call) -> bool:
-    """Return whether the call belongs to a start, a recovery or a deploy, and states no rate of its own."""
+    """Return whether the call belongs to a start, a recovery or a deploy, and declares no rate of its own."""
     return call.spec.phase in NOT_AT_PEAK and not call.is_periodic
 
 
@@ -112,7 +112,7 @@ def periodic_rate(item: Call | Publish) -> Known[float] | Unknown | None:
     """Return the rate per second of a call or publish that no request causes; None if requests cause it.
 
     Such an item has a `rate` or `every`, or belongs to a job or a client that no request starts. `rate` is for the
-    whole owner, and `every` for each of its instances. A control call that states neither has an unknown rate.
+    whole owner, and `every` for each of its instances. A control call that declares neither has an unknown rate.
     """
     if isinstance(item, Publish):
         if item.call is not None:

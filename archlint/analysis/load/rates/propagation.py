@@ -46,7 +46,7 @@ class RunningSum:
 
     @property
     def derived(self) -> Known[float] | None:
-        """Return the sum as a derived figure, or None if a term is unknown."""
+        """Return the sum as a derived value, or None if a term is unknown."""
         return Known(self.value, "derived") if self.complete else None
 
 
@@ -123,7 +123,7 @@ class Traffic:
 
 
 Handled = Callable[[Component, Amount], Amount]
-"""A function from the arriving load to the handled load. They differ if a component states or refuses load."""
+"""A function from the arriving load to the handled load. They differ if a component declares or rejects load."""
 
 Cut = Callable[[Component], bool]
 """A function that tells whether a component states its load, so that what arrives is not passed on."""

@@ -69,7 +69,7 @@ class TrafficMap:
         return units_of(next(iter(self.systems.values()))).links
 
     def _of_flow(self, flow: Flow) -> float | None:
-        """Return the flow's stated peak or mean rate, multiplied by its factor; None if not stated."""
+        """Return the flow's peak or mean rate multiplied by its factor, or None if the rate isn't set."""
         rate = flow.spec.mean if self.on_average else flow.spec.peak
         return None if rate is None else float(rate) * self._times(flow)
 
@@ -132,11 +132,11 @@ class TrafficMap:
             self._add(call, traffic[network], 1 / self.sent(call), access)
 
     def sent(self, call: Call) -> float:
-        """Return how often one request passes the networks of the call: once, unless a subclass says otherwise."""
+        """Return how often one request passes the call's networks. Subclasses may override the default of 1."""
         return 1.0
 
     def reached(self, call: Call) -> list[tuple[Component, float]]:
-        """Return each component that gets the call, with the number by which the call's rate is divided there."""
+        """Return each component that receives the call, with the divisor that gives its part of the call's rate."""
         servers: list[tuple[Component, float]] = []
         for target in call.targets:
             if group := self.answering(call, target):
@@ -203,7 +203,7 @@ class TrafficMap:
         return sum(rates) * (self.per_request(item) or 0.0)
 
     def _entering_rate(self, entry: Component) -> float:
-        """Return the requests a second that an entry works on: as it states, or else those of its flows."""
+        """Return the requests per second that an entry works on: as it declares, or else those of its flows."""
         rate = stated(entry.spec, "load.mean" if self.on_average else "load.peak")
         if rate is None:
             rate = sum(self._of_flow(flow) or 0.0 for flow in entry.entered_by)
@@ -260,7 +260,7 @@ class TrafficMap:
         return count
 
     def per_message(self, item: Call | Publish) -> float | None:
-        """Return how often one consumed message causes the call or publish; None if not stated."""
+        """Return how often one consumed message causes the call or publish, or None if unset."""
         return count_of_named_work(item)
 
     def _add_flows(self, traffic: dict[Component, Traffic]) -> None:
@@ -285,7 +285,7 @@ class TrafficMap:
         return any(periodic_rate(call) is None for call in calls)
 
     def arriving(self, flow: Flow) -> float | None:
-        """Return the flow's requests a second at its entry, or None if not stated."""
+        """Return the flow's requests per second at its entry, or None if unset."""
         return self._of_flow(flow)
 
     def _add_messages(self, traffic: dict[Component, Traffic]) -> None:
@@ -315,7 +315,7 @@ class TrafficMap:
         return component in self._entering
 
     def _flows_count(self, component: Component) -> bool:
-        """Return whether a flow with a stated rate enters the component."""
+        """Return whether a flow with a declared rate enters the component."""
         return any(self._of_flow(flow) is not None for flow in self._entering.get(component, ()))
 
     def constant_rate(self, item: Call | Publish) -> Known[float] | Unknown | None:
@@ -336,7 +336,7 @@ class TrafficMap:
         return Known(sum(rates) * factor, "derived")
 
     def own_rate(self, item: Call | Publish) -> Known[float] | Unknown | None:
-        """Return the rate that a call or publish states, or that its timer or job gives it; None if requests do."""
+        """Return the rate that a call or publish declares, or that its timer or job gives it; None if requests do."""
         periodic = periodic_rate(item)
         if self.on_average and isinstance(item, Publish) and item.spec.mean is not None:
             return Known(float(item.spec.mean))
@@ -367,7 +367,10 @@ class TrafficMap:
         return None if any(share is None for share in shares) else factor * sum(map(given, shares))
 
     def _flows_of(self, item: Call | Publish) -> Sequence[Flow] | None:
-        """Return the flows that alone cause the item; empty if unknown, None if its owner's whole load causes it."""
+        """Return the flows that are the item's only cause.
+
+        The result is empty if they are unknown, and None if the item follows its owner's whole load.
+        """
         if not restriction_of(item):
             return None
         causes = causes_of(item)
@@ -419,7 +422,7 @@ class TrafficMap:
         return False
 
     def rate_of_flows(self, item: Call | Publish) -> float | None:
-        """Return the stated requests a second of all flows that make the item; None if other work makes it too."""
+        """Return the total request rate of the flows that cause the item, or None if other work causes it too."""
         origins = causes_of(item).origins
         rates = [
             flow.spec.mean if self.on_average else flow.spec.peak for flow in units_of(item.system).flows_in(origins)
@@ -447,7 +450,7 @@ class TrafficMap:
 
 
 def _add_logical_store(store: Component, of_store: Traffic, of_server: Traffic) -> None:
-    """Add the load of a logical store to its server: as the store states it, else what arrives at the store."""
+    """Add the load of a logical store to its server: as the store declares it, else what arrives at the store."""
     if stated(store.spec, "load") is not None:
         of_server.inflows.extend(Inflow(store, 1.0, kind, f"{kind}s") for kind in (READ, WRITE))
     else:
@@ -459,7 +462,7 @@ def _add_logical_store(store: Component, of_store: Traffic, of_server: Traffic) 
 def _accesses_passed_by_pooler(call: Call) -> tuple[str, ...]:
     """Return (READ, WRITE) if the caller is a pooler that passes on its callers' reads and writes; else ().
 
-    This is for a pooler that is stated as a service, if all its callers state their access.
+    This is for a pooler that is declared as a service, if all its callers state their access.
     """
     pooler = call.caller
     if len(pooler.calls) > 1 or not isinstance(pooler, Service) or pooler.spec.technology is None:

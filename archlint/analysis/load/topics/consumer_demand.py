@@ -17,7 +17,7 @@ BUSY_HOUR = HOUR
 
 
 def must_handle(consume: Consume, load: Load) -> float:
-    """Return the least messages a second that consumers must handle to catch up, and to keep their allowed lag.
+    """Return the minimum messages per second that consumers need to catch up and stay within their allowed lag.
 
     A peak as long as the busy hour must not leave more work than that lag allows.
     """
@@ -47,7 +47,7 @@ def rate_within_length(topic: Topic, load: Load, length: float) -> float:
 
 
 def _peaks(topic: Topic, load: Load) -> Iterator[tuple[float, float]]:
-    """Yield the seconds of the busy hour and of each run of a job, with the messages that arrive in them."""
+    """Yield the duration in seconds and the message count of the busy hour, and of each job run."""
     runs = _runs_into(topic)
     without_jobs = max(0.0, load.at_least(topic) - sum(run.rate for run in runs))
     for seconds in (BUSY_HOUR, *(run.seconds for run in runs)):

@@ -17,7 +17,7 @@ _SIZE = "services.*.publishes.size"
 class TopicInflow:
     """Lower bounds of a topic's messages and bytes a second, and the fields that are missing for the rest.
 
-    Where a publisher states no size, that of the topic's largest message counts, and `certain` is False.
+    Where a publisher declares no size, that of the topic's largest message counts, and `certain` is False.
     """
 
     __slots__ = ("bytes", "certain", "lacks_bytes", "lacks_messages", "messages")

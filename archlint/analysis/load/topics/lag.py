@@ -1,4 +1,4 @@
-"""Finds how far a consumer may fall behind, and where that is stated."""
+"""Finds how far a consumer may fall behind, and where that is set."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from archlint.system.elements import Consume, Element, System, stated
 
 @dataclass(frozen=True, slots=True)
 class AllowedLag:
-    """The seconds that a consumer may lag, as stated in `field` of the element `at`."""
+    """The seconds that a consumer may lag, as declared in `field` of the element `at`."""
 
     seconds: float
     at: Element
@@ -21,9 +21,9 @@ class AllowedLag:
 
 
 def allowed_lag(consume: Consume, objectives: Objectives) -> AllowedLag | None:
-    """Return how far the consumer may fall behind, or None if nothing states it.
+    """Return how far the consumer may fall behind, or None if nothing declares it.
 
-    This is the shorter of what the consumer states and the `completion` of a flow that starts its work.
+    This is the shorter of what the consumer declares and the `completion` of a flow that starts its work.
     """
     own_lag = _own_lag(consume)
     completion_slo = objectives.completion_of_messages(consume)
