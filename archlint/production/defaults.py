@@ -12,7 +12,7 @@ from archlint.records import dataclass
 class AttributeDefault:
     """The default value of an attribute.
 
-    With `is_initial`, it holds only for a resource that never stated the attribute: a deleted line keeps the value.
+    With `is_initial`, it only applies if the attribute was never set, because deleting the line keeps the value.
     """
 
     text: str
@@ -42,6 +42,7 @@ def _defaults() -> dict[str, dict[str, AttributeDefault]]:
     defaults: dict[str, dict[str, AttributeDefault]] = {}
     for types, entries in rows_of("attribute_defaults.tsv"):
         for entry in entries.split():
+            # An entry is `path=value`, or `path~value` for a default that only applies initially.
             path, text = entry.replace("~", "=").split("=")
             for type in types.split():
                 defaults.setdefault(type, {})[_normalise_path(path)] = AttributeDefault(text, "~" in entry)

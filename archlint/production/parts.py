@@ -58,7 +58,7 @@ class SourceError(Exception):
 
 
 class SyntaxFault(SourceError):  # noqa: N818
-    """An error in a text that any program would refuse, and that is not only a limit of archlint."""
+    """A syntax error that any parser would reject, as opposed to a limitation of archlint."""
 
 
 class SourceFile(ABC):
@@ -127,7 +127,7 @@ class Origin:
         return replace(self, aliases=(*self.aliases, *aliases))
 
     def without(self, key: str) -> Origin:
-        """Return an origin at this place for a fact that follows from `key` not being stated."""
+        """Return an origin at this location for a fact that follows from `key` being unset."""
         return replace(self.lacking(f"{key} is not set"), absent_key=key)
 
     def lacking(self, note: str) -> Origin:
@@ -222,7 +222,7 @@ class Items(list[Any]):
 
 
 def pointed_at(value: Any, span: Span) -> Span:
-    """Return the span to mark for a value without a key: of a mapping its name or first key, not the whole block."""
+    """Return the span to highlight for a list item. For a mapping, that is its name or first key."""
     if isinstance(value, Fields) and value:
         name = value.values_at.get("name")
         return name if name is not None and isinstance(value["name"], str) else next(iter(value.keys_at.values()))
@@ -339,7 +339,9 @@ class Part:
             return "true" if self.value else "false"
         if isinstance(self.value, int | float):
             return str(self.value)
-        return self.value.strip() or None if isinstance(self.value, str) else None
+        if isinstance(self.value, str):
+            return self.value.strip() or None
+        return None
 
     def integer(self) -> int | None:
         """Return the value as a whole number, even if it is written as text; None if it is not one."""
@@ -354,7 +356,7 @@ class Part:
             number = float(self.value)
         except (ValueError, OverflowError):
             return None
-        return number if abs(number) < 1e300 else None  # false for what is not a number
+        return number if abs(number) < 1e300 else None  # the comparison is also false for NaN
 
     def flag(self) -> bool | None:
         """Return the value as a boolean, even if it is written as text such as "yes"; None if it is not one."""

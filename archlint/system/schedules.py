@@ -35,7 +35,7 @@ class Schedule(NamedTuple):
 
 
 def schedule_of(job: Job) -> Schedule | None:
-    """Return the gaps between the starts of a job; None if it states no schedule, or one that is not understood."""
+    """Return the intervals between a job's runs, or None if its schedule is missing or can't be parsed."""
     if job.spec.every is not None:
         return _regular(float(job.spec.every))
     return None if job.spec.at is None else read_schedule(str(job.spec.at))
@@ -49,11 +49,6 @@ def shortest_gap(job: Job) -> float | None:
 def usual_gap(job: Job) -> float | None:
     schedule = schedule_of(job)
     return None if schedule is None else schedule.usual
-
-
-def mean_gap(job: Job) -> float | None:
-    schedule = schedule_of(job)
-    return None if schedule is None else schedule.mean
 
 
 def longest_gap(job: Job) -> float | None:
@@ -94,7 +89,7 @@ def _regular(seconds: float) -> Schedule:
 
 
 def _read_cron(fields: list[str], sunday: int) -> Schedule | None:
-    """Return the gaps of the six fields from second to weekday. `sunday` is the number of that day."""
+    """Parse the six cron fields from second to weekday, or return None. `sunday` is Sunday's weekday number."""
     if len(fields) != 6:
         return None
     seconds = _values(fields[0], 0, 59)
@@ -126,14 +121,15 @@ def _gaps_of_days(day: str, month: str, weekday: str, sunday: int) -> list[int]:
 
 
 def _gaps(times: list[int], day_gaps: list[int]) -> Schedule:
-    """Return the gaps between starts at these seconds of each day that has any."""
+    """Return the intervals between runs, given each day's start times in seconds and the days between run days."""
     in_a_day = [later - earlier for earlier, later in pairwise(times)]
     overnight = sorted(days * DAY - times[-1] + times[0] for days in day_gaps)
     gaps = sorted([*in_a_day, overnight[len(overnight) // 2]])
     mean = sum(day_gaps) * DAY / len(day_gaps) / len(times)
-    return Schedule(
-        float(min(gaps[0], overnight[0])), float(gaps[len(gaps) // 2]), mean, float(max(gaps[-1], overnight[-1]))
-    )
+    shortest = float(min(gaps[0], overnight[0]))
+    median = float(gaps[len(gaps) // 2])
+    longest = float(max(gaps[-1], overnight[-1]))
+    return Schedule(shortest, median, mean, longest)
 
 
 def _values(field: str, lowest: int, highest: int, names: tuple[str, ...] = ()) -> list[int]:
@@ -147,7 +143,12 @@ def _values(field: str, lowest: int, highest: int, names: tuple[str, ...] = ()) 
             return []
         first, last, step = match.groups()
         start = int(first or lowest)
-        end = int(last or first) if last or (first and not step) else highest
+        if last:
+            end = int(last)
+        elif first and not step:
+            end = start
+        else:  # `*`, `*/5` and `10/5` continue to the highest value
+            end = highest
         if not lowest <= min(start, end) <= max(start, end) <= highest:
             return []
         # A range such as 22-2 continues at the lowest value.

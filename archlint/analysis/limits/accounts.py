@@ -18,7 +18,7 @@ Key = tuple[str, str | System, str | None]
 class Accounts:
     """The components of every technology, account and region, over all systems of a run.
 
-    Where no account is stated, only the components of one system may share it.
+    Where no account is set, only the components of one system may share it.
     """
 
     def __init__(
@@ -55,13 +55,15 @@ class Accounts:
             subject = self._subject_of(component)
             if subject is not None:
                 members.setdefault(key, []).append(subject)
-        return {
-            key: Peers(tuple(subjects), len(subjects) == 1 or (isinstance(key[1], str) and key[2] is not None))
-            for key, subjects in members.items()
-        }
+        peers: dict[Key, Peers] = {}
+        for key, subjects in members.items():
+            _, account, region = key
+            has_known_scope = isinstance(account, str) and region is not None
+            peers[key] = Peers(tuple(subjects), certain=len(subjects) == 1 or has_known_scope)
+        return peers
 
     def _account(self, component: Component) -> str | None:
-        """Return the account that the component states, else that of its region, else None."""
+        """Return the account that the component declares, else that of its region, else None."""
         account = stated(component.spec, "domains.account")
         if isinstance(account, str):
             return account
@@ -80,7 +82,7 @@ class Accounts:
         return accounts
 
     def _only_region(self, component: Component) -> str | None:
-        """Return the component's only region, or the system's only region if it states no place; else None."""
+        """Return the component's only region, or the system's only region if it declares no place, or None."""
         if component.system.manifest.topology is None and not isinstance(component, External):
             return None
         regions = self._geography.regions(component.host)

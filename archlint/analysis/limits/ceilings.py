@@ -1,4 +1,4 @@
-"""Computes how much of a stated ceiling (threads, open files, table rows) a component uses at its largest."""
+"""Computes how much of a declared ceiling (threads, open files, table rows) a component uses at its largest."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ DATA = frozenset({"data", "size", "storage", "data-size", "dataset"})
 
 
 class Use(NamedTuple):
-    """The use of a ceiling today, the factor by which it grows at the largest scale, and the figures behind that."""
+    """A ceiling's current usage, its growth factor at the largest scale, and the terms of that calculation."""
 
     today: float
     factor: float = 1.0
@@ -45,14 +45,18 @@ def use_of(component: Component, ceiling: Any, analyses: HasLoad) -> Use | Unkno
     if largest is None or exceeds(today, float(ceiling.max)):
         return Use(today)
     if grows_with in DATA and not ceiling.at:
-        return Use(today)  # measured at the size that it has
+        return Use(today)  # assume it was measured at the current size
     if isinstance(largest, Unknown) or not ceiling.at:
         if exceeds(today, NEAR * float(ceiling.max)):
-            return Use(today)  # whatever it grows to
+            return Use(today)  # already near the ceiling, so growth doesn't matter
         missing = largest.fields if isinstance(largest, Unknown) else ()
         return Unknown(*missing, *(() if ceiling.at else ("ceilings.at",)))
     growth = max(1.0, largest.value / float(ceiling.at))
-    unit = "/s" if grows_with in LOAD else "B" if grows_with in DATA else ""
+    unit = ""
+    if grows_with in LOAD:
+        unit = "/s"
+    elif grows_with in DATA:
+        unit = "B"
     terms = (
         Term(f"{grows_with} then", float(ceiling.at), unit),
         Term(f"{grows_with} at most", largest.value, unit),
@@ -61,7 +65,7 @@ def use_of(component: Component, ceiling: Any, analyses: HasLoad) -> Use | Unkno
 
 
 def _largest_scale(component: Component, grows_with: str, analyses: HasLoad) -> Known[float] | Unknown | None:
-    """Return the most instances, load or data that the use grows with; None if the manifest has no bound."""
+    """Return the maximum instances, load or data that the use grows with; None if the manifest has no bound."""
     if grows_with in INSTANCES:
         most = greatest(component)
         return most if isinstance(most, Unknown) else Known(float(most.value + surge(component, most.value)))
@@ -75,5 +79,8 @@ def _largest_scale(component: Component, grows_with: str, analyses: HasLoad) -> 
 def growth_of_use(component: Component, ceiling: Any) -> Growth | Unknown | None:
     """Return the growth of the data or load that the use of a ceiling follows; None if it follows neither."""
     grows_with = (ceiling.grows_with or "").lower()
-    is_data = grows_with in DATA or grows_with in ("records", "rows")
-    return growth_of(component, "total_size" if is_data else "request_rate" if grows_with in LOAD else "")
+    if grows_with in DATA or grows_with in ("records", "rows"):
+        return growth_of(component, "total_size")
+    if grows_with in LOAD:
+        return growth_of(component, "request_rate")
+    return None

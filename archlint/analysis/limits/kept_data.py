@@ -66,7 +66,15 @@ def kept_by(subject: Subject) -> Kept | Unknown | None:
     sized = inflow.certain and not _is_compressed(topic, subject.others)
     by_default = copy_count is None and factor > 1
     return Kept(
-        topic, bytes_per_copy * factor, rate, retention, factor, isinstance(mean, Known), sized, missing, by_default
+        topic,
+        bytes=bytes_per_copy * factor,
+        rate=rate,
+        retention=retention,
+        copies=factor,
+        mean=isinstance(mean, Known),
+        sized=sized,
+        missing=missing,
+        by_default=by_default,
     )
 
 
@@ -81,7 +89,7 @@ def largest_partition(kept: Kept, settings: HasSettings) -> float | None:
 
 
 def grows_by(topic: Topic, figures: HasLoad, settings: HasSettings) -> Known[float] | Unknown | None:
-    """Return the bytes a second that a topic adds to the disks, with copies; None if its size is bounded."""
+    """Return the bytes per second that a topic adds to the disks, with copies; None if its size is bounded."""
     if is_compacted(topic, settings) or _size_limit(topic, settings) < math.inf:
         return None
     local = configured_retention(topic, LOCAL, settings)

@@ -30,7 +30,7 @@ _IMPLY_ACKS_ALL = ("enable.idempotence", "transactional.id")
 
 
 class SettingValue(NamedTuple):
-    """A value and where it is stated: in `field` of the element `at`. `by_default` means that it is not stated."""
+    """A value that is set in `field` of the element `at`, or a default if `by_default` is true."""
 
     value: Any
     at: Element
@@ -39,7 +39,7 @@ class SettingValue(NamedTuple):
 
     @property
     def mark(self) -> str:
-        """Return " (default)" for a value that is not stated, to follow its name; otherwise an empty string."""
+        """Return the suffix " (default)" for a default value, and otherwise an empty string."""
         return " (default)" if self.by_default else ""
 
 
@@ -51,28 +51,27 @@ def keeps_partitions(component: Component, analyses: HasKnowledge) -> bool:
 def waits_for_in_sync(component: Component, analyses: HasKnowledge) -> bool:
     """Return whether the technology has `min.insync.replicas`, as not every server with Kafka's protocol does."""
     running_as = running(component)
-    technologies = (
-        [analyses.knowledge.technology(slug) for slug in running_as.lineage] if running_as is not None else []
-    )
-    return any(
-        entry.field == "min_insync_replicas"
-        for technology in technologies
-        if technology
-        for entry in technology.defaults
-    )
+    if running_as is None:
+        return False
+    for slug in running_as.lineage:
+        technology = analyses.knowledge.technology(slug)
+        if technology and any(entry.field == "min_insync_replicas" for entry in technology.defaults):
+            return True
+    return False
 
 
 def runs_version(component: Component, versions: str) -> bool | None:
-    """Return whether the component's version is in a range such as `>=3.7`; None if not stated precisely enough."""
+    """Return whether the component's version is in a range such as `>=3.7`, or None if it is too imprecise."""
     from archlint.knowledge.technology import VersionRange
 
-    return VersionRange(versions).admits((technology_of(component) or "").partition("@")[2] or None)
+    _, _, version = (technology_of(component) or "").partition("@")
+    return VersionRange(versions).admits(version or None)
 
 
 def setting(
     component: Component, *keys: str, settings: HasSettings | None = None, of: Component | None = None
 ) -> SettingValue | None:
-    """Return the first of the keys that the settings of a component state, or of its broker; else None.
+    """Return the first of the keys that the settings of a component state, or of its broker, or None.
 
     With `settings`, any name that the technology has for a key counts. The technology is that of the component `of`, or
     of the component itself.
@@ -110,6 +109,7 @@ def default(component: Component, key: str, analyses: HasKnowledge) -> Known[Any
     for entry in entries:
         if entry.condition.holds(state):
             return Known(entry.value, "default", (key,))
+    # The mode or version doesn't matter if every possible setup has the same default.
     setups = technology.ways(state) if technology.usual_modes else ()
     values = {next((entry.value for entry in entries if entry.condition.holds(setup)), None) for setup in setups}
     if len(values) == 1 and None not in values:
@@ -120,18 +120,18 @@ def default(component: Component, key: str, analyses: HasKnowledge) -> Known[Any
 
 
 def copies(topic: Topic, settings: HasSettings | None = None) -> SettingValue | None:
-    """Return the topic's replication factor and where it is stated, or None. The first copy counts too."""
+    """Return the topic's replication factor and where it is set, or None. The first copy counts too."""
     if topic.as_written.replication_factor is not None:
         return SettingValue(given(topic.spec.replication_factor), topic, "replication_factor")
     configured = _as_integer(setting(topic, "replication.factor", REPLICATION_KEY, settings=settings))
-    of_broker = stated(topic.broker.spec, "replication.factor")
-    return configured or (
-        SettingValue(of_broker, topic.broker, "replication.factor") if isinstance(of_broker, int) else None
-    )
+    if configured is not None:
+        return configured
+    broker_factor = stated(topic.broker.spec, "replication.factor")
+    return SettingValue(broker_factor, topic.broker, "replication.factor") if isinstance(broker_factor, int) else None
 
 
 def least_in_sync(topic: Topic, analyses: HasMeasures) -> SettingValue | None:
-    """Return how many copies must be in sync for a write to be accepted: as stated, or by default; else None."""
+    """Return how many replicas must be in sync to accept a write, including defaults, or None if unknown."""
     if topic.as_written.min_insync_replicas is not None:
         return SettingValue(given(topic.spec.min_insync_replicas), topic, "min_insync_replicas")
     configured = _as_integer(setting(topic, IN_SYNC_KEY, settings=analyses.measures))
@@ -200,14 +200,18 @@ def acks(publish: Publish, analyses: HasMeasures) -> SettingValue | None:
 
 
 def unclean(component: Broker | Topic, settings: HasSettings | None = None) -> SettingValue | None:
-    """Return whether the component's own settings let an out-of-sync copy become leader; None if not stated."""
+    """Return whether the component's own settings let an out-of-sync copy become leader, or None if unset."""
     configured = setting(component, UNCLEAN_KEY, settings=settings)
-    value = "" if configured is None or configured.at is not component else str(configured.value).lower()
-    return configured._replace(value=value in _TRUE) if configured is not None and value in _TRUE | _FALSE else None
+    if configured is None or configured.at is not component:
+        return None
+    value = str(configured.value).lower()
+    if value not in _TRUE | _FALSE:
+        return None
+    return configured._replace(value=value in _TRUE)
 
 
 def tolerates_loss(publish: Publish, analyses: HasMeasures | None = None) -> bool:
-    """Return whether the publisher states that a lost message does no harm, or is found and sent again.
+    """Return whether the publisher declares that a lost message does no harm, or is found and sent again.
 
     With `analyses`, the settings of its client count too.
     """

@@ -36,7 +36,10 @@ class PartCeiling(NamedTuple):
 
 
 def uncompared_settings(component: Component, measures: Measures) -> Iterator[str]:
-    """Yield the keys of estimates that no stated `capacity` replaces, and of ceilings whose value is not known."""
+    """Yield the settings that cap throughput but can't be compared with the load.
+
+    These are sizing settings such as IOPS, if no `capacity` is declared, and limits whose value is unreadable.
+    """
     if isinstance(component, Datastore) and component.spec.capacity is None:
         estimate = named_setting(component, *ESTIMATES)
         if estimate is not None:
@@ -50,7 +53,7 @@ def uncompared_settings(component: Component, measures: Measures) -> Iterator[st
 
 def _documented_parts(component: Component, measures: Measures) -> Iterator[PartCeiling]:
     """Yield each part of a provider, such as one endpoint, that has a documented rate of its own."""
-    rates = [figure.value for figure in measures.of(component, "request_rate") if isinstance(figure, Figure)]
+    rates = [measured.value for measured in measures.of(component, "request_rate") if isinstance(measured, Figure)]
     for limit in measures.limits_of_parts(component) if any(rates) else ():
         yield PartCeiling(f"one {limit.scope}", limit.amount / max(rates), limit.amount)
 
@@ -63,6 +66,6 @@ def part_ceilings(component: Component, measures: Measures) -> Iterator[PartCeil
         setting = named_setting(component, key)
         if setting is None or not isinstance(setting.value, int | float):
             continue
-        for figure in measures.of(component, measure):
-            if isinstance(figure, Figure):
-                yield PartCeiling(part, setting.value / figure.value)
+        for measured in measures.of(component, measure):
+            if isinstance(measured, Figure):
+                yield PartCeiling(part, setting.value / measured.value)

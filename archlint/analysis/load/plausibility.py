@@ -1,7 +1,7 @@
-"""Decides how far a stated protection of a partition or its consumers can be believed.
+"""Checks whether a declared protection of a partition or its consumers is plausible.
 
-Each record is a protection with the facts that it is compared with. `believe` returns the figure that the analyses then
-use, and the reason if that is not the stated one. `analysis/protections/ceilings.py` has the words.
+Each record holds a protection and the facts to compare it with. `believe` returns the effective value, and the reason
+if that differs from the declared one. The messages are in `analysis/protections/ceilings.py`.
 """
 
 from __future__ import annotations
@@ -16,21 +16,21 @@ from archlint.records import NamedTuple
 from archlint.system.elements import stated
 
 ROUNDING = 0.9
-"""A figure that is within this factor of what other figures give was only rounded, as 33% for a third."""
+"""A declared value within this factor of the derived one counts as rounded, such as 33% for a third."""
 
 ZIPF_FIT = 0.5
 """A fitted distribution is rough at its first rank. A measured share may be this part of it."""
 
 
 class Believed(NamedTuple):
-    """The `figure` that can be believed, and why the protection falls short, if it does."""
+    """The effective value of a protection, and the reason if it falls short of the declared one."""
 
     figure: float
     shortfall: Shortfall | None = None
 
 
 class HottestShare(NamedTuple):
-    """The stated `share` of a key's hottest value. `by_zipf` is what its distribution gives. Gives a share."""
+    """The declared `share` of a key's hottest value, to compare with its cardinality and Zipf distribution."""
 
     share: float
     values: float | None
@@ -38,7 +38,7 @@ class HottestShare(NamedTuple):
 
 
 class GrowingKey(NamedTuple):
-    """The stated `share` of the hottest value of a key that grows. Gives the share of the writes.
+    """The declared `share` of an increasing key's hottest value. `believe` returns its share of the writes.
 
     `first` is the part that grows, if the key has several and is kept in order.
     """
@@ -49,7 +49,7 @@ class GrowingKey(NamedTuple):
 
 
 class KeyOfMessages(NamedTuple):
-    """The stated `share` of a key's hottest value, and the one that it has `in_topic`. Gives the share of the writes.
+    """The declared `share` of a key's hottest value, to compare with its share `in_topic` upstream.
 
     The messages of the topic cause the part `of_writes` of them.
     """
@@ -62,30 +62,30 @@ class KeyOfMessages(NamedTuple):
 
 
 class Split(NamedTuple):
-    """A key that is split into `parts`; None if only a pattern says so. Gives the parts that share its load."""
+    """A key that is split into `parts`, or None if only a pattern declares the split."""
 
     parts: int | None
     keeps_order: bool
 
 
 class Partitions(NamedTuple):
-    """The partitions of a topic, and the `consumers` that read them. Gives how many share the work."""
+    """A topic's partition and consumer counts. `believe` returns how many of them share the work."""
 
     partitions: int
     consumers: int | None
 
 
 class Assignment(NamedTuple):
-    """Consumers that each read whole partitions of a log. Gives the share of the messages that the busiest gets."""
+    """Consumers that each read whole partitions. `believe` returns the busiest one's share of the messages."""
 
     partitions: int
     consumers: int
 
 
 class MoreConsumers(NamedTuple):
-    """The consumers that are `needed`, those that are `running`, and how many can work `at_once`. Gives those at work.
+    """How many consumers are `needed`, are `running`, and can be active `at_once`.
 
-    `limit` is what bounds them, in words, unless that is the number of partitions.
+    `limit` describes what caps them, unless it is the partition count.
     """
 
     needed: float
@@ -95,7 +95,7 @@ class MoreConsumers(NamedTuple):
 
 
 class Backlog(NamedTuple):
-    """A queue of a `length` that overflows unless its consumers handle the `needed` rate. Gives the rate to handle."""
+    """A queue of `length` messages that overflows unless its consumers reach the `needed` rate."""
 
     topic: str
     length: float
@@ -104,19 +104,19 @@ class Backlog(NamedTuple):
 
 
 class ConsumerRate(NamedTuple):
-    """The `rate` of a consumer that works on at most `slots` messages at once, for `time` each. Gives its rate.
+    """A consumer's declared `rate`, to compare with its `concurrency` and its `time` per message.
 
     With `in_calls`, that time is what a message waits for its calls.
     """
 
     rate: float
-    slots: float
+    concurrency: float
     time: float
     in_calls: bool = False
 
 
 class ConsumerGroup(NamedTuple):
-    """Consumers that handle `rate` together, in a service that admits only so much. Gives the rate of all."""
+    """Consumers with a combined `rate`, in a service whose rate limit allows `admitted`."""
 
     consumer: str
     rate: float
@@ -124,7 +124,7 @@ class ConsumerGroup(NamedTuple):
 
 
 class SharedService(NamedTuple):
-    """Consumers that need `rate` together, in replicas that serve only so much. Gives the rate of all."""
+    """Consumers that need a combined `rate`, on replicas whose capacity is `served`."""
 
     consumer: str
     rate: float
@@ -132,7 +132,7 @@ class SharedService(NamedTuple):
 
 
 class ParallelWork(NamedTuple):
-    """Threads or batches that give a consumer its `rate`, where a key keeps its order. Gives the rate of one key."""
+    """A consumer whose `rate` relies on threads or batches, although each key must be processed in order."""
 
     rate: float
     time: float
@@ -140,7 +140,7 @@ class ParallelWork(NamedTuple):
 
 
 class CacheInFront(NamedTuple):
-    """A cache that the share `passing` of a store's reads or writes goes to. Gives the share that is left."""
+    """A cache that receives the share `passing` of a datastore's reads or writes."""
 
     cache: str
     of_reads: bool
@@ -149,7 +149,7 @@ class CacheInFront(NamedTuple):
 
 
 class RateLimit(NamedTuple):
-    """A service that admits only so much of the `peak` that is sent to it. Gives the load that must be served."""
+    """A service whose rate limit allows `admitted` of the `peak` that is sent to it."""
 
     limiter: str
     admitted: float
@@ -157,7 +157,7 @@ class RateLimit(NamedTuple):
 
 
 class StatedLoad(NamedTuple):
-    """The `rate` in a `field` of a component, and what is surely `sent` to it. Gives the load that it gets."""
+    """The `rate` declared in a component's `field`, and the load that is known to be `sent` to it."""
 
     component: str
     field: str
@@ -185,7 +185,7 @@ Stated = (
 
 
 def believe(protection: Stated) -> Believed:
-    """Return the figure that a protection really gives, and why it falls short of what it states."""
+    """Return a protection's effective value, and the reason if it falls short of the declared one."""
     match protection:
         case HottestShare():
             return _possible_share(protection)
@@ -224,6 +224,7 @@ def states_order(spec: object) -> bool:
 
 
 def _possible_share(key: HottestShare) -> Believed:
+    """Return the hottest value's share, raised if it is implausibly low for the key's cardinality or Zipf exponent."""
     written = format_quantity(key.share, "fraction")
     if key.by_zipf is not None and key.share < ZIPF_FIT * key.by_zipf and key.share * (key.values or 0) >= ROUNDING:
         least = format_quantity(key.by_zipf, "fraction")
@@ -238,6 +239,7 @@ def _possible_share(key: HottestShare) -> Believed:
 
 
 def _share_of_newest(key: GrowingKey) -> Believed:
+    """Return the newest value's share of writes. An increasing key sends all writes there, whatever is declared."""
     if key.share >= ROUNDING:
         return Believed(key.share)
     written = format_quantity(key.share, "fraction")
@@ -247,6 +249,7 @@ def _share_of_newest(key: GrowingKey) -> Believed:
 
 
 def _share_of_messages(key: KeyOfMessages) -> Believed:
+    """Return the hottest value's share of writes, raised to the share that it inherits from the topic."""
     carried = key.in_topic * key.of_writes
     if key.share >= ROUNDING * carried:
         return Believed(key.share)
@@ -255,6 +258,7 @@ def _share_of_messages(key: KeyOfMessages) -> Believed:
 
 
 def _parts_of_key(split: Split) -> Believed:
+    """Return how many parts share a key's load. A split doesn't count if it breaks ordering or has no size."""
     if split.parts != 1 and split.keeps_order:
         return Believed(1, gaps.SPLIT_BREAKS_ORDER.shortfall())
     if split.parts is None:
@@ -278,6 +282,7 @@ def _share_of_busiest(group: Assignment) -> Believed:
 
 
 def _consumers_at_work(group: MoreConsumers) -> Believed:
+    """Return how many of the needed consumers can be active at once."""
     if group.needed <= group.at_once:
         return Believed(group.needed)
     if group.limit is not None:
@@ -289,6 +294,7 @@ def _consumers_at_work(group: MoreConsumers) -> Believed:
 
 
 def _rate_for_backlog(queue: Backlog) -> Believed:
+    """Return the consumers' rate, raised to the rate that keeps the queue from overflowing."""
     if not exceeds(queue.needed, queue.handled):
         return Believed(queue.handled)
     length = f"{queue.length:,.0f}"
@@ -296,13 +302,13 @@ def _rate_for_backlog(queue: Backlog) -> Believed:
 
 
 def _reachable_rate(consumer: ConsumerRate) -> Believed:
-    most = consumer.slots / consumer.time  # Little's law
+    most = consumer.concurrency / consumer.time  # Little's law
     if most >= ROUNDING * consumer.rate:
         return Believed(consumer.rate)
     gap = gaps.RATE_BEYOND_CALLS if consumer.in_calls else gaps.RATE_BEYOND_SLOTS
     shortfall = gap.shortfall(
         stated=format_quantity(consumer.rate, "rate"),
-        slots=f"{consumer.slots:,.3g}",
+        slots=f"{consumer.concurrency:,.3g}",
         time=format_duration(consumer.time),
     )
     return Believed(most, shortfall)
@@ -323,6 +329,7 @@ def _served_rate(service: SharedService) -> Believed:
 
 
 def _rate_in_sequence(work: ParallelWork) -> Believed:
+    """Return the rate for one ordered key, whose messages can't be processed in parallel."""
     if ROUNDING * work.rate <= 1 / work.time:
         return Believed(work.rate)
     gap = gaps.BATCH_IN_ORDER if work.in_batches else gaps.THREADS_IN_ORDER
@@ -330,6 +337,7 @@ def _rate_in_sequence(work: ParallelWork) -> Believed:
 
 
 def _share_behind_cache(cache: CacheInFront) -> Believed:
+    """Return the share of requests that still reach the datastore, because they miss or bypass the cache."""
     if not cache.of_reads:
         return Believed(1.0, gaps.CACHE_PASSES_WRITES.shortfall(cache=cache.cache))
     misses = cache.passing * (1 - cache.hit_ratio)
@@ -341,10 +349,11 @@ def _share_behind_cache(cache: CacheInFront) -> Believed:
 
 
 def _load_to_serve(limit: RateLimit) -> Believed:
+    """Return the full peak load, with a shortfall if the rate limit would reject part of it."""
     if not exceeds(limit.peak, limit.admitted):
         return Believed(limit.peak)
-    refused = format_quantity(1 - limit.admitted / limit.peak, "fraction")
-    return Believed(limit.peak, gaps.PEAK_REFUSED.shortfall(limiter=limit.limiter, refused=refused))
+    rejected = format_quantity(1 - limit.admitted / limit.peak, "fraction")
+    return Believed(limit.peak, gaps.PEAK_REFUSED.shortfall(limiter=limit.limiter, refused=rejected))
 
 
 def _load_that_arrives(load: StatedLoad) -> Believed:

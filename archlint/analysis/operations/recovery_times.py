@@ -1,4 +1,4 @@
-"""Computes how long a store needs to serve again after each class of failure, from the stated steps."""
+"""Computes how long a store needs to serve again after each class of failure, from the declared steps."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ class Step:
 class Recovery:
     """The recovery time that is `promised` for a class of failure, and the steps until the store serves again.
 
-    `by` is "failover" or "restore"; `route` is the field that states the promise.
+    `by` is "failover" or "restore", and `route` is the field that sets the RTO.
     """
 
     kind: str
@@ -50,41 +50,42 @@ class Recovery:
 
     @property
     def total(self) -> float:
-        """Return the seconds of all stated steps: a lower bound of the recovery time."""
+        """Return the seconds of all declared steps: a lower bound on the recovery time."""
         return sum(step.seconds or 0.0 for step in self.steps)
 
     @property
     def missing(self) -> tuple[str, ...]:
-        """Return the fields of the steps whose time is not stated."""
+        """Return the fields of the steps whose time isn't set."""
         return tuple(step.field for step in self.steps if step.seconds is None)
 
     def without(self, name: str) -> float:
-        """Return the seconds of all stated steps except the step with this name."""
+        """Return the seconds of all declared steps except the step with this name."""
         return sum(step.seconds or 0.0 for step in self.steps if step.name != name)
 
 
 def recoveries(store: Component, geography: Geography) -> Iterator[Recovery]:
-    """Yield the steps of recovery for each class of failure for which the store promises an RTO."""
-    for kind, route, promised in promised_times(store):
+    """Yield the recovery steps for each failure class for which the datastore declares an RTO."""
+    for kind, route, rto in promised_times(store):
         scope = failover_scope(store, geography)
         if kind != "corruption" and scope is not None and _REACHES[scope] >= _REACHES[kind]:
+            # A plain `rto` without a failure class also applies to a failover to another region, provider or account.
             lost = scope if route == "rto" and scope in FAR else kind
-            yield Recovery(lost, route, promised, "failover", tuple(_failover_steps(store, lost, geography)))
-        elif _needs_restore(store, kind, promised, geography):
-            yield Recovery(kind, route, promised, "restore", tuple(_restore_steps(store, kind, geography)))
-        elif route == "rto" and scope is None and _needs_restore(store, "zone", promised, geography):
-            yield Recovery("zone", route, promised, "restore", tuple(_restore_steps(store, "zone", geography)))
+            yield Recovery(lost, route, rto, "failover", tuple(_failover_steps(store, lost, geography)))
+        elif _needs_restore(store, kind, rto, geography):
+            yield Recovery(kind, route, rto, "restore", tuple(_restore_steps(store, kind, geography)))
+        elif route == "rto" and scope is None and _needs_restore(store, "zone", rto, geography):
+            yield Recovery("zone", route, rto, "restore", tuple(_restore_steps(store, "zone", geography)))
 
 
 def rebuild_time(store: Component, geography: Geography) -> float:
-    """Return the seconds of the stated steps that restore the store in another region."""
+    """Return the seconds of the declared steps that restore the store in another region."""
     return sum(step.seconds or 0.0 for step in _restore_steps(store, "region", geography))
 
 
-def _needs_restore(store: Component, kind: str, promised: float, geography: Geography) -> bool:
+def _needs_restore(store: Component, kind: str, rto: float, geography: Geography) -> bool:
     """Return whether the store must be restored from a backup after this class of failure."""
     if kind == "corruption":
-        return not returns_without_restore(store, promised)
+        return not returns_without_restore(store, rto)
     if not isinstance(store, Datastore):
         return False
     if kind in FAR:
@@ -95,7 +96,7 @@ def _needs_restore(store: Component, kind: str, promised: float, geography: Geog
 
 
 def has_copy_far_away(store: Component, geography: Geography) -> bool:
-    """Return whether the store's nodes and replicas span regions, or its failover is stated to reach another."""
+    """Return whether the store's nodes and replicas span regions, or its failover is declared to reach another."""
     copies = (store, *(edge.source for edge in store.incoming if edge.kind == "replica_of"))
     regions = {region for copy in copies for region in geography.regions(copy)}
     return len(regions) > 1 or failover_scope(store, geography) in FAR
@@ -104,20 +105,20 @@ def has_copy_far_away(store: Component, geography: Geography) -> bool:
 def failover_scope(store: Component, geography: Geography) -> str | None:
     """Return the largest loss that the store's failover covers, such as "zone", or None without a failover.
 
-    If no scope is stated, it follows from the regions that the failover goes to.
+    If no scope is set, it follows from the regions that the failover goes to.
     """
     if stated(store.spec, "failover") in (None, NONE):
         return None
     standbys = [target for edge in store.outgoing if edge.kind == "failover_to" for target in edge.targets]
     regions = {region for component in (store, *standbys) for region in geography.regions(component)}
-    is_promised = stated(store.spec, "rto.region") is not None
-    return str(
-        stated(store.spec, "failover.scope") or ("region" if len(regions) > 1 and (standbys or is_promised) else "zone")
-    )
+    if scope := stated(store.spec, "failover.scope"):
+        return str(scope)
+    has_region_rto = stated(store.spec, "rto.region") is not None
+    return "region" if len(regions) > 1 and (standbys or has_region_rto) else "zone"
 
 
 def promised_times(store: Component) -> Iterator[tuple[str, str, float]]:
-    """Yield the class of failure, the field and the seconds of each RTO that the store states.
+    """Yield the class of failure, the field and the seconds of each RTO that the store declares.
 
     An RTO without a class is for the loss of a zone if the failover covers that, and else of an instance.
     """
@@ -139,9 +140,9 @@ def promised_elsewhere(store: Component, geography: Geography | None = None) -> 
     An RTO without a class counts if the failover goes there.
     """
     scope = (stated(store.spec, "failover.scope") if geography is None else failover_scope(store, geography)) or ""
-    for kind, route, promised in promised_times(store):
+    for kind, route, rto in promised_times(store):
         if kind in FAR or (route == "rto" and scope in FAR):
-            yield (kind if kind in FAR else scope), route, promised
+            yield (kind if kind in FAR else scope), route, rto
 
 
 def _failover_covers(store: Component, kind: str) -> bool:
@@ -183,20 +184,20 @@ def _response_steps(system: System) -> Iterator[Step]:
 
 
 def _replay_time(store: Component) -> float:
-    """Return the seconds to replay the events since the store's last snapshot, or 0 if that is not stated."""
+    """Return the seconds to replay the events since the store's last snapshot, or 0 if that isn't set."""
     names = {store.name, f"{store.system.name}/{store.name}"}
-    times = [
-        float(events) / float(snapshot.replay_rate)
-        for snapshot in store.system.manifest.snapshots.values()
-        if snapshot.of in names
-        and snapshot.replay_rate
-        and (events := snapshot.every_events or _writes_between_snapshots(store, snapshot) or snapshot.events)
-    ]
+    times = []
+    for snapshot in store.system.manifest.snapshots.values():
+        if snapshot.of not in names or not snapshot.replay_rate:
+            continue
+        events = snapshot.every_events or _writes_between_snapshots(store, snapshot) or snapshot.events
+        if events:
+            times.append(float(events) / float(snapshot.replay_rate))
     return max(times, default=0.0)
 
 
 def _writes_between_snapshots(store: Component, snapshot: Any) -> float:
-    """Return the number of writes between two snapshots, or 0 if the interval or the mean rate is not stated."""
+    """Return the number of writes between two snapshots, or 0 if the interval or the mean rate isn't set."""
     return (_seconds_or_none(snapshot.every) or 0.0) * float(stated(store.spec, "load.writes_mean") or 0.0)
 
 

@@ -53,7 +53,7 @@ def around_entry(spec: ChangeSpec, flow: Flow) -> list[Component]:
 
 @once
 def _asynchronous_workers(flow: Flow) -> list[Component]:
-    """Return the consumers of the flow's messages and what they need, if the flow promises a `completion` time."""
+    """Return the consumers of the flow's messages and their dependencies, if the flow has a `completion` SLO."""
     if flow.entry is None or getattr(SloScope.objective(flow), "completion", None) is None:
         return []
     work = work_started_by([(flow, flow.entry)])
@@ -72,10 +72,14 @@ def _targets_before_entry(spec: ChangeSpec, flow: Flow) -> list[Component]:
     # These are other programs, so the change has to name them.
     if spec.consumers is None or flow.entry is None:
         return []
-    calls = [edge for edge in flow.entry.incoming if isinstance(edge.source, Client)]
-    networks = [*flow.through, *(network for edge in calls for network in getattr(edge.item, "through", ()))]
+    clients = []
+    networks = list(flow.through)
+    for edge in flow.entry.incoming:
+        if isinstance(edge.source, Client):
+            clients.append(edge.source)
+            networks += getattr(edge.item, "through", ())
     used = shared_graph().needed_by(networks, with_alternatives=True)
-    return [component for component in (*used, *(edge.source for edge in calls)) if takes(spec, flow.system, component)]
+    return [component for component in (*used, *clients) if takes(spec, flow.system, component)]
 
 
 def stopped_flows(spec: ChangeSpec, system: System, flows: Iterable[Flow]) -> list[Flow]:

@@ -63,7 +63,7 @@ def entry_losses(cache: Cache) -> Iterator[EntryLoss]:
 
 
 def copies_survive(cache: Cache, loss: str, nodes: int) -> bool | None:
-    """Return whether a copy of each entry survives the loss of an instance or a zone; None if not stated."""
+    """Return whether a copy of each entry survives the loss of an instance or a zone, or None if unset."""
     if nodes == 1 or runs(cache, "memcached"):
         return False
     replicated = _is_replicated(cache)
@@ -80,7 +80,7 @@ def copies_survive(cache: Cache, loss: str, nodes: int) -> bool | None:
 
 
 def _is_replicated(cache: Cache) -> bool | None:
-    """Return whether each entry has a second copy; None if that is not stated."""
+    """Return whether each entry has a second copy, or None if that isn't set."""
     if isinstance(copies := copies_of(cache), Known):
         return copies.value > 1
     size = redundancy(cache)
@@ -91,7 +91,7 @@ def _is_replicated(cache: Cache) -> bool | None:
 
 
 def _fails_over_automatically(cache: Cache) -> bool | None:
-    """Return whether a copy takes over automatically, as stated or by its technology; None if unknown."""
+    """Return whether a copy takes over automatically, as declared or by its technology, or None if unknown."""
     if has_two_failovers(cache):
         return True
     automatic = stated(cache.spec, "failover.automatic")
@@ -121,19 +121,22 @@ def serving_misses(cache: Cache, reads: Known[float] | Unknown, capacity: Capaci
     store = call and call.target and _holder_of_read_capacity(call.target)
     if call is None or not isinstance(store, Datastore) or stated(store.spec, "capacity.reads") is None:
         return origin
-    is_full = isinstance(origin_limit, Known) and isinstance(reads, Known) and origin_limit.value[1] < reads.value
+    is_full = False
+    if isinstance(origin_limit, Known) and isinstance(reads, Known):
+        _, max_reads = origin_limit.value
+        is_full = max_reads < reads.value
     is_limited = is_full or _is_limited(call) or call.spec.pool not in (None, NONE)
     passes_each_read = call.spec.share == call.spec.per_request == 1 and call.spec.rate is None
     return store if passes_each_read and not is_limited else origin
 
 
 def _holder_of_read_capacity(store: Component) -> Component:
-    """Return the store if it states `capacity.reads`, and otherwise the server that it runs on, if any."""
+    """Return the store if it declares `capacity.reads`, and otherwise the server that it runs on, if any."""
     return with_capacity(store, "capacity.reads")
 
 
 def read_limit(store: Component, capacity: Capacity) -> Known[tuple[str, float]] | Unknown | None:
-    """Return the field that limits the reads a second of what backs a cache, and the limit; None if none can."""
+    """Return the field that limits the reads per second of what backs a cache, and the limit; None if none can."""
     if isinstance(store, Service):
         count = capacity.most_at_peak(store)
         rate = rate_of_one(store)
@@ -165,7 +168,7 @@ def _stated_limit(store: Component, field: str, route: str) -> Known[tuple[str, 
 
 
 def reads_before(store: Component, misses: float, load: Load) -> tuple[float, tuple[str, ...]]:
-    """Return the store's reads a second while the cache is warm; if unknown, `misses` and the missing field."""
+    """Return the store's reads per second while the cache is warm; if unknown, `misses` and the missing field."""
     reads = load.reads(store) if isinstance(store, Datastore | Cache) else load.requests(store)
     return (reads.value, ()) if isinstance(reads, Known) else (misses, ("datastores.*.load.reads",))
 
@@ -194,7 +197,10 @@ class ColdReads:
 
 
 def cold_reads(cache: Cache, capacity: Capacity) -> ColdReads | None:
-    """Return what an empty cache does to its store; None without a store or a load. Without a ratio, all reads hit."""
+    """Return the reads that an empty cache sends to its datastore, or None without a datastore or a load.
+
+    If `hit_ratio` isn't set, all reads are assumed to hit while the cache is warm.
+    """
     reads = reads_of(cache, capacity.load)
     store = serving_misses(cache, reads, capacity)
     if store is None or not isinstance(reads, Known):
@@ -212,7 +218,7 @@ def readers_hold_back(cache: Cache, store: Component) -> bool:
 
 
 def keeps_serving(cache: Cache, store: Component, capacity: float) -> bool:
-    """Return whether the store surely works on no more than `capacity`, however many reads miss the cache."""
+    """Return whether the store definitely works on no more than `capacity`, however many reads miss the cache."""
     if isinstance(store, Service):
         admitted = rate_limit(store)
         if sheds_load(store) or (admitted is not None and admitted <= capacity):
@@ -234,11 +240,12 @@ def pools_of_misses(cache: Cache, lost: float, capacity: Capacity) -> Iterator[F
         count = capacity.most_at_peak(reader)
         if not isinstance(reader, Service) or not isinstance(count, Known) or not count.value:
             continue
-        demand = healthy = Demand.healthy(reader, count.value, load)
+        healthy = Demand.healthy(reader, count.value, load)
+        demand = healthy
         for read in (call for call in healthy.rates if call.target is cache and call.may_read):
             demand = demand.adding((read, store), healthy.rates[read] * hits * lost)
         pools = occupancy(demand).pools
-        if pools and not occupancy(replace(healthy, strained=True)).pools:  # else they are too small on any day
+        if pools and not occupancy(replace(healthy, strained=True)).pools:  # skip if already too small when warm
             yield from pools
 
 

@@ -48,7 +48,7 @@ _AUXILIARY_BEHAVIOURS: tuple[BehaviourName, ...] = (
 
 
 def writes_with(publish: Publish) -> list[tuple[Call, bool]]:
-    """Return the writes to stores that the publishing request may also make, each with whether it surely does."""
+    """Return the writes to stores that the publishing request may also make, each with whether it definitely does."""
     pairs = (
         (call, _same_request_makes(call, publish)) for call in _datastore_writes(publish.publisher) if _must_last(call)
     )
@@ -56,7 +56,7 @@ def writes_with(publish: Publish) -> list[tuple[Call, bool]]:
 
 
 def write_of_another(publish: Publish) -> Call | None:
-    """Return the publishing request's write to a service that stores it and publishes nothing; else None."""
+    """Return the publishing request's write to another service that stores data but doesn't publish, or None."""
     for call in publish.publisher.calls:
         target = call.target
         stores_it = (
@@ -68,7 +68,7 @@ def write_of_another(publish: Publish) -> Call | None:
 
 
 def _must_last(call: Call) -> bool:
-    """Return whether the write must be kept: it is required, and is no file, lock or best-effort data."""
+    """Return whether the write must be durable: it is required, and isn't a file, lock or best-effort data."""
     store = reached_by(call)[0]
     # A file or a lock does no harm without its message.
     is_auxiliary = keeps_objects(store) or stated(store.spec, "model") in APART or does(store, "coordinates")
@@ -108,7 +108,7 @@ def is_caused_by_messages(call: Call) -> bool:
 
 
 def is_reconciled(*items: Publish | Component) -> bool:
-    """Return whether one of the items states a reconciliation, which finds and repairs what only one place has."""
+    """Return whether one of the items declares a reconciliation, which finds and repairs what only one place has."""
     jobs = (present(getattr(item.spec, "reconciliation", None)) for item in items)
     return any(job is not None and job.repairs is not False and works(job) for job in jobs)
 
@@ -121,14 +121,21 @@ def separate_writes(call: Call) -> list[Call]:
     """
     records = filter(_writes_store_of_record, call.caller.calls)
     writes = [write for write in records if write is call or in_one_request(write, call)]
-    if len(writes) < 2 or call not in writes or _are_completed_after_failure(writes):
+    if len(writes) < 2 or call not in writes:
         return []
-    write_by_store = {reached_by(write)[0]: write for write in writes}
-    return [*(write for write in write_by_store.values() if write is not writes[-1]), writes[-1]]
+    if _are_completed_after_failure(writes):
+        return []
+    final_write = writes[-1]
+    last_write_by_store = {reached_by(write)[0]: write for write in writes}
+    earlier = [write for write in last_write_by_store.values() if write is not final_write]
+    return [*earlier, final_write]
 
 
 def writes_before(call: Call, writes: list[Call]) -> list[Call]:
-    """Return those of the `separate_writes` to report with the call: all others for the last, else the previous one."""
+    """Return the earlier `separate_writes` to report with the call.
+
+    The final write is reported with all the others, and any other write only with its predecessor.
+    """
     if call not in writes[1:]:
         return []
     if call is writes[-1]:
@@ -139,7 +146,7 @@ def writes_before(call: Call, writes: list[Call]) -> list[Call]:
 
 
 def may_keep_only_keys(call: Call) -> bool:
-    """Return whether the call saves a key that expires, in a store for which the manifest shows no other use."""
+    """Return whether the call's datastore appears to hold nothing but expiring idempotency keys."""
     store = reached_by(call)[0]
     is_kept = any(stated(store.spec, field) not in (None, NONE) for field in ("backup", "rpo"))
     if is_kept or any(edge.call is None for edge in store.incoming):
@@ -151,7 +158,7 @@ def may_keep_only_keys(call: Call) -> bool:
 def _writes_store_of_record(call: Call) -> bool:
     """Return whether the call is a required write of a request to a store of record."""
     spec = call.spec
-    # What a job or a timer missed, its next run makes up for.
+    # Jobs and timers are excluded, because their next run makes up for a missed write.
     if not call.writes or not spec.required or not call.follows_request or isinstance(call.caller, Job):
         return False
     if len(call.targets) != 1 or not isinstance(reached_by(call)[0], Datastore):
@@ -164,7 +171,7 @@ def _writes_store_of_record(call: Call) -> bool:
 
 
 def in_one_request(one: Call, other: Call) -> bool:
-    """Return whether one of the two calls is surely made by every request that makes the other."""
+    """Return whether one of the two calls is definitely made by every request that makes the other."""
     return bool(_same_request_makes(one, other)) or bool(_same_request_makes(other, one))
 
 
@@ -216,7 +223,7 @@ def _datastore_writes(caller: Caller) -> Iterator[Call]:
 
 
 def _same_request_makes(call: Call, other: Call | Publish) -> bool | None:
-    """Return whether the request that makes `other` also makes the call: True surely, False maybe, None never."""
+    """Return whether the request that makes `other` also makes the call: True definitely, False maybe, None never."""
     cause = other.spec.cause if isinstance(other, Publish) else None
     operations = other.owner.operations
     if cause is not None and cause not in operations:
@@ -231,7 +238,7 @@ def _gets_requests(caller: Caller) -> bool:
 
 
 def _polls(call: Call) -> bool:
-    """Return whether the call reads a store constantly: on a short timer, or as nothing else starts the work."""
+    """Return whether the call polls its datastore: it has a short timer, or nothing else triggers its caller."""
     caller = call.caller
     system = call.system
     interval = caller.spec.every if isinstance(caller, Job) else call.spec.every

@@ -1,4 +1,4 @@
-"""Judges whether an ID is the same each time that its request or message comes."""
+"""Checks whether an ID is the same each time that its request or message comes."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def shortfall_of_id(key: str, consumes: Iterable[Consume]) -> Shortfall | None:
 
 
 def verdict_of_publish(publish: Publish) -> Protection | Shortfall | None:
-    """Return whether the broker drops a message that is published again; None if no deduplication ID is stated."""
+    """Return whether the broker drops a message that is published again, or None if no deduplication ID is set."""
     idempotency = present(publish.spec.idempotency)
     if idempotency is None or publish.topic is None:
         return None
@@ -66,7 +66,7 @@ def is_deduplicated(publish: Publish) -> bool:
 
 
 def _has_own_id(publish: Publish) -> bool:
-    """Return whether a deduplication ID holds that the publisher does not take from the broker of its messages."""
+    """Return whether the publish has a working deduplication ID that isn't copied from a broker-assigned ID."""
     key = stated(publish.spec, "idempotency.key") or ""
     return not (publish.publisher.consumes and is_given_by_broker(key)) and is_deduplicated(publish)
 
@@ -77,6 +77,7 @@ def _takes_ids(topic: Topic) -> bool:
 
 
 def _is_published_again(publish: Publish, key: str) -> bool:
+    """Return whether the message may be published twice, with a different broker-assigned `key` each time."""
     if publish.is_relayed:
         # A relay sends again after a crash. The ID of its row may be the message ID, but never the position.
         return bool(_POSITION.fullmatch(key))

@@ -29,6 +29,8 @@ _READ_ONLY_VERBS = frozenset({
 })  # fmt: skip
 """First words of steps that change nothing: there is nothing to compensate."""
 _READ_ONLY_NOUNS = frozenset({"calculation", "lookup", "scoring", "screening", "validation", "verification"})
+_CHECKED_SUBJECTS = frozenset({"address", "availability", "balance", "credit", "fraud", "inventory", "risk", "stock"})
+"""First words of step names that put the action second, as in "credit check"."""
 _DECLINABLE_VERBS = frozenset({"authorise", "authorize", "book", "charge", "debit", "reserve", "withdraw"})
 """First words of steps that ask for money or stock: no retry helps when there is none."""
 
@@ -42,26 +44,22 @@ def calls_for(transaction: Transaction, step: Any) -> list[Call]:
 
 
 def changes(transaction: Transaction, step: Any) -> bool:
-    """Return whether the step changes something, judged by its `undo`, its calls or its name."""
+    """Return whether the step changes anything, based on its `undo`, its calls or its name."""
     if can_be_undone(step):
         return True
     if {call.access for call in calls_for(transaction, step)} == {"read"}:
         return False
     words = _words_of_name(step)
-    if len(words) == 2 and words[0] in (
-        "address",
-        "availability",
-        "balance",
-        "credit",
-        "fraud",
-        "inventory",
-        "risk",
-        "stock",
-    ):
-        return words[1] not in _READ_ONLY_VERBS | _READ_ONLY_NOUNS
-    if len(words) == 2 and words[1] in _READ_ONLY_NOUNS:
-        return False
-    return not words or words[0] not in _READ_ONLY_VERBS or words[1:2] in (["out"], ["in"], ["and"])
+    if len(words) == 2:
+        subject, action = words
+        if subject in _CHECKED_SUBJECTS:
+            return action not in _READ_ONLY_VERBS | _READ_ONLY_NOUNS
+        if action in _READ_ONLY_NOUNS:
+            return False
+    if not words or words[0] not in _READ_ONLY_VERBS:
+        return True
+    # "check out", "check in" and "check and reserve" write, despite their first word.
+    return len(words) > 1 and words[1] in ("out", "in", "and")
 
 
 def _words_of_name(step: Any) -> list[str]:
@@ -78,7 +76,7 @@ def can_be_declined(transaction: Transaction, step: Any) -> bool:
 
 
 def lifetime_of(system: System, reservation: Any) -> float | str | None:
-    """Return the `ttl` of a reservation, or else that of the cache that keeps it; None if neither states one."""
+    """Return the `ttl` of a reservation, or else that of the cache that keeps it; None if neither declares one."""
     ttl = reservation.ttl
     cache = system.caches.get(reservation.store or "")
     lifetime: float | str | None = ttl if isinstance(ttl, float) or cache is None else cache.spec.ttl or ttl
@@ -99,18 +97,18 @@ def timeout_of(transaction: Transaction, step: Any) -> float | None:
 
 
 def longest_time(transaction: Transaction, step: Any) -> float | None:
-    """Return the most seconds that a step takes, with all tries of a call that retries timeouts; or None."""
+    """Return the maximum seconds that a step takes, with all attempts of a call that retries timeouts, or None."""
     timeout = timeout_of(transaction, step)
-    # A step's own timeout covers its tries.
+    # A step's own timeout covers its attempts.
     if timeout is None or step.timeout is not None:
         return timeout
-    return min(_time_of_tries(call, timeout) for call in calls_for(transaction, step))
+    return min(_time_of_attempts(call, timeout) for call in calls_for(transaction, step))
 
 
 def total_time(transaction: Transaction, *, with_endless: bool = False) -> float:
-    """Return the most seconds that the steps with a timeout take. Calls of the same `stage` run in parallel.
+    """Return the maximum seconds that the steps with a timeout take. Calls of the same `stage` run in parallel.
 
-    With `with_endless`, a step that is stated to have no timeout makes the result infinite.
+    With `with_endless`, a step that explicitly has no timeout makes the result infinite.
     """
     stages: dict[object, dict[str, float]] = {}
     for index, step in enumerate(transaction.steps):
@@ -119,17 +117,24 @@ def total_time(transaction: Transaction, *, with_endless: bool = False) -> float
         if time is None or (time == math.inf and not with_endless):
             continue
         has_stage = len(calls) == 1 and calls[0].spec.stage is not None
-        time_by_target = stages.setdefault((calls[0].operation, calls[0].spec.stage) if has_stage else index, {})
+        # A step without a `stage` is a stage of its own.
+        stage = (calls[0].operation, calls[0].spec.stage) if has_stage else index
+        time_by_target = stages.setdefault(stage, {})
         time_by_target[step.on or ""] = time_by_target.get(step.on or "", 0.0) + time
     return sum(max(time_by_target.values()) for time_by_target in stages.values())
 
 
-def _time_of_tries(call: Call, one_try: float) -> float:
-    """Return the most seconds that all tries of a call take, if each takes `one_try`."""
-    tries = attempts(call)
-    if not retries_timeouts(call) or has_deadline(call) or not isinstance(tries, Known) or tries.value == math.inf:
-        return one_try
-    return min(tries.value * one_try, call.total_timeout)
+def _time_of_attempts(call: Call, attempt_time: float) -> float:
+    """Return the maximum seconds that all attempts of a call take, if each takes `attempt_time`."""
+    attempt_count = attempts(call)
+    if (
+        not retries_timeouts(call)
+        or has_deadline(call)
+        or not isinstance(attempt_count, Known)
+        or attempt_count.value == math.inf
+    ):
+        return attempt_time
+    return min(attempt_count.value * attempt_time, call.total_timeout)
 
 
 def ends_in_time(transaction: Transaction) -> bool:
@@ -138,7 +143,7 @@ def ends_in_time(transaction: Transaction) -> bool:
 
 
 def is_done_twice(transaction: Transaction, step: Any) -> bool:
-    """Return whether the step, or else each of its writes, states that nothing detects a duplicate."""
+    """Return whether the step, or else each of its writes, declares that nothing detects a duplicate."""
     if step.idempotency is not None:
         return bool(step.idempotency == NONE)
     if not calls_for(transaction, step) and step.on != transaction.spec.orchestrator:

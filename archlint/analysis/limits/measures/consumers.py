@@ -49,12 +49,14 @@ def batch_size(subject: Subject) -> Found:
 def batch_bytes(subject: Subject) -> Found:
     """Yield for each consumer the most bytes in a batch, if all its messages have the largest size."""
     largest = next(message_size(subject), None)
-    for consume in as_topic(subject).consumers if largest is not None else ():
+    if largest is None:
+        return
+    for consume in as_topic(subject).consumers:
         size, noun = batch_of(subject, consume)
         if isinstance(largest, Unknown) or size is None:
             yield Unknown(*(largest.fields if isinstance(largest, Unknown) else ()),
                           *missing_if(size is None, "services.*.consumes.batch"))  # fmt: skip
-        elif largest is not None:
+        else:
             yield Figure(
                 largest.value * size, consume, "batch", "batch_bytes", of=(consume.consumer,),
                 terms=(Term("largest message", largest.value, "B"), Term(noun, size)),
@@ -84,10 +86,10 @@ def message_processing_time(subject: Subject) -> Found:
 
 
 def _consume_field_measure(field: str, means: str, unit: str = "") -> MeasureFunction:
-    """Return a measure function that yields the number which this field states for each consumer of a topic."""
+    """Return a measure function that yields the number which this field declares for each consumer of a topic."""
 
     def measure(subject: Subject) -> Found:
-        """Yield the stated value of the field for each consumer of the topic."""
+        """Yield the declared value of the field for each consumer of the topic."""
         for consume in as_topic(subject).consumers:
             value = stated(consume.spec, field)
             if isinstance(value, int | float):
@@ -100,7 +102,7 @@ def _consume_field_measure(field: str, means: str, unit: str = "") -> MeasureFun
 def batch_of(subject: Subject, consume: Consume) -> tuple[int | None, str]:
     """Return how many messages a consumer takes at once, or None, and a label for that number.
 
-    The number is the stated one, else that of a setting, else the technology's default.
+    The number comes from `batch`, a setting or the technology's default, in that order.
     """
     size = stated_batch(consume)
     default = subject.defaults.get("batch")

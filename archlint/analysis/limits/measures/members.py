@@ -72,10 +72,11 @@ def voters(subject: Subject) -> Found:
             count = max(1, nodes.value // groups)
         elif (listed := subject.others.setting(component, "initial-cluster")) is not None:
             count = len({member.partition("=")[0] for member in str(listed.value).split(",")})
-        elif does(component, "lets-each-node-vote") and isinstance(
-            copies := stated(component.spec, "replication.factor"), int
-        ):
-            count, field = copies, "replication.factor"
+        elif does(component, "lets-each-node-vote"):
+            factor = stated(component.spec, "replication.factor")
+            if isinstance(factor, int):
+                count = factor
+                field = "replication.factor"
     if count is None:
         yield Unknown(field)
         return
@@ -112,26 +113,26 @@ def replicas_per_shard(subject: Subject) -> Found:
 
 
 def replication_factor(subject: Subject) -> Found:
-    """Yield the stated replication factor. Copies that the technology makes automatically do not count."""
+    """Yield the declared replication factor. Copies that the technology makes automatically do not count."""
     field = "replication_factor" if isinstance(subject.component, Topic) else "replication.factor"
     return of_field(field, "replication_factor")(subject)
 
 
 def _runs_of_functions(subject: Subject, pools: list[Pool]) -> list[Term]:
-    """Return the runs at once of each function whose pools cannot be counted: its requests x its mean time."""
+    """Return the concurrent invocations (rate x mean duration) of each function whose pool size is unknown."""
     functions = dict.fromkeys(pool.holder for pool in pools if pool.missing and is_function(pool.holder))
     runs = {function: subject.load.at_least(function) * (usual_time(function) or 0.0) for function in functions}
     return [Term(f"from {function.label}", math.ceil(count)) for function, count in runs.items() if count]
 
 
 def connections(subject: Subject) -> Found:
-    """Yield the most connections to a server without a stated limit: of all pools, or a higher measured peak.
+    """Yield the maximum connections to a server with no declared limit: all pools, or a higher measured peak.
 
-    With a pool of unknown size, the figure is a lower bound.
+    With a pool of unknown size, the value is a lower bound.
     """
     store = subject.component
     if connection_limit(store) is not None or server_of(store) is not None:
-        return  # LAW022 compares them with a stated limit; those of a logical store count for its server
+        return  # LAW022 compares them with a declared limit; those of a logical store count for its server
     pools = pools_at(store)
     total = sum(pool.deploying for pool in pools)
     missing = sorted({name for pool in pools for name in pool.missing})
@@ -159,7 +160,7 @@ def connections(subject: Subject) -> Found:
 
 
 def connections_per_client(subject: Subject) -> Found:
-    """Yield the most connections that one instance of any caller holds, over all its pools to the component."""
+    """Yield the maximum connections that one instance of any caller holds, over all its pools to the component."""
     store = subject.component
     by_caller = dict[Component, int]()
     has_unknown_pool = False
@@ -181,7 +182,7 @@ def connections_per_client(subject: Subject) -> Found:
 
 
 def clients(subject: Subject) -> Found:
-    """Yield the most instances of all callers together that can connect to the component."""
+    """Yield the maximum instances of all callers together that can connect to the component."""
     store = subject.component
     counts = {caller: most_instances(caller) for caller in clients_of(store)}
     known = {caller: count.value for caller, count in counts.items() if isinstance(count, Known)}
@@ -248,10 +249,10 @@ def replication_slots(subject: Subject) -> Found:
     store = subject.component
     readers = change_readers(subject)
     nodes = greatest(subject.component)
-    standbys_use_slots = _uses_replication_slot(store, subject)
+    has_slot_per_standby = _uses_replication_slot(store, subject)
     standbys = (
         max(0, math.ceil(nodes.value / shards_of(subject)) - 1)
-        if standbys_use_slots and isinstance(nodes, Known)
+        if has_slot_per_standby and isinstance(nodes, Known)
         else 0
     )
     standbys += sum(
@@ -261,7 +262,7 @@ def replication_slots(subject: Subject) -> Found:
         len(readers) + standbys, store, None, "replication_slots",
         terms=(Term("change-data readers", len(readers)), Term("standbys with a slot", standbys)),
         formula="CDC readers + standbys with a slot",
-        missing=nodes.fields if standbys_use_slots and isinstance(nodes, Unknown) else (),
+        missing=nodes.fields if has_slot_per_standby and isinstance(nodes, Unknown) else (),
     )  # fmt: skip
 
 
@@ -290,9 +291,8 @@ def change_readers(subject: Subject) -> list[str]:
     for call in calls_to(store):
         publishes: list[Publish] = call.caller.publishes
         # A publisher's changes are known to come from this store only if it writes to no other.
-        captures = any(publish.spec.via == "cdc" for publish in publishes) and _stores_written_by(call.caller) == [
-            store
-        ]
+        publishes_changes = any(publish.spec.via == "cdc" for publish in publishes)
+        captures = publishes_changes and _stores_written_by(call.caller) == [store]
         if captures or _captures_changes(call.caller):
             readers[call.caller.name] = None
     dependants = (edge.source for edge in store.incoming if edge.kind == "depends_on")

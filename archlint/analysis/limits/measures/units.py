@@ -1,6 +1,6 @@
 """Computes the load of a table, key or queue in the capacity units that managed stores and queues count.
 
-archlint/knowledge/measures.py defines the measures. A larger item takes several units. If no size is stated, each
+archlint/knowledge/measures.py defines the measures. A larger item takes several units. If no size is set, each
 request counts as one unit, which is the least that it can be.
 """
 
@@ -42,7 +42,7 @@ https://learn.microsoft.com/azure/cosmos-db/understand-request-unit-consumption.
 """
 
 _STRONG_CONSISTENCY = frozenset({"linearizable", "serializable", "snapshot", "bounded"})
-"""Levels of consistency whose reads cost twice as much. If none is stated, the cheaper reads are the default."""
+"""Levels of consistency whose reads cost twice as much. If none is set, the cheaper reads are the default."""
 _SIZE_OF: dict[Access, str] = {"reads": "response", "writes": "payload"}
 
 
@@ -76,7 +76,7 @@ class _Tariff(NamedTuple):
 
 
 def _block_tariff(block: float) -> _Tariff:
-    """Return a tariff of one unit for each started block of so many bytes."""
+    """Return a tariff that charges one unit per `block` bytes, rounded up."""
     return _Tariff(lambda size: max(1, math.ceil(size / block)), lambda mean: max(1.0, mean / block))
 
 
@@ -86,9 +86,9 @@ def _cosmos_tariff(access: Access) -> _Tariff:
 
     def units(size: float) -> float:
         """Return the request units for an item of this size, interpolated between the documented sizes."""
-        for (small, few), (large, many) in pairwise(points):
+        for (small, small_units), (large, large_units) in pairwise(points):
             if size <= large:
-                return few + (many - few) * max(0.0, size - small) / (large - small)
+                return small_units + (large_units - small_units) * max(0.0, size - small) / (large - small)
         return points[-1][1]
 
     return _Tariff(units, units)
@@ -102,33 +102,36 @@ def _access_load(subject: Subject, access: Access, tariff: _Tariff) -> _AccessLo
     """Return the rate and mean units of the reads or writes, from the sizes of calls or the mean item size."""
     rate, missing = at_peak(subject, access)
     if access == "reads" and missing:  # calls without `access` take at least what reads do
-        rate = max(rate, subject.load.at_least(subject.component) - at_peak(subject, "writes")[0])
-    with_size = (*missing, f"services.*.calls.{_SIZE_OF[access]}")
-    least = float(tariff.of_item(0))
+        writes, _ = at_peak(subject, "writes")
+        rate = max(rate, subject.load.at_least(subject.component) - writes)
+    missing_with_size = (*missing, f"services.*.calls.{_SIZE_OF[access]}")
+    min_units = float(tariff.of_item(0))
     calls = [call for call in calls_to(subject.component) if call.access == access.removesuffix("s")]
     sizes = [(subject.load.of_call_at_least(call), getattr(call.spec, _SIZE_OF[access])) for call in calls]
     sized = [(load.value, size) for load, size in sizes if size is not None and isinstance(load, Known)]
-    mean = record_size(subject.component)
+    item_size = record_size(subject.component)
     if sized_rate := sum(load for load, _ in sized):
-        is_whole = all(size is not None for _, size in sizes)
-        unsized_rate = 0.0 if is_whole else max(0.0, rate - sized_rate)
-        total = sum(load * tariff.of_item(size) for load, size in sized) + unsized_rate * least
+        has_all_sizes = all(size is not None for _, size in sizes)
+        unsized_rate = 0.0 if has_all_sizes else max(0.0, rate - sized_rate)
+        total = sum(load * tariff.of_item(size) for load, size in sized) + unsized_rate * min_units
         units = total / (sized_rate + unsized_rate)
-        if mean is not None and exceeds(tariff.of_mean(mean), units):  # a request is charged for its whole item
-            return _AccessLoad(access, rate, tariff.of_mean(mean), missing, by_calls=units)
-        return _AccessLoad(access, rate, units, missing if is_whole else with_size)
-    if mean is not None:
-        return _AccessLoad(access, rate, tariff.of_mean(mean), missing)
-    return _AccessLoad(access, rate, least, with_size)
+        if item_size is not None and exceeds(
+            tariff.of_mean(item_size), units
+        ):  # a request is charged for its whole item
+            return _AccessLoad(access, rate, tariff.of_mean(item_size), missing, by_calls=units)
+        return _AccessLoad(access, rate, units, missing if has_all_sizes else missing_with_size)
+    if item_size is not None:
+        return _AccessLoad(access, rate, tariff.of_mean(item_size), missing)
+    return _AccessLoad(access, rate, min_units, missing_with_size)
 
 
-def _with_whole_items(figure: Figure, loads: list[_AccessLoad]) -> Figure:
-    """Return the figure with the assumption that requests are for items of the mean size, if that raises it."""
+def _with_whole_items(measured: Figure, loads: list[_AccessLoad]) -> Figure:
+    """If the mean item size raised the value, return it marked with that assumption, and otherwise unchanged."""
     total = sum(load.rate * load.units for load in loads)
     by_calls = sum(load.rate * (load.by_calls or load.units) for load in loads)
     if not exceeds(total, by_calls):
-        return figure
-    return figure.assuming("each request is charged for a whole item of average size", by_calls / total)
+        return measured
+    return measured.assuming("each request is charged for a whole item of average size", by_calls / total)
 
 
 def hottest_key_write_units(subject: Subject) -> Found:
@@ -162,7 +165,7 @@ def write_units(subject: Subject) -> Found:
 
 
 def index_write_units(subject: Subject) -> Found:
-    """Yield the least write units a second of an index: one for each write, as it may hold only the keys."""
+    """Yield the least write units per second of an index: one for each write, as it may hold only the keys."""
     writes = _access_load(subject, "writes", _WRITE_UNITS)
     shares = [key.share_of_writes for key in keys_of(subject.component).values() if key.share_of_writes is not None]
     writes = writes._replace(rate=writes.rate * min(shares, default=1.0), units=1.0, by_calls=None)
@@ -170,9 +173,13 @@ def index_write_units(subject: Subject) -> Found:
 
 
 def read_units(subject: Subject) -> Found:
-    """Yield the read units a second that are left for the table if its indexes and write units take all they can."""
+    """Yield a lower bound on the table's read units per second.
+
+    It excludes the reads that indexes could serve, and the calls without `access` that could be writes.
+    """
     reads = _read_unit_load(subject)
-    without_access = reads.rate - at_peak(subject, "reads")[0]
+    known_reads, _ = at_peak(subject, "reads")
+    without_access = reads.rate - known_reads
     write_capacity = _capacity_setting(subject, "MaxWriteRequestUnits", "MaxWriteCapacityUnits", "WriteCapacityUnits")
     as_writes = without_access if write_capacity is None else min(without_access, write_capacity)
     index_units = _capacity_setting(subject, "IndexReadCapacityUnits")
@@ -183,13 +190,13 @@ def read_units(subject: Subject) -> Found:
 
 
 def _capacity_setting(subject: Subject, *keys: str) -> float | None:
-    """Return the number in the first of these settings that is stated, or None."""
+    """Return the number in the first of these settings that is set, or None."""
     setting = subject.others.setting(subject.component, *keys)
     return float(setting.value) if setting is not None and str(setting.value).isdecimal() else None
 
 
 def request_units(subject: Subject) -> Found:
-    """Yield the request units a second in one region: for every write, and at best an even part of the reads."""
+    """Yield the request units per second in one region: for every write, and at best an even part of the reads."""
     reads, writes = _request_unit_loads(subject)
     reads = reads._replace(rate=reads.rate / _region_count(subject.component))
     return _table_units(subject, [reads, writes], "request_units")
@@ -203,21 +210,21 @@ def _region_count(store: Component) -> int:
 
 
 def _table_units(subject: Subject, loads: list[_AccessLoad], means: str, assumes: str = "") -> Found:
-    """Yield the units a second of the whole table, summed over these reads and writes."""
+    """Yield the units per second of the whole table, summed over these reads and writes."""
     missing = tuple(sorted({name for load in loads for name in load.missing}))
     total = sum(load.rate * load.units for load in loads)
     if total:
-        figure = Figure(
+        measured = Figure(
             total, subject.component, None, means, terms=tuple(term for load in loads for term in load.terms),
             formula=" + ".join(f"{load.what} x units per request" for load in loads), missing=missing, assumes=assumes,
         )  # fmt: skip
-        yield _with_whole_items(figure, loads)
+        yield _with_whole_items(measured, loads)
     elif "load.reads" in missing or "load.writes" in missing:
         yield Unknown(*missing)
 
 
 def delivery_rate(subject: Subject) -> Found:
-    """Yield the mean messages a second that a queue must deliver, or its peak if no mean is stated."""
+    """Yield the mean messages per second that a queue must deliver, or its peak if no mean is set."""
     topic = as_topic(subject)
     load = subject.load
     # Messages can wait, so the mean decides. Without one, nothing shows that the queue drains after a peak.
@@ -232,33 +239,31 @@ def delivery_rate(subject: Subject) -> Found:
 
 
 def units_of_all_keys(subject: Subject, measure: str) -> float:
-    """Return the units a second of all keys together, in the unit of a measure of the hottest key."""
+    """Return the capacity units per second of all keys together, for one of the `hottest_key_*_units` measures."""
     if measure == "hottest_key_request_units":
         loads = _request_unit_loads(subject)
+    elif measure == "hottest_key_read_units":
+        loads = [_read_unit_load(subject)]
     else:
-        loads = [
-            _read_unit_load(subject)
-            if measure == "hottest_key_read_units"
-            else _access_load(subject, "writes", _WRITE_UNITS)
-        ]
+        loads = [_access_load(subject, "writes", _WRITE_UNITS)]
     return sum(load.rate * load.units for load in loads)
 
 
 def relative_units(subject: Subject, measure: str, call: Call) -> float:
     """Return the capacity units of one call as a multiple of the mean; 1 if the measure doesn't count its units."""
     access: Access = "reads" if call.reads else "writes"
-    units = measure.removeprefix("hottest_key_")
-    if call.access is None or units not in ("request_units", f"{call.access}_units"):
+    unit_name = measure.removeprefix("hottest_key_")
+    if call.access is None or unit_name not in ("request_units", f"{call.access}_units"):
         return 1.0
-    tariff = {"read_units": _READ_UNITS, "write_units": _WRITE_UNITS}.get(units) or _cosmos_tariff(access)
+    tariff = {"read_units": _READ_UNITS, "write_units": _WRITE_UNITS}.get(unit_name) or _cosmos_tariff(access)
     mean = _access_load(subject, access, tariff)
     size = getattr(call.spec, _SIZE_OF[access])
     by_size = 1.0 if size is None or mean.by_calls else tariff.of_item(size) / mean.units
-    if units != "request_units":
+    if unit_name != "request_units":
         return by_size
     reads, writes = _request_unit_loads(subject)
-    of_all = (reads.rate * reads.units + writes.rate * writes.units) / (reads.rate + writes.rate)
-    return by_size * (reads if call.reads else writes).units / of_all
+    overall_mean = (reads.rate * reads.units + writes.rate * writes.units) / (reads.rate + writes.rate)
+    return by_size * (reads if call.reads else writes).units / overall_mean
 
 
 def _has_strong_consistency(store: Component) -> bool:
@@ -266,7 +271,7 @@ def _has_strong_consistency(store: Component) -> bool:
 
 
 def _hottest_key_units(subject: Subject, loads: list[_AccessLoad], means: str) -> Found:
-    """Yield the units a second of each key's hottest value. An unknown share is between an even one and all."""
+    """Yield the units per second of each key's hottest value. An unknown share is between an even one and all."""
     store = subject.component
     missing = {name for load in loads for name in load.missing}
     total = sum(load.rate * load.units for load in loads)
@@ -287,21 +292,21 @@ def _hottest_key_units(subject: Subject, loads: list[_AccessLoad], means: str) -
 def _units_of_key(store: Component, key: HotKey, loads: list[_AccessLoad], means: str) -> Figure:
     total = sum(load.rate * load.units for load in loads)
     share = key.share
-    if key.stated_by == "name":  # the skew of a topic is that of the writes alone
+    if key.stated_by == "name":  # skew inherited from a topic only applies to writes
         written = sum(load.rate * load.units for load in loads if load.what == "writes")
         share = max(share * written / total, key.stated_share)
     terms = [term for load in loads for term in load.terms]
-    figure = Figure(
+    total_formula = " + ".join(f"{load.what} x units per request" for load in loads)
+    measured = Figure(
         total * share, store, key.field, means,
         terms=(*terms, Term("share of the hottest key", share, "fraction")),
-        formula=" + ".join(f"{load.what} x units per request" for load in loads).join(("(", ")"))
-        + " x hottest key share",
+        formula=f"({total_formula}) x hottest key share",
     )  # fmt: skip
-    return _with_whole_items(figure, loads).of_unit(Busiest("key", key._replace(share=share)))
+    return _with_whole_items(measured, loads).of_unit(Busiest("key", key._replace(share=share)))
 
 
 def topic_call_rate(subject: Subject) -> Found:
-    """Yield the calls a second that send to a topic: one for each message, or for each stated batch."""
+    """Yield the calls per second that send to a topic: one for each message, or for each declared batch."""
     topic = as_topic(subject)
     if not topic.publishers and is_dead_letter(topic):
         return
@@ -316,7 +321,7 @@ def topic_call_rate(subject: Subject) -> Found:
         yield Unknown("services.*.publishes.rate")
         return
     calls = [(publish, rate / (publish.spec.batch or 1)) for publish, rate in known]
-    largest = max(calls, key=lambda pair: pair[1])[0]
+    largest, _ = max(calls, key=lambda publish_and_rate: publish_and_rate[1])
     total = sum(count for _, count in calls)
     certain = all(publish.spec.batch for publish, _ in known)
     messages = sum(rate for _, rate in known)

@@ -16,14 +16,14 @@ from archlint.analysis.values import Derived, Known, Unknown, combine
 from archlint.system.elements import Call, Component, is_stated, present, stated, works
 
 FEW = 0.5
-"""The share of a caller's slots that one slow dependency may hold without harm to the other requests."""
+"""The share of a caller's workers that one slow dependency may hold without harm to the other requests."""
 
 
 def holds_few_slots(call: Call) -> bool:
-    """Return whether a pool or bulkhead of the call leaves most of the caller's slots free if its target is slow."""
-    slots = stated(call.caller.spec, "capacity.concurrency")
+    """Return whether the call's pool or bulkhead leaves most of the caller's workers free when the target is slow."""
+    workers = stated(call.caller.spec, "capacity.concurrency")
     pool = present(call.spec.pool)
-    harmless_limit = math.inf if slots is None else math.floor(FEW * slots) + 1
+    harmless_limit = math.inf if workers is None else math.floor(FEW * workers) + 1
     if (
         pool is not None
         and pool.size
@@ -57,7 +57,7 @@ def breakers_of_one(call: Call) -> int:
 
 
 def tries_counted(call: Call) -> float:
-    """Return the tries that a breaker sees of one request while all fail, as attempts and budget allow."""
+    """Return how many attempts per request a breaker sees while all of them fail, within the retry budget."""
     count = attempts(call)
     budget = stated(call.spec, "retries.budget")
     most = count.value if isinstance(count, Known) else 1.0
@@ -81,7 +81,7 @@ def can_trip(call: Call, capacity: Capacity) -> bool | None:
 
 
 def most_calls(call: Call, capacity: Capacity) -> float:
-    """Return an upper bound of the calls per second that one breaker counts, for any number of targets."""
+    """Return an upper bound on the calls per second that one breaker counts, for any number of targets."""
     rate = capacity.load.of_call(call)
     count = fewest(call.caller)
     if isinstance(rate, Unknown):

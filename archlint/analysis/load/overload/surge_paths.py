@@ -21,7 +21,7 @@ class SurgePaths:
         self._reached: dict[frozenset[Component], frozenset[Component]] = {}
 
     def solve(self, traffic: TrafficMap) -> Solution:
-        """Return the load that requests cause at the rates of `traffic`, ignoring stated loads."""
+        """Return the load that requests cause at the rates of `traffic`, ignoring declared loads."""
         return self._equations.solve(_load_passed_on, traffic)
 
     def reached_by_requests(self, load: Load) -> frozenset[Component]:
@@ -33,7 +33,7 @@ class SurgePaths:
         return self._reached[workers]
 
     def is_before(self, source: Component, target: Component) -> bool:
-        """Return whether a sender counts as coming before its target. In each cycle, one sender does not."""
+        """Return whether `source` precedes `target` in topological order. One edge of each cycle doesn't."""
         return self._positions[source] < self._positions[target]
 
     @cached_property

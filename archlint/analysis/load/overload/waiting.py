@@ -25,14 +25,14 @@ def requests_waiting(calls: Iterable[Call], load: Load, retries: Retries, *, at_
     for call in calls:
         rate = load.of_call_at_least(call) if at_least else load.of_call(call)
         seconds = time_waited(call, retries)
-        missing += [name for figure in (rate, seconds) if isinstance(figure, Unknown) for name in figure.fields]
+        missing += [name for term in (rate, seconds) if isinstance(term, Unknown) for name in term.fields]
         if isinstance(rate, Known) and isinstance(seconds, Known):
             waiting[call] = requests_making(call, rate.value) * seconds.value if rate.value else 0.0
     return Unknown(*missing) if missing else Known(in_sequence(waiting), "derived")
 
 
 def most_waiting(caller: Caller, instances: Derived[int], load: Load, retries: Retries) -> Derived[float]:
-    """Return the most requests in one instance that wait at once for any single slow target."""
+    """Return the maximum requests in one instance that wait at once for any single slow target."""
     by_target: dict[object, list[Call]] = {}
     for call in caller.calls:
         if call.follows_request:
@@ -52,15 +52,14 @@ def _waiting_in_one_instance(
     waiting = requests_waiting(calls, load, retries)
     per_instance = combine(lambda total, count: total / max(1, count), waiting, instances)
     limit = math.fsum(min(limit_in_flight(call), limit_at_pool(call, instances, load)) for call in calls)
-    return (
-        Known(min(limit, per_instance.value if isinstance(per_instance, Known) else math.inf))
-        if limit < math.inf
-        else per_instance
-    )
+    if limit < math.inf:
+        uncapped = per_instance.value if isinstance(per_instance, Known) else math.inf
+        return Known(min(limit, uncapped))
+    return per_instance
 
 
 def limit_at_pool(call: Call, instances: Derived[int], load: Load) -> float:
-    """Return the most requests of one instance that hold a connection or wait for one; infinity if unbounded.
+    """Return the maximum requests of one instance that hold a connection or wait for one; infinity if unbounded.
 
     They wait until `acquire_timeout`.
     """
@@ -73,15 +72,19 @@ def limit_at_pool(call: Call, instances: Derived[int], load: Load) -> float:
 
 
 def places_of(service: Component) -> Derived[float]:
-    """Return how many requests one instance can hold: its slots plus the depth of its queue."""
-    slots = stated(service.spec, "capacity.concurrency")
+    """Return how many requests one instance can hold: its workers plus the depth of its queue."""
+    workers = stated(service.spec, "capacity.concurrency")
     queue = stated(service.spec, "queue")
-    depth = 0.0 if queue == NONE else math.inf if queue == "unbounded" else stated(service.spec, "queue.depth")
+    if queue == "unbounded":
+        return Known(math.inf)
+    depth = 0.0 if queue == NONE else stated(service.spec, "queue.depth")
     if depth == math.inf:
         return Known(math.inf)
-    missing = {"capacity.concurrency": slots, "queue.depth": depth}
-    names = [name for name, value in missing.items() if value is None]
-    return Unknown(*names) if names or slots is None or depth is None else Known(float(slots) + float(depth))
+    inputs = {"capacity.concurrency": workers, "queue.depth": depth}
+    missing = [name for name, value in inputs.items() if value is None]
+    if missing:
+        return Unknown(*missing)
+    return Known(float(workers) + float(depth))
 
 
 def requests_making(call: Call, rate: float) -> float:

@@ -1,7 +1,7 @@
-"""Computes the load that partitions would get without the rate limits and stated loads that cannot be believed.
+"""Computes the load on partitions, ignoring implausible rate limits and declared loads.
 
-A rate limit that refuses the stated peak, and a stated load below what is surely sent, lower the load behind them.
-Neither makes a partition large enough.
+A rate limit that rejects part of the peak hides load from downstream components, as does a declared load below what
+callers are known to send. Neither makes a partition large enough.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ _FIELDS_OF_PARTITIONS = ("partition_key", "indexes.keys", "shards", "zipf")
 
 
 class HiddenLoad(NamedTuple):
-    """The `rate` that is sent to a component, whose `field` lets less of it count."""
+    """The `rate` that is really sent to a component, whose `field` declares or admits less."""
 
     component: Component
     field: str
@@ -38,7 +38,7 @@ class HiddenLoad(NamedTuple):
 
 
 class DemandedLoad(KnownLoad):
-    """The load if no rate limit refuses requests, and the `hidden` rates count in place of the stated ones.
+    """The load with rate limits ignored, and with the `hidden` rates replacing the declared ones.
 
     It solves only the components that are asked for.
     """
@@ -71,7 +71,7 @@ class DemandedLoad(KnownLoad):
         return self._assumed.mean_equations.solve(self._handle_on_average)
 
     def _hidden_rate(self, component: Component, field: str) -> float | None:
-        """Return the rate that counts in place of the one that a field states, or None."""
+        """Return the rate that counts in place of the one that a field declares, or None."""
         if stated(component.spec, field) is None:
             return None
         return next((load.rate for load in self._hidden.get(component, ()) if load.field == field), None)
@@ -112,21 +112,21 @@ class DemandedLoad(KnownLoad):
 
     @cached_property
     def _without_means(self) -> DemandedLoad:
-        """Return this load without a mean in place of an unknown peak, for questions while the means are solved."""
+        """Return a copy that doesn't use means for unknown peaks, so it can be queried while the means are solved."""
         load = copy.copy(self)
         load._states_means = False
         return load
 
 
 def has_partitions(component: Component) -> bool:
-    """Return whether the component is a topic, or a store or cache that states how its load spreads."""
+    """Return whether the component is a topic, or a store or cache that declares how its load spreads."""
     if isinstance(component, STORES):
         return any(stated(component.spec, field) is not None for field in _FIELDS_OF_PARTITIONS)
     return isinstance(component, Topic)
 
 
 class LoadProtections:
-    """The rate limits and stated loads of a run. `assumed` has the defaults of publishes and forwards."""
+    """The rate limits and declared loads of a run. `assumed` has the defaults of publishes and forwards."""
 
     def __init__(self, assumed: KnownLoad, peaks: CoincidingPeaks) -> None:
         self._assumed = assumed
@@ -135,7 +135,7 @@ class LoadProtections:
         self._protected = list(filter(_may_lower_load, self._components))
 
     def demanded_load(self, load: Load) -> DemandedLoad | None:
-        """Return the load without the protections that fall short; None if all that stand before a partition hold."""
+        """Return the load without implausible limits and declared loads, or None if no partition is behind one."""
         if not any(_counts_less_than_arrives(component, load) for component in self._protected):
             return None
         unlimited = DemandedLoad(self._assumed, {})
@@ -151,7 +151,7 @@ class LoadProtections:
 
 
 def _counts_less_than_arrives(component: Component, load: Load) -> bool:
-    """Return whether a stated load or a rate limit is below what is sent to the component. This is quick."""
+    """Return whether a declared load or a rate limit is below what is sent to the component. This is quick."""
     has_mean = isinstance(component, Topic) and states_mean(component)
     if has_mean and load.mean_sent_to(component) > load.mean_at_least(component):
         return True
@@ -166,12 +166,12 @@ def _may_lower_load(component: Component) -> bool:
 
 
 def _lets_messages_wait(component: Component, load: Load) -> bool:
-    """Return whether the component only consumes messages, so that its rate limit refuses nobody."""
+    """Return whether the component only consumes messages, so its rate limit delays work instead of rejecting it."""
     return isinstance(component, Service) and load.only_consumes(component)
 
 
 def _hidden_loads(component: Component, load: Load, peaks: CoincidingPeaks) -> Iterator[HiddenLoad]:
-    """Yield the load behind each protection of the component that falls short."""
+    """Yield the real load behind each implausible rate limit or declared load, unless that field was measured."""
     for field, protection in _protections(component, load, peaks):
         believed = believe(protection)
         if believed.shortfall is not None and not was_measured(component, field):
@@ -181,7 +181,7 @@ def _hidden_loads(component: Component, load: Load, peaks: CoincidingPeaks) -> I
 def _protections(
     component: Component, load: Load, peaks: CoincidingPeaks
 ) -> Iterator[tuple[str, RateLimit | StatedLoad]]:
-    """Yield the fields by which the component lowers its load, each with what is surely sent to it."""
+    """Yield the fields by which the component lowers its load, each with what is definitely sent to it."""
     if _lets_messages_wait(component, load):
         return
     arriving = load.solution.arriving[component]

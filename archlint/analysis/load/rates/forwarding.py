@@ -1,4 +1,4 @@
-"""Finds the load that links without a figure bring: subscriptions, streams, projections, replicas and steps."""
+"""Finds the load on links that have no declared rate: subscriptions, streams, projections, replicas and steps."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class Forward(NamedTuple):
 
     @property
     def paced_transactions(self) -> list[Transaction]:
-        """Return the transactions in which the target does a step for the source, if each states its `rate`."""
+        """Return the transactions in which the target does a step for the source, if each declares its `rate`."""
         edges = self.source.outgoing if self.link.kind == "step" else ()
         items = dict.fromkeys(edge.item for edge in edges if self.target in edge.targets)
         transactions = [item for item in items if isinstance(item, Transaction)]

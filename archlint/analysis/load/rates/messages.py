@@ -37,11 +37,11 @@ def may_be_for_batch(call: Call) -> bool:
     batching = filter(may_batch, call.caller.consumes)
     if not any(may_be_for(call, consume) for consume in batching) or call.trigger != "request":
         return False
-    # The spec cannot tell, because it also has the defaults of the language.
+    # Read the raw document, because the spec has default values filled in.
     written = call.system.document.data
     return all(value_at(written, (*call.path, field)) is ABSENT for field in ("share", "per_request"))
 
 
 def messages_in_batch(consume: Consume) -> float:
-    """Return the most messages that the consumer takes at once; infinity for a batch without a size."""
+    """Return the maximum messages that the consumer takes at once; infinity for a batch without a size."""
     return (stated_batch(consume) or math.inf) if may_batch(consume) else 1

@@ -17,7 +17,7 @@ BUSY_HOUR = HOUR
 
 
 def must_handle(consume: Consume, load: Load) -> float:
-    """Return the least messages a second that consumers must handle to catch up, and to keep their allowed lag.
+    """Return the minimum messages per second that consumers need to catch up and stay within their allowed lag.
 
     A peak as long as the busy hour must not leave more work than that lag allows.
     """
@@ -32,7 +32,7 @@ def must_handle(consume: Consume, load: Load) -> float:
 
 
 def rate_within_lag(topic: Topic, load: Load, lag: float) -> float:
-    """Return the least messages a second that keep the lag so short, in the busy hour and in each run of a job."""
+    """Return the minimum messages per second that keep lag within `lag` seconds, in the busy hour and job runs."""
     return max(messages / (seconds + lag) for seconds, messages in _peaks(topic, load))
 
 
@@ -42,12 +42,12 @@ def longest_wait(topic: Topic, load: Load, rate: float) -> float:
 
 
 def rate_within_length(topic: Topic, load: Load, length: float) -> float:
-    """Return the least messages a second that keep the backlog so short, in the busy hour and in each run of a job."""
+    """Return the minimum messages per second that keep the backlog within `length`, in the busy hour and job runs."""
     return max((messages - length) / seconds for seconds, messages in _peaks(topic, load) if seconds)
 
 
 def _peaks(topic: Topic, load: Load) -> Iterator[tuple[float, float]]:
-    """Yield the seconds of the busy hour and of each run of a job, with the messages that arrive in them."""
+    """Yield the duration in seconds and the message count of the busy hour, and of each job run."""
     runs = _runs_into(topic)
     without_jobs = max(0.0, load.at_least(topic) - sum(run.rate for run in runs))
     for seconds in (BUSY_HOUR, *(run.seconds for run in runs)):
@@ -55,7 +55,7 @@ def _peaks(topic: Topic, load: Load) -> Iterator[tuple[float, float]]:
 
 
 def peak_for_consumer(topic: Topic, load: Load, lag: float | None) -> float:
-    """Return the topic's peak, in which the messages of a job may wait: for `lag` seconds, or else for its next run."""
+    """Return the topic's peak rate with job bursts smoothed over `lag` seconds, or until the job's next run."""
     peak = load.at_least(topic)
     runs = _runs_into(topic)
     if not runs:

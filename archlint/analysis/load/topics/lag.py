@@ -1,4 +1,4 @@
-"""Finds how far a consumer may fall behind, and where that is stated."""
+"""Finds how far a consumer may fall behind, and where that is set."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from archlint.system.elements import Consume, Element, System, stated
 
 @dataclass(frozen=True, slots=True)
 class AllowedLag:
-    """The seconds that a consumer may lag, as stated in `field` of the element `at`."""
+    """The seconds that a consumer may lag, as declared in `field` of the element `at`."""
 
     seconds: float
     at: Element
@@ -21,19 +21,19 @@ class AllowedLag:
 
 
 def allowed_lag(consume: Consume, objectives: Objectives) -> AllowedLag | None:
-    """Return how far the consumer may fall behind, or None if nothing states it.
+    """Return how far the consumer may fall behind, or None if nothing declares it.
 
-    This is the shorter of what the consumer states and the `completion` of a flow that starts its work.
+    This is the shorter of what the consumer declares and the `completion` of a flow that starts its work.
     """
     own_lag = _own_lag(consume)
-    promise = objectives.completion_of_messages(consume)
-    if promise is None:
+    completion_slo = objectives.completion_of_messages(consume)
+    if completion_slo is None:
         return own_lag
-    # Of several groups, one with a lag of its own may be no part of the flow.
+    # If the topic has several consumer groups, one that declares its own lag may not be part of the flow.
     has_other_groups = consume.topic is not None and len(consume.topic.consumers) > len(sharing(consume))
-    if own_lag is not None and (has_other_groups or own_lag.seconds <= promise.value):
+    if own_lag is not None and (has_other_groups or own_lag.seconds <= completion_slo.value):
         return own_lag
-    return AllowedLag(promise.value, promise.flow, "slo.completion")
+    return AllowedLag(completion_slo.value, completion_slo.flow, "slo.completion")
 
 
 def seconds_of_allowed_lag(consume: Consume) -> float | None:
