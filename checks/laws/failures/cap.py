@@ -34,14 +34,18 @@ from archlint.plugin import (
 
 
 def _failure_domain_count(component: Component) -> int | None:
-    """Return the largest number of failure domains of one kind that hold copies, or None if none is stated."""
+    """Return how many failure domains hold replicas, for the kind (zone, rack...) with the most. None if unknown."""
     members = stated(component.spec, "replication.members")
     places = [member.zone or member.region for member in members] if isinstance(members, list) else []
     zones = {zone for holder in (component, *failover_targets(component)) for zone in zones_of(holder)}
-    domain_counts = [len(set(places) - {None})] if places else []
-    domain_counts += [len(zones)] if zones else []
-    kinds = stated(component.spec, "domains")
-    domain_counts += [len(set(domains)) if isinstance(domains, list) else 1 for domains in (kinds or {}).values()]
+    domain_counts = []
+    if places:
+        domain_counts.append(len(set(places) - {None}))
+    if zones:
+        domain_counts.append(len(zones))
+    domains_by_kind = stated(component.spec, "domains") or {}
+    for domains in domains_by_kind.values():
+        domain_counts.append(len(set(domains)) if isinstance(domains, list) else 1)
     return max(domain_counts, default=None)
 
 
@@ -55,7 +59,7 @@ def _copy_count(component: Component) -> Known[int] | Unknown:
 
 
 def _needs_coordination_store(component: Component) -> bool:
-    """Return whether the component needs a coordination store, and does not state that it has no fencing."""
+    """Return whether the component depends on a coordination store, and its fencing isn't disabled."""
     dependencies = (edge for edge in component.outgoing if edge.kind == "depends_on")
     needed_dependencies = (
         edge for edge in dependencies if edge.fails_requests or stated(edge.item.spec, "fallback.use") == "degrade"

@@ -80,7 +80,7 @@ def dependency_cycle(system: System, analyses: Analyses) -> Iterator[Finding]:
           addresses: {}
     """
     for cycle in analyses.single_failures.cycles:
-        # Files of other tools do not say whether a dependency is needed for requests.
+        # Deployment files don't say whether a dependency is needed for requests.
         is_guessed = any(edge.kind == "depends_on" and _is_drafted(edge) for edge in cycle.edges)
         if cycle.synchronous and cycle.closing.system is system and not is_guessed:
             group = (f"cycles of {cycle.members[0].label}",)
@@ -91,8 +91,9 @@ def dependency_cycle(system: System, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _is_error(cycle: Cycle, analyses: Analyses) -> bool:
-    is_promised = any(analyses.promises.concern(member) for member in cycle.members)
-    return cycle.endless and is_promised and not any(map(_is_drafted, cycle.edges))
+    """Return whether requests loop forever, an SLO is affected, and no edge is only inferred from deployment files."""
+    affects_slo = any(analyses.promises.concern(member) for member in cycle.members)
+    return cycle.endless and affects_slo and not any(map(_is_drafted, cycle.edges))
 
 
 def _advise_break(cycle: Cycle) -> Remedy:
@@ -116,9 +117,9 @@ def _advise_break(cycle: Cycle) -> Remedy:
 
 
 def _without_waiting(calls: list[Call]) -> Remedy:
-    """Return the fields with which the callers do not wait for these calls, with their edits."""
+    """Return the quoted fields that make the calls asynchronous, with their edits."""
     fields = quoted_on_each("async: true", calls)
-    # The end of the request would end such a call.
+    # A propagated deadline would cancel the call when the request ends.
     if with_deadline := [call for call in calls if call.spec.deadline == "propagated"]:
         fields += ", " + quoted_on_each("deadline: own", with_deadline)
     return fields

@@ -1,4 +1,4 @@
-"""Writes the advice for a flow that a dependency limits: work without it, measure it, or promise less."""
+"""Writes the advice for a flow that a dependency limits: work without it, measure it, or lower the SLO."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _CACHED = "fallback: {use: cached}"
 _DEGRADE = "fallback: degrade"
 
 _USUAL_OBJECTIVES = (99.999, 99.995, 99.99, 99.95, 99.9, 99.5, 99, 98, 95, 90)
-"""The percentages that people promise, the highest first."""
+"""Common availability SLOs in percent, highest first."""
 
 
 def work_without(dependency: Component, flow: str) -> Remedy:
@@ -103,7 +103,7 @@ def work_without_enough(
 
 
 def _takes_a_fallback(dependency: Component, flow: str) -> bool:
-    """Return whether the flow calls the dependency and writes nothing there, so that an answer can be made up."""
+    """Return whether a cached or degraded response can replace the dependency: the flow calls it, but never writes."""
     calls = _calls_for(dependency, flow)
     return bool(calls) and not any(call.writes for call in calls) and not looks_like_dns(dependency)
 
@@ -147,8 +147,8 @@ def _is_volatile(broker: Component) -> bool:
 
 
 def measure_instead_of_sla(service: str) -> Remedy:
-    """Return the advice to state what a managed service delivers, with no final period. `service` is quoted."""
-    # Nobody buys a second S3. Its SLA only says what is refunded.
+    """Return advice to declare a service's measured availability, with no final period. `service` is quoted."""
+    # A second provider isn't realistic for a service like S3, and its SLA only defines refunds.
     return manual_step(
         f"Check your monitoring for the actual availability of {service}, which is usually above its SLA. "
         f"Then declare it on {service}, for example `measured: {{availability: 99.99%}}`"
@@ -156,7 +156,7 @@ def measure_instead_of_sla(service: str) -> Remedy:
 
 
 def lower_objective(flow: Flow, availability: float) -> Remedy:
-    """Return the advice to promise the highest usual objective that this availability meets, with no final period."""
+    """Return advice to adopt the highest common SLO that this availability meets, with no final period."""
     reachable = (percent for percent in _USUAL_OBJECTIVES if not exceeds(100 - 100 * availability, 100 - percent))
     percent = next(reachable, None)
     target = "" if percent is None else " to " + edit("slo.availability", f"{percent}%", flow)

@@ -122,7 +122,7 @@ def changes_spend_the_budget(system: System, analyses: Analyses) -> Iterator[Fin
         raise NotApplicable
     flow, changes, exposure = rows[0]
     if exceeds(exposure, NEAR):
-        flows_over_limit = [row[0].flow for row in rows if exceeds(row[2], NEAR)]
+        flows_over_limit = [other.flow for other, _, budget_used in rows if exceeds(budget_used, NEAR)]
         severity = ERROR if exceeds(exposure, 1.0) else WARNING
         yield _change_cost_finding(flow, changes, severity, flows_over_limit, analyses)
         return
@@ -132,9 +132,9 @@ def changes_spend_the_budget(system: System, analyses: Analyses) -> Iterator[Fin
 
 
 def _missing_change_fields(system: System, changes: tuple[Change, ...], flow: FlowAvailability) -> list[str]:
-    """Return the unstated fields that could show that changes cost more of the error budget."""
+    """Return the unset fields that could show that changes use more of the error budget."""
     assert flow.budget is not None
-    # If some changes have a known cost, ask only for the classes that state a part of their figures.
+    # If some changes have a known cost, ask only about the classes that are partly filled in.
     fields = [
         key_route("changes", name, field)
         for name, spec in classes_of(system).items()
@@ -219,7 +219,7 @@ def _clears_of_change(change: Change, exposure: float) -> tuple[Clear, ...]:
 
 @dataclass(frozen=True, slots=True)
 class Repair:
-    """The times of one manual recovery, in seconds. A time that is not stated is None and counts as 0."""
+    """The times of one manual recovery, in seconds. An unset time is None and counts as 0."""
 
     detection: float | None
     acknowledge: float | None
@@ -231,7 +231,7 @@ class Repair:
 
     @property
     def missing(self) -> tuple[str, ...]:
-        """Return the fields of the times that are not stated."""
+        """Return the paths of the unset time fields."""
         times_by_field = {
             "operations.monitoring.detection": self.detection,
             "operations.response.acknowledge": self.acknowledge,
@@ -317,28 +317,25 @@ def promise_needs_automation(system: System, analyses: Analyses) -> Iterator[Fin
         yield _slow_repair_finding(
             flows_over_budget, repair, _response_element(system), "mitigate", WARNING, "A manual recovery takes"
         )
-    if any(
-        flow.budget is not None and flow.budget.in_window is None
-        for flow in flows_with_budget[len(flows_over_budget) :]
-    ):
+    flows_within_budget = flows_with_budget[len(flows_over_budget) :]  # sorted by budget, so these come last
+    if any(flow.budget is not None and flow.budget.in_window is None for flow in flows_within_budget):
         raise Unknown("slo.window")
-    if repair.missing and len(flows_over_budget) < len(flows_with_budget):
+    if repair.missing and flows_within_budget:
         raise Unknown(*repair.missing)
 
 
 def _manual_repair_times(system: System) -> Repair:
     operations = system.manifest.operations
     response_times = [stated(operations, f"response.{field}") for field in ("acknowledge", "mitigate")]
-    return Repair(
-        detection_time(system), *(None if time is None or time == NONE else float(time) for time in response_times)
-    )
+    acknowledge, mitigate = [None if time is None or time == NONE else float(time) for time in response_times]
+    return Repair(detection_time(system), acknowledge, mitigate)
 
 
 def _window_budget(flow: FlowAvailability) -> float | None:
     """Return the error budget of one window in seconds, or None if the flow has no budget."""
     if flow.budget is None:
         return None
-    # Without a stated window, assume a quarter, which is the longest usual one.
+    # If the SLO window isn't set, assume a quarter, the longest common one.
     return flow.budget.in_year / 4 if flow.budget.in_window is None else flow.budget.in_window
 
 
@@ -353,7 +350,8 @@ def _manual_recovery_findings(flows_over_budget: list[FlowAvailability], repair:
             flows_by_recovery.setdefault(recovery, []).append(flow)
     for (path, field, message_start), flows in flows_by_recovery.items():
         system = flows[0].flow.system
-        element = system.components.get(path[1]) or Element(system, path[1], path, system.manifest.changes.get(path[1]))
+        _, name = path
+        element = system.components.get(name) or Element(system, name, path, system.manifest.changes.get(name))
         yield _slow_repair_finding(flows, repair, element, field, ERROR, message_start)
 
 
@@ -375,7 +373,7 @@ def _slow_manual_recoveries(flow: FlowAvailability) -> Iterator[tuple[tuple[str,
 
 
 def _failover_fits_budget(store: Datastore, flow: FlowAvailability) -> bool:
-    """Return whether the store's stated failover time is within the flow's error budget of one window."""
+    """Return whether the store's `failover.time` is within the flow's error budget for one SLO window."""
     time = stated(store.spec, "failover.time")
     return isinstance(time, float) and time <= (_window_budget(flow) or 0.0)
 
@@ -393,11 +391,10 @@ def _stores_with_required_leader(flow: FlowAvailability) -> Iterator[Datastore]:
         if not isinstance(store, Datastore) or store.system is not flow.flow.system:
             continue
         redundancy = losses.redundancy(store)
-        if (
-            isinstance(redundancy, Known)
-            and redundancy.value.leader
-            and isinstance(part, Leader) == (store in losses.read_groups)
-        ):
+        if not isinstance(redundancy, Known) or not redundancy.value.leader:
+            continue
+        # The leader is a separate part only if the store has a read group. Otherwise, the store's own part covers it.
+        if isinstance(part, Leader) == (store in losses.read_groups):
             yield store
 
 
@@ -410,7 +407,10 @@ def _known_failures_recover_in_time(flow: FlowAvailability) -> bool:
 
 
 def _changes_without_fast_rollback(flow: FlowAvailability) -> list[str]:
-    """Return the classes of change whose rollback is too slow for the flow. If none states one, that is the first."""
+    """Return the names of the change classes whose rollback is too slow for the flow.
+
+    If no class sets `rollback`, return just the first class, or "code" if there are none.
+    """
     classes = classes_of(flow.flow.system)
     rollbacks = {name: spec.rollback for name, spec in classes.items() if spec.rollback is not None}
     if not rollbacks:
@@ -496,9 +496,9 @@ def _automation_remedy(element: Element, field: str, flow: FlowAvailability) -> 
             rollbacks = [quoted_edit(f"{route}: automatic", from_top=True) for route in routes]
             advice += ", and roll back bad changes automatically (" + joined(", ", rollbacks) + ")"
         if isinstance(element, Component) and needs_another_mode(element):
-            return with_alternative(advice + ". " + advise_redundancy(element), _PROMISE_LESS)
-        return either(advice, _PROMISE_LESS)
-    return either(f"Automate the recovery, then update `{field}` with the new time", _PROMISE_LESS)
+            return with_alternative(advice + ". " + advise_redundancy(element), _LOWER_SLO)
+        return either(advice, _LOWER_SLO)
+    return either(f"Automate the recovery, then update `{field}` with the new time", _LOWER_SLO)
 
 
-_PROMISE_LESS = "Choose an SLO that manual recovery can meet"
+_LOWER_SLO = "Choose an SLO that manual recovery can meet"

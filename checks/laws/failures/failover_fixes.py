@@ -57,7 +57,7 @@ def remedy_for_region(point: SinglePoint, severity: Severity, analyses: Analyses
 
 
 def _example_of_rto(store: Datastore, analyses: Analyses) -> str:
-    """Return the usual time of a rebuild in another region, or the time of its stated steps if that is longer."""
+    """Return a typical time to rebuild in another region, or the total of its declared steps if that is longer."""
     from archlint.analysis.operations.recovery_times import rebuild_time
 
     return round_up(max(4 * HOUR, rebuild_time(store, analyses.geography)), "s").text
@@ -67,9 +67,13 @@ def _lost_with(point: SinglePoint, analyses: Analyses) -> list[Component]:
     """Return the system's own components that flows need, and that the loss of the domain stops."""
     failures = analyses.single_failures
     assert isinstance(point.element, Domain)
-    own = (component for component in point.place.system.components.values() if is_run_here(component))
-    needed = (component for component in own if not isinstance(component, Topic) and failures.hits(component))
-    return [component for component in needed if failures.losses.is_stopped(component, point.element)]
+    lost = []
+    for component in point.place.system.components.values():
+        if not is_run_here(component) or isinstance(component, Topic):
+            continue
+        if failures.hits(component) and failures.losses.is_stopped(component, point.element):
+            lost.append(component)
+    return lost
 
 
 def _run_in_second_region(components: list[Component]) -> Remedy:

@@ -148,6 +148,7 @@ def failover_loses_writes(store: Datastore | Cache | Broker, analyses: Analyses)
         return
     lag = lag_of(store)
     rpos = {kind: rpo for kind in lossy_failures if (rpo := rpo_of(store, kind)) is not None}
+    # Check the kind of failure with the strictest RPO. On a tie, prefer an explicit RPO to an implied one.
     kind = min(rpos, key=lambda name: (rpos[name], _is_rpo_implied(store, name))) if rpos else lossy_failures[0]
     rpo = rpos.get(kind)
     if isinstance(lag, Unknown) and (rpo == 0 or _may_lose_unnoticed(store)):
@@ -157,7 +158,7 @@ def failover_loses_writes(store: Datastore | Cache | Broker, analyses: Analyses)
     lag_seconds = need(store, lag)
     stated_rpo = store.spec.rpo
     if rpo is None and isinstance(stated_rpo, float | int) and not exceeds(lag_seconds, stated_rpo):
-        return  # what the loss of a zone may cost, that of a region may cost too
+        return  # data loss that is acceptable for a zone failure is acceptable for a region failure too
     if lag_seconds and (rpo is None or exceeds(lag_seconds, rpo)):
         yield _lost_writes_finding(store, kind, lag_seconds, rpo, analyses)
     elif rpo is not None and not provider_fails_over(store):
@@ -203,7 +204,7 @@ def _may_lose_unnoticed(store: Store) -> bool:
 
 def _lost_message_findings(queue: Broker | Cache) -> Iterator[Finding]:
     """Yield the finding that a failover loses accepted messages or jobs, unless all of them are disposable."""
-    # Each message is work that someone was promised, so the lag only says how many are lost.
+    # Every acknowledged message must be processed, so any lag is too much. It only decides how many are lost.
     if holds_only_disposable(queue):
         return
     contents = "messages" if isinstance(queue, Broker) else "jobs"
@@ -235,7 +236,7 @@ def _lost_messages_remedy(queue: Broker | Cache, contents: str) -> Remedy:
 
 
 def _tolerable_loss(store: Store) -> str:
-    """Return an RPO that the store meets with a margin, as it is typed."""
+    """Return an RPO that the store meets with a margin, as manifest text such as "5s"."""
     lag = lag_of(store)
     return round_up(2 * lag.value, "s").text if isinstance(lag, Known) and lag.value else "5s"
 
@@ -249,7 +250,7 @@ def _advise_stating_rpo(store: Store) -> Remedy:
 
 
 def _is_rpo_implied(store: Store, kind: str) -> bool:
-    """Return whether the RPO for this kind of failure is not stated, and only follows from the RPO of a region."""
+    """Return whether the RPO for this kind of failure is unset, and only inherited from the region's RPO."""
     # The finding should then name the region.
     return kind != "region" and all(getattr(store.spec.rpo, name, None) is None for name in (kind, "zone"))
 
@@ -288,8 +289,10 @@ def _lost_writes_finding(
     evidence = [] if lag is None else [Evidence("lag", lag, "s")]
     if unfenced:
         evidence.append(Evidence("until the new leader is ready", unfenced, "s"))
-    evidence += [Evidence("loss", lost_seconds, "s")] if lost_seconds is not None else []
-    evidence += [Evidence("RPO", rpo, "s")] if rpo is not None else []
+    if lost_seconds is not None:
+        evidence.append(Evidence("loss", lost_seconds, "s"))
+    if rpo is not None:
+        evidence.append(Evidence("RPO", rpo, "s"))
     count_note = ""
     if lost_seconds is not None and isinstance(writes, Known) and writes.value:
         evidence.append(Evidence("writes lost", writes.value * lost_seconds))
@@ -301,13 +304,19 @@ def _lost_writes_finding(
     missing_rpo_note = "not set" if store.spec.rpo is None else "set only for other kinds of failure"
     failure = f"after losing one {lost_scope}" if lost_scope else "without fencing an isolated leader"
     is_manual_move = lost_scope == "region" and stated(store.spec, "failover.automatic") is False
-    is_usual = rpo is None and (lag is None or is_manual_move)
-    copy = store if (standby := standby_of(store)) is None else standby
+    if rpo is None and (lag is None or is_manual_move):
+        severity = INFO
+    elif rpo is None or unfenced:
+        severity = WARNING
+    else:
+        severity = ERROR
+    standby = standby_of(store)
+    copy = store if standby is None else standby
     mode_field = "replication.mode" if stated(copy.spec, "replication.members") is None else "replication.members"
     return Finding(
         at=store if unfenced else copy,
         field="failover.fencing" if unfenced else mode_field,
-        severity=INFO if is_usual else WARNING if rpo is None or unfenced else ERROR,
+        severity=severity,
         message=(
             f"When '{store.label}' fails over {failure}, it loses {amount}. "
             f"Its RPO (acceptable data loss) is {missing_rpo_note if rpo is None else show(rpo, 's')}"

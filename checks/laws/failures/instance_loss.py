@@ -93,12 +93,14 @@ def no_capacity_after_instance_loss(component: Component, analyses: Analyses) ->
     """
     healthy = usages(component, analyses.load, analyses.latencies)
     if not healthy:
-        raise NotApplicable  # LAW130 asks for the same figures
-    found = [short for short in shortages(healthy, analyses.load, ONE_INSTANCE) if not is_left_to_utilisation(short)]
-    if len(possible_zones(component)) > 1:  # LAW027 has what a lost zone overloads too
-        found = [short for short in found if not shortages([short.healthy], analyses.load, LARGEST_ZONE)]
-    if found:
-        worst = max(found, key=lambda shortage: severity_of_shortage(component, shortage.after, analyses))
+        raise NotApplicable  # LAW130 asks for the same fields
+    overloads = [
+        short for short in shortages(healthy, analyses.load, ONE_INSTANCE) if not is_left_to_utilisation(short)
+    ]
+    if len(possible_zones(component)) > 1:  # LAW027 reports resources that losing a zone also overloads
+        overloads = [short for short in overloads if not shortages([short.healthy], analyses.load, LARGEST_ZONE)]
+    if overloads:
+        worst = max(overloads, key=lambda shortage: severity_of_shortage(component, shortage.after, analyses))
         yield _shortage_finding(component, worst, healthy, analyses)
 
 
@@ -108,7 +110,7 @@ def is_left_to_utilisation(shortage: Shortage) -> bool:
 
 
 def _shortage_finding(component: Component, shortage: Shortage, resources: list[Usage], analyses: Analyses) -> Finding:
-    """Return the finding about one of the `resources`. Its Fix leaves none of them one instance short."""
+    """Return the finding for one shortage. Its fix adds enough instances to give all `resources` a spare one."""
     healthy, usage = shortage
     # A hot key is reported from its peak on, but the exposure must not fall once the sustained rate is too much.
     exposed = after_loss(healthy, analyses.load, ONE_INSTANCE)
@@ -144,10 +146,10 @@ def _busy_instances(usage: Usage) -> float:
 
 
 def _count_with_spare(worst: Usage, resources: list[Usage]) -> int:
-    """Return a number of instances at which the loss of one leaves room in `worst`, and makes no resource too small."""
+    """Return an instance count at which, with one down, `worst` has headroom and no other resource runs short."""
     count = at_least(_busy_instances(worst) / NEAR + 1).value
     for busy in sorted(map(_busy_instances, resources)):
-        # What is too small even with all of these instances has a finding of its own.
+        # A resource that is saturated even with all `count` instances is reported separately.
         if count - 1 < busy <= count:
             count = at_least(busy / NEAR + 1).value
     return int(count)
@@ -178,29 +180,35 @@ def _run_more(component: Component, shortage: Shortage, resources: list[Usage], 
     # An instance may run several consumers, so their number does not give that of the instances.
     if not is_fixed and worst.resource == "consumers":
         return f"Run more `{field}` at peak"
-    of_instances = [usage for usage in resources if usage.serving == worst.serving and usage.each and usage.taken < 1]
-    count = _count_with_spare(worst, of_instances)
+    per_instance_usages = [
+        usage for usage in resources if usage.serving == worst.serving and usage.each and usage.taken < 1
+    ]
+    count = _count_with_spare(worst, per_instance_usages)
     if not is_fixed:
         return manual_step(f"Run {count} {field} of '{component.label}' at peak")
-    short = [
-        usage for usage, _ in shortages(of_instances, analyses.load, ONE_INSTANCE) if usage.resource == "consumers"
+    consumer_shortages = [
+        usage
+        for usage, _ in shortages(per_instance_usages, analyses.load, ONE_INSTANCE)
+        if usage.resource == "consumers"
     ]
-    if short:  # with one more, a lost instance leaves the consumers that keep up today
+    if consumer_shortages:  # with one more, a lost instance leaves the consumers that keep up today
         count = max(count, int(worst.serving) + 1)
     advice = "Run " + edit_instances(component, field, count) + f" {field} of '{component.label}'"
-    counted = [usage.element for usage in short if stated(usage.element.spec, "instances") == worst.serving]
-    if counted:  # more replicas alone start no consumer
-        advice += ", each with a consumer (" + quoted_on_each(f"instances: {count}", counted) + ")"
-    for consume in (consume for usage in short for consume in usage.consumes):
+    consumes_with_count = [
+        usage.element for usage in consumer_shortages if stated(usage.element.spec, "instances") == worst.serving
+    ]
+    if consumes_with_count:  # more replicas alone start no consumer
+        advice += ", each with a consumer (" + quoted_on_each(f"instances: {count}", consumes_with_count) + ")"
+    for consume in (consume for usage in consumer_shortages for consume in usage.consumes):
         advice += partitions_for_survivors(consume, count, count - 1, analyses)
     return advice
 
 
 def severity_of_shortage(component: Component, usage: Usage, analyses: Analyses) -> Severity:
-    """Return a warning if the shortage affects a promise and the component cannot catch up, else information."""
-    # The shortage is no worse than a single instance or zone would be.
-    has_lag = any(allowed_lag(consume, analyses.objectives) is not None for consume in usage.consumes)
-    is_promised = has_lag or analyses.promises.concern(component) or analyses.promises.matters(component)
-    means = [analyses.load.mean_of_topic_at_least(consume.topic) for consume in usage.consumes if consume.topic]
-    may_catch_up = bool(means) and not exceeds(sum(means), usage.limit)
-    return WARNING if is_promised and not may_catch_up else INFO
+    """Return WARNING if the shortage affects an SLO and the component can't catch up, otherwise INFO."""
+    # A shortage must not be rated as more severe than running a single instance or zone.
+    has_lag_limit = any(allowed_lag(consume, analyses.objectives) is not None for consume in usage.consumes)
+    affects_slo = has_lag_limit or analyses.promises.concern(component) or analyses.promises.matters(component)
+    mean_rates = [analyses.load.mean_of_topic_at_least(consume.topic) for consume in usage.consumes if consume.topic]
+    may_catch_up = bool(mean_rates) and not exceeds(sum(mean_rates), usage.limit)
+    return WARNING if affects_slo and not may_catch_up else INFO

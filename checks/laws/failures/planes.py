@@ -146,7 +146,7 @@ def _hard_dependency_finding(component: Component, crossing: Crossing, dependant
         message=f"'{source}' can't serve requests without "
         f"{_label_with_role(component)}{stopped_flows_note}{restriction_note}",
         summary=_summary_of(source, component),
-        # Clients of a coordination store usually keep a copy, which an order of starts cannot show.
+        # Clients of a coordination store usually cache its data, which a startup order can't show.
         unstated=crossing.field if crossing.edge.kind == "depends_on" and _is_coordination_store(component) else "",
         evidence=(Evidence("components that need it", dependants), *(Evidence("flows", flow) for flow in flows)),
         remedy=_dependency_remedy(component, crossing),

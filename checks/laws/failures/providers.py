@@ -10,7 +10,7 @@ from archlint.plugin import NONE, Cache, Component, External, Network, stated
 def is_sole_provider(component: Component) -> bool:
     """Return whether the component is a vendor, DNS or a CDN that has no second provider.
 
-    OPS050 judges `operations.dns`.
+    OPS050 checks `operations.dns`.
     """
     if isinstance(component, External):
         return True

@@ -124,14 +124,15 @@ def quorum_lost_with_a_domain(component: Component, analyses: Analyses) -> Itera
             missing_fields.extend(domain_points.fields)
             continue
         quorum_losses = [point for point in domain_points if failures.leaves_too_few(point)]
-        points.extend(
-            quorum_losses[:1] if isinstance(component, Topic) else quorum_losses
-        )  # each domain stops some of its partitions
+        if isinstance(component, Topic):
+            points.extend(quorum_losses[:1])  # every domain holds some of its partitions, so report only one
+        else:
+            points.extend(quorum_losses)
         other_losses += (point for point in domain_points if point not in quorum_losses)
     for point in points:
         severity = severity_of(point)
         if severity is not None:
-            # The loss of a rack is a risk of its own, and does not make that of a zone two findings.
+            # Losing a rack is a separate risk, so it mustn't cause the loss of a zone to be reported twice.
             is_alone = all(
                 other.scope != point.scope and other.scope not in ("zone", "region") for other in other_losses
             )
@@ -146,30 +147,30 @@ def _quorum_finding(
     """Return the finding that the loss of a failure domain leaves too few members for a quorum."""
     domain = point.element
     assert isinstance(domain, Domain)
-    size = election_of(need(component, redundancy(component)))
+    quorum = election_of(need(component, redundancy(component)))
     name = component.label
     place = domain.quoted_label
     host = component.host
     members = "members" if host is component else "in-sync replicas"
-    shown = with_own_hits(point, analyses)
+    own_impact = with_own_hits(point, analyses)
     return Finding(
         at=host,
         field=placement_field(host, domain),
         severity=severity,
         key=f"{domain.kind} {domain.name}" + ("" if host is component else f" {name}"),
         message=(
-            f"'{name}' needs {show(size.needed)} of its {show(size.copies)} {members} for quorum, "
-            f"and losing {place} leaves too few. This {effect_of(shown)}{words_of_spending(shown)}"
+            f"'{name}' needs {show(quorum.needed)} of its {show(quorum.copies)} {members} for quorum, "
+            f"and losing {place} leaves too few. This {effect_of(own_impact)}{words_of_spending(own_impact)}"
         ),
         summary=f"'{name}' loses quorum if {place} fails",
         exposure=point.exposure,
-        evidence=(Evidence("members", size.copies), Evidence("needed", size.needed), *evidence_of(point)),
+        evidence=(Evidence("members", quorum.copies), Evidence("needed", quorum.needed), *evidence_of(point)),
         formula="members left < members needed; expected downtime = failures per year x recovery time",
         remedy=spread_members(host, domain),
         traits=traits_of_reach(point),
         related=(
             *(Related(other, "also loses quorum", "zones") for other in point.components if other is not component),
-            *stopped_flows(shown),
+            *stopped_flows(own_impact),
         ),
         assumes=assumptions_of(point),
         concerns=() if alone else (component.system,),

@@ -118,10 +118,10 @@ def recovery_cycle(system: System, analyses: Analyses) -> Iterator[Finding]:
     endless_groups = [{*cycle.members, *cycle.others} for cycle in analyses.single_failures.cycles if cycle.endless]
     missing_fields: list[str] = []
     for cycle in cycles.found:
-        if cycle.closing.why.item.system is not system or any(
-            group.issuperset(cycle.members) for group in endless_groups
-        ):
+        if cycle.closing.why.item.system is not system:
             continue
+        if any(group.issuperset(cycle.members) for group in endless_groups):
+            continue  # LAW126 reports endless request cycles
         if cycle.closing.why.kind == "control":
             has_access = _has_independent_access(system, cycle)
             if has_access is True:
@@ -207,7 +207,7 @@ def _cycle_severity(cycle: RecoveryCycle, analyses: Analyses) -> Severity:
     """Return the severity of a recovery cycle.
 
     It is an error if the cycle is certain and a flow with an objective needs it, or if no flow has an objective and
-    every step is stated.
+    every step is declared.
     """
     if cycle.certainty == "partly":
         return INFO
@@ -221,7 +221,7 @@ def _cycle_severity(cycle: RecoveryCycle, analyses: Analyses) -> Severity:
     has_objectives = any(
         flow.system is member.system for flow in analyses.promises.of_availability for member in cycle.members
     )
-    # A draft rarely states which calls are optional, so a call that a request needs may not be one.
+    # A draft rarely declares which calls are optional, so a call that seems required may not be.
     return WARNING if has_objectives or any(need.why.kind == "request" for need in cycle.needs) else ERROR
 
 
@@ -266,14 +266,14 @@ _MISSING_REPAIRS = {
 
 
 def _cycle_remedy(cycle: RecoveryCycle) -> Remedy:
-    a = cycle.members[-1].label
-    b = cycle.members[0].label
+    name = cycle.members[-1].label
+    needed = cycle.members[0].label
     kind = cycle.closing.why.kind
     if cycle.place:
-        return either(f"Run '{b}' outside {cycle.place} (`zones`)", f"Recover '{a}' from outside {cycle.place}")
+        return either(f"Run '{needed}' outside {cycle.place} (`zones`)", f"Recover '{name}' from outside {cycle.place}")
     if len(cycle.members) == 1 and kind == "startup":
         return (
-            f"Keep a local copy of the last known state, so '{a}' can start when none of its instances are running ("
+            f"Keep a local copy of the last known state, so '{name}' can start when none of its instances are running ("
             + quoted_edit("fallback: cached")
             + ")."
         )

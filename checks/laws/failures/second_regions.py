@@ -27,7 +27,7 @@ def second_region(component: Component, analyses: Analyses) -> Iterator[Finding]
         return
     losses = analyses.single_failures.losses
     if losses.failover_targets(component, region) and not losses.is_stopped(component, region):
-        return  # LAW123 judges that failover
+        return  # LAW123 checks that failover
     flows = list(_flows_from_other_regions(component, region, analyses))
     stopped_flows = [flow for flow, _ in flows]
     edges_on_path = [edge for edge in crossing_edges if _is_on_path(edge, stopped_flows, analyses)]

@@ -178,7 +178,7 @@ def _advise_replication(store: Component) -> Remedy:
         return remedy + " The node count (`nodes`) is the total across all shards."
     if copies > need(store, replication.nodes) or topology_of(store) is Topology.ERASURE_CODED:
         return advise_redundancy(store)
-    if behaves(store, "votes-by-node"):  # the majority is one of nodes, so the data needs no third copy
+    if behaves(store, "votes-by-node"):  # nodes vote, not replicas, so the data needs no third replica
         copies = 2
     return (
         f"Replicate the data in '{name}' (" + quoted_edit(f"replication.factor: {copies}", store) + ")" + failover + "."
@@ -205,7 +205,7 @@ def _advise_spare_copy(store: Component, awaited: AwaitedCopies) -> Remedy:
 
 
 def _advise_majority_quorums(store: Component, members: int) -> Remedy:
-    """Return the advice for a store whose writes wait for all copies. Reads then ask more, so that the two overlap."""
+    """Return advice to use overlapping majority quorums, for a store whose writes wait for all replicas."""
     quorums = f"replication: {{write_quorum: {majority(members)}, read_quorum: {majority(members)}}}"
     return f"Use majority quorums for reads and writes on '{store.label}' (" + quoted_edit(quorums, store) + ")."
 
