@@ -45,7 +45,8 @@ def _failure_domain_count(component: Component) -> int | None:
         domain_counts.append(len(zones))
     domains_by_kind = stated(component.spec, "domains") or {}
     for domains in domains_by_kind.values():
-        domain_counts.append(len(set(domains)) if isinstance(domains, list) else 1)
+        count = len(set(domains)) if isinstance(domains, list) else 1
+        domain_counts.append(count)
     return max(domain_counts, default=None)
 
 

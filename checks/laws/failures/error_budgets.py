@@ -393,7 +393,7 @@ def _stores_with_required_leader(flow: FlowAvailability) -> Iterator[Datastore]:
         redundancy = losses.redundancy(store)
         if not isinstance(redundancy, Known) or not redundancy.value.leader:
             continue
-        # The leader is a separate part only if the store has a read group. Otherwise, the store's own part covers it.
+        # The leader is a separate part only if the store serves reads without it. Otherwise, `Own` includes it.
         if isinstance(part, Leader) == (store in losses.read_groups):
             yield store
 

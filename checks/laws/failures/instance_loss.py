@@ -112,7 +112,8 @@ def is_left_to_utilisation(shortage: Shortage) -> bool:
 def _shortage_finding(component: Component, shortage: Shortage, resources: list[Usage], analyses: Analyses) -> Finding:
     """Return the finding for one shortage. Its fix adds enough instances to give all `resources` a spare one."""
     healthy, usage = shortage
-    # A hot key is reported from its peak on, but the exposure must not fall once the sustained rate is too much.
+    # Recompute the usage for the exposure. A hot key is first reported at its peak rate, and the exposure must not
+    # drop when the lower, sustained rate becomes the reported one.
     exposed = after_loss(healthy, analyses.load, ONE_INSTANCE)
     name = component.label
     field = instances_field(component)

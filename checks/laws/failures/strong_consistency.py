@@ -124,10 +124,14 @@ def _slow_write_finding(store: Datastore, late_writes: list[StrongWrite]) -> Fin
     limit = show(worst.limit, "s")
     timed_out = worst.limited_by == "timeout"
     allowed = f"the {limit} timeout" if timed_out else f"the {limit} {worst.quantile} target for '{worst.limited_by}'"
-    subject, spends = (
-        ("A write", "spends") if worst.in_a_row == 1 else (f"{show(worst.in_a_row)} sequential writes", "spend")
-    )
-    takes = f"a write to '{store.label}' takes" if worst.in_a_row == 1 else f"writes to '{store.label}' take"
+    if worst.in_a_row == 1:
+        subject = "A write"
+        spends = "spends"
+        takes = f"a write to '{store.label}' takes"
+    else:
+        subject = f"{show(worst.in_a_row)} sequential writes"
+        spends = "spend"
+        takes = f"writes to '{store.label}' take"
     timeout = at_least(worst.time, "s")
     return Finding(
         at=store,
@@ -160,7 +164,7 @@ def _slow_write_finding(store: Datastore, late_writes: list[StrongWrite]) -> Fin
 
 
 def _advise_later_writes(late_writes: list[StrongWrite]) -> Remedy:
-    """Return the instruction to answer before the writes, or "" if a user needs one, or it would time out too."""
+    """Return advice to make the writes asynchronous, or "" if one would still time out or its result is needed."""
     if any(write.limited_by == "timeout" or answer_is_needed(write.call) for write in late_writes):
         return ""
     statement = quoted_on_each("async: true", [write.call for write in late_writes])

@@ -85,13 +85,14 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
           prices: {tier: best-effort}
     """
     if isinstance(component, Topic):
-        raise NotApplicable  # judged with its broker
+        raise NotApplicable  # checked with its broker
     tier = stated(component.spec, "tier")
     critical_edges = (edge for edge in _edges_that_need(component) if _is_needed_by_critical(edge, analyses))
-    needs = {edge: "serve requests" for edge in critical_edges if _serves_promised_requests(edge, tier, analyses)}
-    for edge in component.incoming if tier == "best-effort" else ():
-        if blocks_start(edge) and analyses.tiers.critical(edge.source):
-            needs.setdefault(edge, "start")
+    needs = {edge: "serve requests" for edge in critical_edges if _serves_slo_requests(edge, tier, analyses)}
+    if tier == "best-effort":
+        for edge in component.incoming:
+            if blocks_start(edge) and analyses.tiers.critical(edge.source):
+                needs.setdefault(edge, "start")
     if not needs:
         raise NotApplicable
     if tier is None:
@@ -153,17 +154,17 @@ def _is_needed_by_critical(edge: Dependency, analyses: Analyses) -> bool:
     return analyses.tiers.needs(edge) and analyses.tiers.critical(edge.source) is not None
 
 
-def _serves_promised_requests(edge: Dependency, tier: str | None, analyses: Analyses) -> bool:
+def _serves_slo_requests(edge: Dependency, tier: str | None, analyses: Analyses) -> bool:
     """Return whether all requests need the edge, or the requests of a flow with an objective do.
 
     A flow that is itself of the lower `tier` does not count.
     """
-    names = set(restriction_of(edge.item))
+    restricted_to = set(restriction_of(edge.item))
     critical_flows = (flow for flow in edge.source.entered_by if flow.spec.tier == "critical")
-    if not names or any(names & {flow.name, flow.spec.operation} for flow in critical_flows):
+    if not restricted_to or any(restricted_to & {flow.name, flow.spec.operation} for flow in critical_flows):
         return True
     scope = analyses.promises.around(edge.source.system)
-    if names.isdisjoint(scope.causes):
-        return names == set(edge.source.operations)
-    flows = (flow for flow in scope.flows if names & {flow.name, flow.spec.operation})
+    if restricted_to.isdisjoint(scope.causes):
+        return restricted_to == set(edge.source.operations)
+    flows = (flow for flow in scope.flows if restricted_to & {flow.name, flow.spec.operation})
     return tier in (None, "critical") or any(flow.spec.tier != tier for flow in flows)

@@ -127,16 +127,16 @@ def no_capacity_after_zone_loss(service: Service, analyses: Analyses) -> Iterato
 
 
 def _sheds_enough(loss: ZoneLoss, analyses: Analyses) -> bool:
-    """Return whether load shedding by priority would reject only requests for which nothing is promised."""
+    """Return whether priority-based load shedding would reject only requests without an SLO."""
     service = loss.service
     policy = str(stated(service.spec, "load_shedding.policy")).lower()
     if not any(word in policy for word in ("priorit", "critical", "tier")):
         return False
     best_effort_rate = sum(flow.spec.peak or 0.0 for flow in service.entered_by if flow.spec.tier == "best-effort")
     is_tested = of_control(service.spec.load_shedding, "load_shedding").holds
-    return not exceeds(loss.offered - best_effort_rate, loss.capacity) or (
-        is_tested and not analyses.promises.concern(service)
-    )
+    if not exceeds(loss.offered - best_effort_rate, loss.capacity):
+        return True
+    return is_tested and not analyses.promises.concern(service)
 
 
 def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Finding:
@@ -227,8 +227,9 @@ def _zone_loss_clears(loss: ZoneLoss) -> Iterator[Clear]:
 
 
 def _faster_replica_clears(loss: ZoneLoss) -> Iterator[Clear]:
-    """Yield the rate per replica that would serve the peak, if the replica's slots allow that rate."""
-    slots, service_time = (stated(loss.service.spec, f"capacity.{name}") for name in ("concurrency", "service_time"))
+    """Yield the rate per replica that would serve the peak, if the replica's concurrency allows it."""
+    concurrency = stated(loss.service.spec, "capacity.concurrency")
+    service_time = stated(loss.service.spec, "capacity.service_time")
     needed_rate = at_least(loss.offered / loss.left, "/s")
-    if slots is None or not service_time or needed_rate.value <= slots / service_time:
+    if concurrency is None or not service_time or needed_rate.value <= concurrency / service_time:
         yield Clear("capacity.per_replica", needed_rate.value, needed_rate.text, WARNING)

@@ -134,7 +134,8 @@ _RESOURCE_NOUNS = {"slots": "workers", "pool": "connections", "bulkhead": "bulkh
 
 def _shortage_finding(component: Component, shortage: Shortage, analyses: Analyses) -> Finding:
     healthy, usage = shortage
-    # A hot key is reported from its peak on, but the exposure must not fall once the sustained rate is too much.
+    # Recompute the usage for the exposure. A hot key is first reported at its peak rate, and the exposure must not
+    # drop when the lower, sustained rate becomes the reported one.
     exposed = after_loss(healthy, analyses.load, LARGEST_ZONE)
     writes_note = f". Writes also use {show(usage.taken, 'fraction')} of each node" if usage.taken else ""
     busiest = f", but the busiest has {show(usage.busiest_share, 'fraction')} of the load" if usage.is_uneven else ""

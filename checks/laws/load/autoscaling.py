@@ -113,7 +113,7 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
     if count is None:
         raise Unknown("autoscaling.target")
     if exceeds(load * factor, max_count * rate):
-        raise NotApplicable  # LAW135: not even all of them serve it
+        raise NotApplicable  # LAW135 reports that even the maximum replica count is too low
     if not exceeds(load * factor, count * rate):
         return
     startup_field = (
@@ -122,20 +122,22 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
         else "autoscaling.startup"
     )
     delay_fields = ("autoscaling.reaction", startup_field)
-    delay = sum(stated(service.spec, field) or 0.0 for field in delay_fields) or sum(need(service, *delay_fields))
-    known_places = _queue_places(service, rate, analyses)
-    places = known_places.value if isinstance(known_places, Known) else rate * LONGEST_WAIT
+    delay = sum(stated(service.spec, field) or 0.0 for field in delay_fields)
+    if not delay:
+        delay = sum(need(service, *delay_fields))  # raises if the fields are unset rather than zero
+    known_depth = _effective_queue_depth(service, rate, analyses)
+    queue_depth = known_depth.value if isinstance(known_depth, Known) else rate * LONGEST_WAIT
     waiting = (load * factor - count * rate) * delay
-    total_places = places * count
-    if not exceeds(waiting, total_places):
-        need(service, known_places, *delay_fields)
+    total_depth = queue_depth * count
+    if not exceeds(waiting, total_depth):
+        need(service, known_depth, *delay_fields)
         return
     queue_text = (
-        f"the queues hold only {show(total_places)}"
-        if isinstance(known_places, Known)
-        else f"it serves only {show(total_places)} per minute"
+        f"the queues hold only {show(total_depth)}"
+        if isinstance(known_depth, Known)
+        else f"it serves only {show(total_depth)} per minute"
     )
-    needed_replicas = math.ceil(load * factor / (rate + places / delay) - 1e-9)
+    needed_replicas = math.ceil(load * factor / (rate + queue_depth / delay) - 1e-9)
     yield Finding(
         at=service,
         field="replicas.min",
@@ -144,15 +146,15 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
             f"A surge of {show(factor, 'x')} raises the load on '{service.label}' to {show(load * factor, '/s')}. "
             f"It can serve {show(count * rate, '/s')} with {show(count, 'replicas')} and needs {show(delay, 's')} to "
             f"scale up. By then {show(waiting, 'requests')} are waiting, but "
-            f"{queue_text if total_places else 'there is no queue'}"
+            f"{queue_text if total_depth else 'there is no queue'}"
         ),
-        exposure=quotient(load * factor, count * rate + total_places / delay),
+        exposure=quotient(load * factor, count * rate + total_depth / delay),
         evidence=(
             Evidence("load in the surge", load * factor, "/s"),
             Evidence("replicas at peak", count),
             Evidence("rate of one replica", rate, "/s"),
             Evidence("time until new replicas serve", delay, "s"),
-            Evidence("places in their queues", total_places),
+            Evidence("places in their queues", total_depth),
         ),
         formula="(peak load x surge - replicas x rate per replica) x (reaction + startup) > replicas x queue depth",
         clears=(Clear("replicas.min", needed_replicas, str(needed_replicas), WARNING),)
@@ -165,7 +167,7 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
     )
 
 
-def _queue_places(service: Service, rate: float, analyses: Analyses) -> Known[float] | Unknown:
+def _effective_queue_depth(service: Service, rate: float, analyses: Analyses) -> Known[float] | Unknown:
     """Return how many requests can wait in one replica.
 
     That is its queue depth, or as many as it serves before they time out.
@@ -178,13 +180,11 @@ def _queue_places(service: Service, rate: float, analyses: Analyses) -> Known[fl
     if depth is not None and not is_unbounded:
         return Known(min(float(depth), rate * (stated(service.spec, "queue.timeout") or math.inf)))
     deadline = analyses.retries.caller_deadline(service)
-    longest_wait = stated(service.spec, "queue.timeout") or (
-        deadline.value if isinstance(deadline, Known) else math.inf
-    )
+    caller_timeout = deadline.value if isinstance(deadline, Known) else math.inf
+    longest_wait = stated(service.spec, "queue.timeout") or caller_timeout
     if longest_wait == math.inf:
-        longest_wait = max(
-            (timeout[0] for way in ways_in(service).values() if (timeout := given_up_after(way))), default=math.inf
-        )
+        entry_timeouts = filter(None, map(given_up_after, ways_in(service).values()))
+        longest_wait = max((seconds for seconds, _ in entry_timeouts), default=math.inf)
     if is_unbounded and longest_wait == math.inf:
-        raise NotApplicable  # all of them wait: LAW132
+        raise NotApplicable  # LAW132 reports unbounded queues
     return Unknown("queue.depth") if longest_wait == math.inf else Known(rate * longest_wait)

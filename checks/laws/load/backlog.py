@@ -155,7 +155,7 @@ def drain_time_after_outage(consume: Consume, analyses: Analyses) -> Iterator[Fi
 
 
 def _with_shorter_repair(finding: Finding, consume: Consume) -> Finding:
-    """Return the finding of a backlog with the step that the consumer's `max_lag` needs too, in each alternative."""
+    """Add a faster restart to each of the finding's fixes, if the consumer's recovery time exceeds `max_lag`."""
     consumer = consume.consumer
     lag = consume.spec.max_lag
     repair = repair_of(consumer)
@@ -171,29 +171,31 @@ def _max_lag_finding(consume: Consume) -> Finding | None:
     if (lag := consume.spec.max_lag) is None:
         return None
     longest = max(_stated_outages(consume), key=lambda outage: outage[1].seconds, default=None)
-    if longest and exceeds(longest[1].seconds, lag):
-        return _long_outage_finding(consume, *longest, lag)
+    if longest:
+        component, recovery = longest
+        if exceeds(recovery.seconds, lag):
+            return _long_outage_finding(consume, component, recovery, lag)
     return _manual_repair_finding(consume, lag)
 
 
 def _stated_outages(consume: Consume) -> Iterator[tuple[Component, RecoveryTime]]:
-    """Yield each component whose outage stops the consumer, with its stated recovery time.
+    """Yield each component whose outage stops the consumer, with its declared recovery time.
 
     These are the consumer and what each message needs, unless something takes over automatically.
     """
     consumer = consume.consumer
     if (repair := repair_of(consumer)) is not None:
         yield consumer, RecoveryTime(repair, "repair", "own.repair")
-    made = (call for call in consumer.calls if call.has_full_share and is_for_each_message(call, consume))
-    calls = (call for call in made if call.is_required and not call.fallback_steps)
-    needed = (served_at(targets[0]) for targets in map(reached_by, calls) if len(targets) == 1)
-    for component in (consumer, *needed):
+    calls_per_message = (call for call in consumer.calls if call.has_full_share and is_for_each_message(call, consume))
+    required_calls = (call for call in calls_per_message if call.is_required and not call.fallback_steps)
+    dependencies = (served_at(targets[0]) for targets in map(reached_by, required_calls) if len(targets) == 1)
+    for component in (consumer, *dependencies):
         failover = node_failover_time(component)
         copies = redundancy(component)
         if failover is not None and failover.manual:
             yield component, failover
-        is_alone = failover is None and isinstance(copies, Known) and copies.value.copies == 1
-        if is_alone and (time := recovery_time(component)) is not None and time.by != "restart":
+        is_single_instance = failover is None and isinstance(copies, Known) and copies.value.copies == 1
+        if is_single_instance and (time := recovery_time(component)) is not None and time.by != "restart":
             yield component, time
 
 
@@ -253,17 +255,20 @@ def _long_outage_finding(consume: Consume, stopped: Component, time: RecoveryTim
 
 
 def _backlog_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
-    """Yield a finding if an outage loses messages, fills the topic, breaks a promise or takes long to catch up."""
+    """Yield a finding if an outage loses messages, fills the topic, misses an SLO or takes long to catch up from."""
     topic = consume.topic
-    promise = None if topic is None else analyses.objectives.completion(topic)
-    expiry = None if topic is None else expiry_of(topic, analyses.measures)
+    if topic is None:
+        raise NotApplicable
+    completion_slo = analyses.objectives.completion(topic)
+    expiry = expiry_of(topic, analyses.measures)
     retention = None if expiry is None or expiry.by_default else float(expiry.value)
     outage_seconds, missing = consumer_outage(consume)
-    has_mean_rate = bool(outage_seconds) and topic is not None and isinstance(analyses.load.mean_of_topic(topic), Known)
-    if topic is None or (promise is None and retention is None and not has_mean_rate):
+    has_mean_rate = bool(outage_seconds) and isinstance(analyses.load.mean_of_topic(topic), Known)
+    if completion_slo is None and retention is None and not has_mean_rate:
         raise NotApplicable
     outage_text = f"{'at least ' if missing else ''}{show(outage_seconds, 's')}"
     rates = active_consumers(consume), rate_in_group(consume), arrival_rate(topic, analyses)
+    # Messages that expire during the outage can be reported even if the rates are unknown.
     if (
         retention is not None
         and outage_seconds
@@ -283,53 +288,60 @@ def _backlog_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding]
     if not exceeds(group.limit, arriving):
         yield _no_spare_capacity_finding(consume, group, analyses)
         return
-    catch_up, brake = catch_up_after_outage(consume, group, analyses)
-    outage = _Outage(consume, topic, catch_up, outage_text, brake)
-    tolerated = 0.0 if promise is None else tolerated_downtime(promise.flow)
+    catch_up, bottleneck = catch_up_after_outage(consume, group, analyses)
+    outage = _Outage(consume, topic, catch_up, outage_text, bottleneck)
+    tolerated = 0.0 if completion_slo is None else tolerated_downtime(completion_slo.flow)
     is_slow = exceeds(catch_up.time, MAX_CATCH_UP_MULTIPLE * catch_up.outage)
     is_slow = is_slow and catch_up.outage + catch_up.time > tolerated
     if retention is not None and catch_up.outage >= retention:
-        yield _expired_messages_finding(consume, topic, outage_seconds, outage_text, retention, outage.figures)
+        yield _expired_messages_finding(consume, topic, outage_seconds, outage_text, retention, outage.evidence)
     elif (max_length := length_of(topic)) is not None and has_mean_rate and exceeds(catch_up.backlog, max_length):
         yield _full_topic_finding(outage, max_length)
-    elif promise is not None and exceeds(catch_up.later_than(promise.value), tolerated):
-        yield _late_completion_finding(outage, promise, group if is_slow and brake is None else None, analyses)
-    elif (promise or has_mean_rate) and is_slow:
-        finding = _slow_catch_up_finding(outage, group, None if promise is None else promise.flow, analyses)
-        yield finding if brake is None else _with_brake(finding, outage, brake)
+    elif completion_slo is not None and exceeds(catch_up.later_than(completion_slo.value), tolerated):
+        yield _late_completion_finding(
+            outage, completion_slo, group if is_slow and bottleneck is None else None, analyses
+        )
+    elif (completion_slo or has_mean_rate) and is_slow:
+        finding = _slow_catch_up_finding(
+            outage, group, None if completion_slo is None else completion_slo.flow, analyses
+        )
+        yield finding if bottleneck is None else _with_bottleneck(finding, outage, bottleneck)
     elif missing:
         raise Unknown(*missing)
 
 
 @dataclass(frozen=True, slots=True)
 class _Outage:
-    """An outage of the consumers, with the text and evidence that findings share. `lasting` is its length as text."""
+    """An outage of the consumers, with the text and evidence that findings share.
+
+    `bottleneck` is a dependency that limits how fast they catch up, if any.
+    """
 
     consume: Consume
     topic: Topic
-    found: CatchUp
-    lasting: str
-    brake: Component | None
+    catch_up: CatchUp
+    duration_text: str
+    bottleneck: Component | None
 
     @property
     def sentence(self) -> str:
         """Return the sentence that says how long the consumers take to catch up."""
-        catch_up = self.found
-        where = "" if self.brake is None else f" at '{self.brake.label}'"
+        catch_up = self.catch_up
+        where = "" if self.bottleneck is None else f" at '{self.bottleneck.label}'"
         return (
-            f"After an outage of {self.lasting}, '{self.consume.consumer.label}' takes {show(catch_up.time, 's')} to "
+            f"After an outage of {self.duration_text}, '{self.consume.consumer.label}' takes {show(catch_up.time, 's')} to "
             f"catch up on '{self.topic.label}' (a backlog of {show(catch_up.backlog, 'messages')}, with "
             f"{show(catch_up.rate - catch_up.arriving, '/s')} of spare capacity{where})"
         )
 
     @property
-    def figures(self) -> tuple[Evidence, ...]:
+    def evidence(self) -> tuple[Evidence, ...]:
         return (
-            Evidence("messages arriving", self.found.arriving, "/s"),
-            Evidence("outage", self.found.outage, "s"),
-            Evidence("backlog", self.found.backlog, "messages"),
-            Evidence("rate out", self.found.rate, "/s"),
-            Evidence("time to catch up", self.found.time, "s"),
+            Evidence("messages arriving", self.catch_up.arriving, "/s"),
+            Evidence("outage", self.catch_up.outage, "s"),
+            Evidence("backlog", self.catch_up.backlog, "messages"),
+            Evidence("rate out", self.catch_up.rate, "/s"),
+            Evidence("time to catch up", self.catch_up.time, "s"),
         )
 
 
@@ -337,16 +349,21 @@ FORMULA = "catch-up time = arrival rate x outage / (processing rate - arrival ra
 
 
 def _slow_catch_up_finding(outage: _Outage, group: Usage, flow: Flow | None, analyses: Analyses) -> Finding:
-    catch_up = outage.found
+    catch_up = outage.catch_up
     consume = outage.consume
     needed_rate = catch_up.rate_for(MAX_CATCH_UP_MULTIPLE * catch_up.outage)
     needed_consumers = _consumers_to_catch_up(consume, catch_up.arriving, group)
     rate_per_consumer = at_least(needed_rate * group.busiest_share, "/s")
     busy = "busiest consumer normally runs" if group.is_uneven else "consumers normally run"
     exposure = catch_up.time / catch_up.outage / MAX_CATCH_UP_MULTIPLE
-    evenly = catch_up if outage.brake else replace(catch_up, rate=group.if_even.limit)
+    evenly = catch_up if outage.bottleneck else replace(catch_up, rate=group.if_even.limit)
     partitions = stated(outage.topic.spec, "partitions")
     more_instances_help = consume.spec.instances is not None and 0 < needed_consumers <= (partitions or math.inf)
+    clears = []
+    if more_instances_help:
+        clears.append(Clear("instances", needed_consumers, str(needed_consumers), WARNING))
+    if consume.spec.per_instance:
+        clears.append(Clear("per_instance", rate_per_consumer.value, rate_per_consumer.text, WARNING))
     return Finding(
         at=consume,
         field="instances" if more_instances_help else "per_instance",
@@ -356,16 +373,9 @@ def _slow_catch_up_finding(outage: _Outage, group: Usage, flow: Flow | None, ana
             f"the {busy} above 80% utilisation"
         ),
         exposure=exposure,
-        evidence=(*outage.figures, *nominal_evidence(exposure * evenly.time / catch_up.time, exposure)),
+        evidence=(*outage.evidence, *nominal_evidence(exposure * evenly.time / catch_up.time, exposure)),
         formula=FORMULA,
-        clears=(
-            *((Clear("instances", needed_consumers, str(needed_consumers), WARNING),) if more_instances_help else ()),
-            *(
-                (Clear("per_instance", rate_per_consumer.value, rate_per_consumer.text, WARNING),)
-                if consume.spec.per_instance
-                else ()
-            ),
-        ),
+        clears=tuple(clears),
         remedy=either(
             add_consumers(consume, needed_consumers, analyses) if needed_consumers else "",
             "Raise each consumer's throughput to "
@@ -400,48 +410,46 @@ def _consumers_to_catch_up(consume: Consume, arriving: float, group: Usage) -> i
     return int(at_least(needed).value) if needed < math.inf else 0
 
 
-def _with_brake(finding: Finding, outage: _Outage, brake: Component) -> Finding:
+def _with_bottleneck(finding: Finding, outage: _Outage, bottleneck: Component) -> Finding:
     """Return the finding of a slow catch-up if a component that the consumers call sets their pace."""
-    needed = show(outage.found.rate_for(MAX_CATCH_UP_MULTIPLE * outage.found.outage), "/s")
-    name = brake.label
+    needed = show(outage.catch_up.rate_for(MAX_CATCH_UP_MULTIPLE * outage.catch_up.outage), "/s")
+    name = bottleneck.label
     return replace(
         finding,
         message=(
-            f"{outage.sentence}. That is {show(outage.found.time / outage.found.outage)} times as long as the outage"
+            f"{outage.sentence}. That is {show(outage.catch_up.time / outage.catch_up.outage)} times as long as the outage"
         ),
         clears=(),
         remedy=f"Raise the limit on '{name}' or call it less often, so consumers can process messages at {needed}.",
     )
 
 
-def _late_completion_finding(
-    outage: _Outage, promise: Promise, slow_group: Usage | None, analyses: Analyses
-) -> Finding:
-    """Return the finding of a broken promise. `slow_group` are the consumers if they also catch up too slowly."""
-    catch_up = outage.found
+def _late_completion_finding(outage: _Outage, slo: Promise, slow_group: Usage | None, analyses: Analyses) -> Finding:
+    """Return the finding for a missed completion SLO. `slow_group` is set if consumers also catch up too slowly."""
+    catch_up = outage.catch_up
     consume = outage.consume
-    promise_less = "Raise `slo.completion` to " + edit("slo.completion", at_least(catch_up.outage, "s").text)
+    relax_slo = "Raise `slo.completion` to " + edit("slo.completion", at_least(catch_up.outage, "s").text)
     if slow_group is not None and (needed := _consumers_to_catch_up(consume, catch_up.arriving, slow_group)):
-        promise_less += ". To catch up sooner, also " + in_lower_case(add_consumers(consume, needed, analyses))
+        relax_slo += ". To catch up sooner, also " + in_lower_case(add_consumers(consume, needed, analyses))
     return Finding(
-        at=promise.flow,
+        at=slo.flow,
         field="slo.completion",
         summary=f"an outage delays '{consume.consumer.label}' by {show(catch_up.outage, 's')}",
         message=(
-            f"{outage.sentence}. The oldest messages wait {outage.lasting}, but the '{promise.flow.name}' flow has a "
-            f"completion SLO of {show(promise.value, 's')}"
+            f"{outage.sentence}. The oldest messages wait {outage.duration_text}, but the '{slo.flow.name}' flow has a "
+            f"completion SLO of {show(slo.value, 's')}"
         ),
-        exposure=catch_up.outage / promise.value if promise.value else None,
-        evidence=(*outage.figures, Evidence("promised completion", promise.value, "s")),
+        exposure=catch_up.outage / slo.value if slo.value else None,
+        evidence=(*outage.evidence, Evidence("promised completion", slo.value, "s")),
         formula=f"{FORMULA}; longest message delay = outage duration",
-        remedy=either(f"Restart '{consume.consumer.label}' automatically, and alert on its lag", promise_less),
+        remedy=either(f"Restart '{consume.consumer.label}' automatically, and alert on its lag", relax_slo),
         related=(Related(consume, "processes the flow's messages"),),
         key=consume.name,
     )
 
 
 def _expired_messages_finding(
-    consume: Consume, topic: Topic, seconds: float, outage_text: str, retention: float, figures: tuple[Evidence, ...]
+    consume: Consume, topic: Topic, seconds: float, outage_text: str, retention: float, evidence: tuple[Evidence, ...]
 ) -> Finding:
     """Return the finding that an outage of `seconds` lasts longer than the topic keeps its messages."""
     longer_retention = round_up(2 * seconds, "s")
@@ -455,7 +463,7 @@ def _expired_messages_finding(
             f"lasts {outage_text}, so the oldest messages expire unread"
         ),
         exposure=seconds / retention if retention else None,
-        evidence=(*figures, Evidence("messages are kept for", retention, "s")),
+        evidence=(*evidence, Evidence("messages are kept for", retention, "s")),
         formula="longest message delay = outage duration",
         remedy=f"Raise `{field}` to " + edit(field, longer_retention.text) + " or more, if disk space allows.",
         related=(Related(consume, "consumes these messages"),),
@@ -465,19 +473,19 @@ def _expired_messages_finding(
 
 def _full_topic_finding(outage: _Outage, max_length: float) -> Finding:
     topic = outage.topic
-    backlog = outage.found.backlog
+    backlog = outage.catch_up.backlog
     consumer = outage.consume.consumer
     return Finding(
         at=topic,
         field="max_length",
         summary=f"an outage of '{consumer.label}' fills '{topic.label}'",
         message=(
-            f"An outage of '{consumer.label}' lasts {outage.lasting} and builds a backlog of "
+            f"An outage of '{consumer.label}' lasts {outage.duration_text} and builds a backlog of "
             f"{show(backlog, 'messages')}. '{topic.label}' holds only {show(max_length)}, so the rest are dropped or "
             "rejected"
         ),
         exposure=backlog / max_length if max_length else None,
-        evidence=(*outage.figures, Evidence("messages that fit", max_length)),
+        evidence=(*outage.evidence, Evidence("messages that fit", max_length)),
         formula="arrival rate x outage <= max_length",
         remedy=(
             "Set `max_length` to " + edit("max_length", round_up(backlog).text) + " or more, if disk space allows."

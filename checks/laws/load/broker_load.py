@@ -48,14 +48,15 @@ def busy_broker(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
     inflows = [Inflow(analyses, topic) for topic in broker.topics.values()]
     for field, unit in _UNITS.items():
         capacity = stated(broker.spec, field)
-        if capacity is not None:
-            total = sum(inflow.messages if unit == "/s" else inflow.bytes for inflow in inflows)
-            if total and not capacity:
-                yield serves_nothing(broker, field, Evidence("load", total, unit))
-                return
-            missing += [
-                name for inflow in inflows for name in (inflow.lacks_messages if unit == "/s" else inflow.lacks_bytes)
-            ]
+        if capacity is None:
+            continue
+        counts_messages = unit == "/s"
+        total = sum(inflow.messages if counts_messages else inflow.bytes for inflow in inflows)
+        if total and not capacity:
+            yield serves_nothing(broker, field, Evidence("load", total, unit))
+            return
+        for inflow in inflows:
+            missing += inflow.lacks_messages if counts_messages else inflow.lacks_bytes
     busy = {field: used for field, used in utilisation.items() if exceeds(used, BUSY)}
     if missing and not busy:
         raise Unknown(*dict.fromkeys(missing))
@@ -82,7 +83,10 @@ def busy_connections(network: Network, analyses: Analyses) -> Iterator[Finding]:
         ("capacity.new_connections", new_connections, "/s", "new connections", "reuse connections"),
     ):
         capacity = stated(network.spec, field)
-        if not capacity or not exceeds(used := usage_of(network, analyses.load), BUSY * capacity):
+        if not capacity:
+            continue
+        used = usage_of(network, analyses.load)
+        if not exceeds(used, BUSY * capacity):
             continue
         usage = (
             f"receives {resource} at {show(used, unit)} or more" if unit else f"has at least {show(used)} {resource}"

@@ -103,20 +103,21 @@ def cache_cannot_reach_hit_ratio(cache: Cache, analyses: Analyses) -> Iterator[F
     if not keys:
         raise NotApplicable
     by_ttl = _hit_ratio_by_ttl(cache, analyses)
-    expiring = None
+    ttl_finding = None
     if by_ttl is not None and exceeds(claimed - ACCURACY, by_ttl[0]):
-        expiring = _short_ttl_finding(cache, keys, exponent, claimed, *by_ttl)
+        ttl_finding = _short_ttl_finding(cache, keys, exponent, claimed, *by_ttl)
     try:
-        reached, evicting = _hit_ratio_by_memory(cache, keys, exponent, claimed, analyses)
+        reached, memory_finding = _hit_ratio_by_memory(cache, keys, exponent, claimed, analyses)
     except AbsentOperand:
         raise
     except (Unknown, NotApplicable):
-        if expiring is None:
+        if ttl_finding is None:
             raise
-        reached, evicting = 1.0, None
+        reached, memory_finding = 1.0, None
     # The tighter bound decides what the store gets.
-    is_ttl_tighter = expiring is not None and by_ttl is not None and by_ttl[0] <= reached
-    if finding := expiring if is_ttl_tighter else evicting:
+    is_ttl_tighter = ttl_finding is not None and by_ttl is not None and by_ttl[0] <= reached
+    finding = ttl_finding if is_ttl_tighter else memory_finding
+    if finding:
         yield finding
 
 
@@ -167,18 +168,16 @@ def _hit_ratio_by_memory(
 
 
 def _configured_memory(cache: Cache, analyses: Analyses) -> Known[float] | None:
-    """Return the cache's total memory from its `maxmemory` setting, or None if unknown or `memory.size` is stated."""
+    """Return the cache's total memory from its `maxmemory` setting, or None if unknown or `memory.size` is set."""
     # `maxmemory` is per node. At best, each shard or node holds different entries.
     maxmemory = analyses.measures.setting(cache, "maxmemory")
     node_count = replication_of(cache).most_nodes_per_copy
     if mode_of(cache) != "cluster" and (node_count is None or mode_of(cache) == "sentinel"):
         node_count = 1
     memory_per_node = None if maxmemory is None else size_in(maxmemory.value)
-    return (
-        Known(memory_per_node * node_count, "derived")
-        if memory_per_node and node_count and stated(cache.spec, "memory.size") is None
-        else None
-    )
+    if not memory_per_node or not node_count or stated(cache.spec, "memory.size") is not None:
+        return None
+    return Known(memory_per_node * node_count, "derived")
 
 
 def _uses_lfu_eviction(cache: Cache) -> bool:
@@ -309,17 +308,18 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
         raise NotApplicable
     read_capacity = stated(server.spec, "capacity.reads")
     node_count = _primary_node_count(cache)
-    # No number of nodes helps a key that is more than all of them answer. LAW130 reports reads that are known.
-    is_beyond_all = read_capacity is not None and exceeds(cache.spec.hottest_key or 0.0, read_capacity)
-    if is_beyond_all:
+    # If one key exceeds the whole cache's capacity, the node count doesn't matter. But if the known reads exceed that
+    # capacity too, LAW130 reports it.
+    exceeds_whole_cache = read_capacity is not None and exceeds(cache.spec.hottest_key or 0.0, read_capacity)
+    if exceeds_whole_cache:
         reads = analyses.load.access_at_least(cache, "reads") + analyses.load.use_without_access(cache) * read_capacity
-        is_beyond_all = not exceeds(reads, read_capacity)
-    if is_beyond_all and isinstance(node_count, Unknown):
+        exceeds_whole_cache = not exceeds(reads, read_capacity)
+    if exceeds_whole_cache and isinstance(node_count, Unknown):
         node_count = Known(1)
     hottest, nodes, capacity = need(
         cache, rate, node_count, "capacity.reads" if read_capacity is None else Known(read_capacity)
     )
-    if nodes <= 1 and not is_beyond_all:
+    if nodes <= 1 and not exceeds_whole_cache:
         raise NotApplicable
     limit = capacity / nodes
     believed = Believed(hottest) if is_spread else _possible_rate(cache, hottest, analyses)
@@ -333,7 +333,10 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     excess = hottest * surge / (NEAR * limit) if limit else 2.0
     shortfall = NEAR_CACHE_LEAVES_TOO_MUCH.shortfall() if is_spread else believed.shortfall
     reason = "" if shortfall is None else f". {upper_first(shortfall.reason)}"
-    hottest, surge_note = (hottest, "") if exceeds(hottest, limit) else (hottest * surge, f" in a {rise}")
+    surge_note = ""
+    if not exceeds(hottest, limit):
+        hottest *= surge
+        surge_note = f" in a {rise}"
     place = f"it lives on 1 of {show(nodes, 'nodes')}, and that node" if nodes > 1 else "the whole cache"
     yield Finding(
         at=cache,
@@ -359,7 +362,7 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _possible_rate(cache: Cache, hottest: float, analyses: Analyses) -> Believed:
-    """Return the reads a second of the hottest key, unless the cache's reads and its few keys give more."""
+    """Return the hottest key's read rate, raised if it is impossibly low for the total reads and the key count."""
     reads = _read_rate(cache, analyses)
     if isinstance(reads, Unknown) or not reads.value:
         return Believed(hottest)
@@ -391,7 +394,7 @@ def _primary_node_count(cache: Cache) -> Known[int] | Unknown:
 
 
 def _nodes_that_may_be_shards(cache: Cache) -> int | None:
-    """Return the nodes of a cache that replicates, if nothing says whether each of them holds all keys; else None."""
+    """Return the node count if the manifest doesn't say whether the nodes are shards or replicas, otherwise None."""
     replication = replication_of(cache)
     if replication.shards or replication.copies_field != "nodes" or not isinstance(replication.nodes, Known):
         return None
@@ -399,7 +402,7 @@ def _nodes_that_may_be_shards(cache: Cache) -> int | None:
 
 
 def _read_rate(cache: Cache, analyses: Analyses) -> Known[float] | Unknown:
-    """Return the cache's reads a second. A call that states no `access` counts as a read."""
+    """Return the cache's reads per second. A call without `access` counts as a read."""
     reads = analyses.load.reads(cache)
     requests = analyses.load.requests(cache)
     if isinstance(reads, Known) or isinstance(requests, Unknown):

@@ -1,4 +1,4 @@
-"""Slots that requests hold while they wait for a slow dependency."""
+"""Workers that requests tie up while they wait for a slow dependency."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ _LONGEST_POOL_WAIT = 1.0
 """The range of the seconds that a Fix advises to wait for a connection."""
 
 
-def _holds_a_slot(call_or_publish: Call | Publish) -> bool:
+def _holds_a_worker(call_or_publish: Call | Publish) -> bool:
     if isinstance(call_or_publish, Call):
         return holds_a_slot(call_or_publish)
     return isinstance(call_or_publish.publisher, Service) and to_broker(call_or_publish) is not None
@@ -76,7 +76,7 @@ def _holds_a_slot(call_or_publish: Call | Publish) -> bool:
     "LAW024",
     "slow-dependency-holds-all-slots",
     severity=ERROR,
-    applies=_holds_a_slot,
+    applies=_holds_a_worker,
     subsumes=("PRM090",),
     harm=3,
     when=2,
@@ -158,22 +158,22 @@ def _summarise(dependency: str, caller: Component) -> str:
 
 
 def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Finding]:
-    """Yield a finding if requests that wait for a slow broker would hold all slots of the publisher."""
+    """Yield a finding if requests waiting for a slow broker would tie up all of the publisher's workers."""
     service = publish.publisher
     timeout = present(publish.spec.timeout)
     if not timeout:
         raise NotApplicable  # no-timeout reports the cause
-    slots = value_of(stated(service.spec, "capacity.concurrency"), "services.*.capacity.concurrency")
-    messages, slots_each, count = need(
-        publish, analyses.load.of_publish(publish), slots, analyses.capacity.most_at_peak(service)
+    concurrency = value_of(stated(service.spec, "capacity.concurrency"), "services.*.capacity.concurrency")
+    messages, workers_each, count = need(
+        publish, analyses.load.of_publish(publish), concurrency, analyses.capacity.most_at_peak(service)
     )
     rate = requests_publishing(publish, messages)
-    available = slots_each * count
+    available = workers_each * count
     if not available or not exceeds(rate * timeout, available):
         return
     has_other_requests = exceeds(analyses.load.at_least(service), rate)
     limit = at_most(available / rate, "s")
-    shorter = round_down(FEW * slots_each * fewest_at_peak(service, analyses) / rate, "s")
+    shorter = round_down(FEW * workers_each * fewest_at_peak(service, analyses) / rate, "s")
     yield Finding(
         at=publish,
         field="timeout",
@@ -199,45 +199,51 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
 
 
 def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
-    """Yield a finding if requests that wait for the call's slow target would hold all slots of the caller."""
+    """Yield a finding if requests waiting for the call's slow target would tie up all of the caller's workers."""
     if is_held_apart(call, analyses.capacity, analyses.retries):
         yield from _wide_bulkhead_findings(call, analyses)
         return
     longest_wait = need(call, time_waited(call, analyses.retries))
     if longest_wait == math.inf:
         raise NotApplicable  # no-timeout or unbounded-retry reports the cause
-    slots = value_of(stated(call.caller.spec, "capacity.concurrency"), "services.*.capacity.concurrency")
-    rate, slots_each, count = need(
-        call, analyses.load.of_call_at_least(call), slots, analyses.capacity.most_at_peak(call.caller)
+    concurrency = value_of(stated(call.caller.spec, "capacity.concurrency"), "services.*.capacity.concurrency")
+    rate, workers_each, count = need(
+        call, analyses.load.of_call_at_least(call), concurrency, analyses.capacity.most_at_peak(call.caller)
     )
     same_target_calls = _calls_to_same_target(call, analyses)
     if same_target_calls[0] is not call:
         raise NotApplicable  # reported at the call for which most requests wait
     rate = requests_making(call, rate)
     waiting = need(call, requests_waiting(same_target_calls, analyses.load, analyses.retries, at_least=True))
-    available = slots_each * count
+    available = workers_each * count
     usage = _occupancy_if_slow(same_target_calls, count, analyses)
     if not usage.is_full:
+        # That result used bounds, so the check only passes if the exact values are known.
         need(call, analyses.load.of_call(call))
         need(call, analyses.capacity.instances_at_peak(call.caller), time_held(call, analyses.retries))
         return
-    if _has_too_few_slots_anyway(call, available, analyses):
+    if _lacks_workers_anyway(call, available, analyses):
         return
     is_assumed = any(pool.is_assumed for pool in usage.pools)
     if is_assumed and not exceeds(waiting + usage.other, available):
         raise Unknown("pool.acquire_timeout")
-    hurts_others = _other_requests_share_slots(call, same_target_calls, analyses)
-    is_alone = len(same_target_calls) == 1
+    hurts_others = _other_requests_share_workers(call, same_target_calls, analyses)
+    is_only_call = len(same_target_calls) == 1
     if not hurts_others and isinstance(call.caller, Service) and analyses.load.only_consumes(call.caller):
         raise NotApplicable  # messages wait in their queue, and every one of them needs the target
     calculation = (
         f"{show(rate, '/s')} x {show(longest_wait, 's')}"
-        if is_alone
+        if is_only_call
         else f"across {len(same_target_calls)} `calls` entries"
     )
-    clears = tuple(_clears_of_slots(call, rate, count, usage, analyses)) if is_alone else ()
+    clears = tuple(_bulkhead_and_timeout_clears(call, rate, count, usage, analyses)) if is_only_call else ()
     shard_note = "" if hurts_others else _slow_shard_note(call, waiting, available - usage.other)
-    severity = ERROR if hurts_others and not is_assumed else WARNING if hurts_others or shard_note else INFO
+    if hurts_others and not is_assumed:
+        severity = ERROR
+    elif hurts_others or shard_note:
+        severity = WARNING
+    else:
+        severity = INFO
     effect = ". With no workers free, other requests are blocked too" if hurts_others else shard_note
     can_wait = may_be_late(call.caller, analyses)
     if can_wait:
@@ -246,7 +252,7 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
         at=call,
         field="bulkhead.max_concurrent",
         severity=severity,
-        harm=0 if can_wait else None,  # a bulkhead would refuse work that can wait
+        harm=0 if can_wait else None,  # a bulkhead would reject work that can wait
         summary=_summarise(name_targets(call), call.caller),
         message=(
             f"If {name_targets(call)} is slow, {_describe_waiting(call, usage, waiting, calculation)}"
@@ -273,13 +279,13 @@ FORMULA = "requests waiting = requests per second x longest wait; workers = inst
 
 
 def _autoscaling_note(service: Component, count: int) -> str:
-    """Return how many instances the slots are of, if autoscaling runs fewer than its maximum; else ""."""
+    """Return a note with the instance count if autoscaling runs fewer than its maximum, otherwise ""."""
     most = greatest(service)
     return f" ({show(count, 'instances')} at peak)" if isinstance(most, Known) and count < most.value else ""
 
 
 def _slow_shard_note(call: Call, waiting: float, free: float) -> str:
-    """Return the clause that one slow shard is enough to fill the free slots, or "" if it is not."""
+    """Return a note that one slow shard is enough to tie up the `free` workers, or "" if it isn't."""
     share = 1.0 if call.target is None else largest_single_cause(call.target) * max(1.0, call.spec.per_request)
     if share >= 1 or not exceeds(waiting * share, free):
         return ""
@@ -290,7 +296,7 @@ def _slow_shard_note(call: Call, waiting: float, free: float) -> str:
 
 
 def _occupancy_if_slow(calls: list[Call], count: int, analyses: Analyses) -> Occupancy:
-    """Return how the caller's slots are used if these calls hang, as `archlint impact --slow` computes it."""
+    """Return how the caller's workers are used if these calls hang, as `archlint impact --slow` computes it."""
     from archlint.analysis.cascades.occupancy import Demand, occupancy_if_hanging
 
     times = ((call, time_waited(call, analyses.retries)) for call in calls)
@@ -301,7 +307,7 @@ def _occupancy_if_slow(calls: list[Call], count: int, analyses: Analyses) -> Occ
 
 
 def _describe_waiting(call: Call, usage: Occupancy, waiting: float, calculation: str) -> str:
-    """Return the clause that says how many requests wait, and how they fill the caller's slots."""
+    """Return a clause that says how many requests wait, and how they tie up the caller's workers."""
     available = usage.slots or 0.0
     workers = f"{show_all(available, 'workers')} in '{call.caller.label}'"
     text = f"{show(waiting, 'requests')} wait for it"
@@ -322,7 +328,7 @@ def _describe_waiting(call: Call, usage: Occupancy, waiting: float, calculation:
 def _slow_call_remedy(calls: list[Call], clears: Iterable[Clear], analyses: Analyses, *, hurts_others: bool) -> Remedy:
     """Return the advice for the first of the calls to one target: a bulkhead, a shorter wait or a circuit breaker."""
     call = calls[0]
-    # What is advised must also hold for fewer instances than the most that the finding counts.
+    # The finding assumes the most instances at peak, but the advice must also work with the fewest.
     count = fewest_at_peak(call.caller, analyses)
     usage = _occupancy_if_slow(calls, count, analyses)
     breaker = (
@@ -330,7 +336,7 @@ def _slow_call_remedy(calls: list[Call], clears: Iterable[Clear], analyses: Anal
         + quoted_edit("circuit_breaker: {error_rate: 50%}", call)
         + ")"
     )
-    # A bulkhead helps only if other requests can use the slots that it leaves free.
+    # A bulkhead helps only if other requests can use the workers that it leaves free.
     bulkhead = limit_waiting(call, _max_bulkhead_size(usage, count), analyses) if hurts_others else ""
     timeout = _advise_timeout(call, clears, analyses)
     if call.spec.timeout == NONE:
@@ -342,7 +348,7 @@ def _slow_call_remedy(calls: list[Call], clears: Iterable[Clear], analyses: Anal
 
 
 def _advise_short_wait(usage: Occupancy) -> Remedy:
-    """Return the advice to limit the wait for a connection of a full pool, or "" if no limit frees enough slots."""
+    """Return advice to set an `acquire_timeout` on a full pool, or "" if no timeout frees enough workers."""
     if not usage.pools or not usage.pools[0].rate:
         return ""
     pool = usage.pools[0]
@@ -373,16 +379,16 @@ def _advise_timeout(call: Call, clears: Iterable[Clear], analyses: Analyses) -> 
 
 
 def _wide_bulkhead_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
-    """Yield a finding if the call's bulkhead is below the number of slots, but leaves too few for other work."""
+    """Yield a finding if the call's bulkhead is below the worker count, but leaves too few for other work."""
     count = analyses.capacity.most_at_peak(call.caller)
     if not isinstance(count, Known) or not fills_its_bulkhead(call, analyses.capacity):
         return
     usage = _occupancy_if_slow([call], count.value, analyses)
-    slots = usage.slots or 0.0
+    workers = usage.slots or 0.0
     if (
         not usage.is_full
-        or _has_too_few_slots_anyway(call, slots, analyses)
-        or not _other_requests_share_slots(call, [call], analyses)
+        or _lacks_workers_anyway(call, workers, analyses)
+        or not _other_requests_share_workers(call, [call], analyses)
     ):
         return
     yield Finding(
@@ -393,13 +399,13 @@ def _wide_bulkhead_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
         message=(
             f"If {name_targets(call)} is slow, its bulkhead still lets {show(usage.waiting, 'requests')} wait for it. "
             f"Other work needs another {show(usage.other, 'workers')}, but '{call.caller.label}' has only "
-            f"{show(slots)} in total"
+            f"{show(workers)} in total"
         ),
-        exposure=quotient(usage.needed, slots),
+        exposure=quotient(usage.needed, workers),
         evidence=(
             Evidence("requests waiting", usage.waiting),
             Evidence("slots of other work", usage.other),
-            Evidence("slots", slots),
+            Evidence("slots", workers),
         ),
         formula=FORMULA,
         remedy=_slow_call_remedy([call], (), analyses, hurts_others=True),
@@ -407,68 +413,73 @@ def _wide_bulkhead_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
 
 
 def _max_bulkhead_size(usage: Occupancy, count: int) -> int:
-    """Return the most slots of one instance that the call may hold, so that enough stay free for other work."""
-    slots = usage.slots or 0.0
-    return max(0, min(math.ceil(slots / count) - 1, math.floor((slots - usage.other) / count + 1e-9)))
+    """Return the most workers per instance that the call may hold while leaving enough for other work."""
+    workers = usage.slots or 0.0
+    all_but_one = math.ceil(workers / count) - 1
+    spare = math.floor((workers - usage.other) / count + 1e-9)
+    return max(0, min(all_but_one, spare))
 
 
 def _calls_to_same_target(call: Call, analyses: Analyses) -> list[Call]:
     """Return the caller's calls that wait for the same target, sorted by waiting requests, the most first."""
     waiting_by_call: list[tuple[float, Call]] = []
     for other in calls_to_same_targets(call):
-        if other is call or (other.targets and holds_a_slot(other)):
-            waiting = requests_waiting([other], analyses.load, analyses.retries, at_least=True)
-            if (
-                isinstance(waiting, Known)
-                and waiting.value < math.inf
-                and not is_held_apart(other, analyses.capacity, analyses.retries)
-            ):
-                waiting_by_call.append((waiting.value, other))
+        if other is not call and not (other.targets and holds_a_slot(other)):
+            continue
+        waiting = requests_waiting([other], analyses.load, analyses.retries, at_least=True)
+        if not isinstance(waiting, Known):
+            continue
+        if waiting.value < math.inf and not is_held_apart(other, analyses.capacity, analyses.retries):
+            waiting_by_call.append((waiting.value, other))
     return [other for _, other in sorted(waiting_by_call, key=lambda pair: -pair[0])]
 
 
-def _has_too_few_slots_anyway(call: Call, available: float, analyses: Analyses) -> bool:
-    """Return whether the caller has too few slots even if nothing is slow. LAW020 reports that."""
+def _lacks_workers_anyway(call: Call, available: float, analyses: Analyses) -> bool:
+    """Return whether the caller has too few workers even if nothing is slow. LAW020 reports that."""
     load = analyses.load.requests(call.caller)
     time = stated(call.caller.spec, "capacity.service_time")
     return isinstance(load, Known) and time is not None and exceeds(load.value * time, available)
 
 
-def _other_requests_share_slots(call: Call, same_target_calls: list[Call], analyses: Analyses) -> bool:
-    """Return whether requests that could succeed without the target use the same slots."""
+def _other_requests_share_workers(call: Call, same_target_calls: list[Call], analyses: Analyses) -> bool:
+    """Return whether requests that could succeed without the target use the same workers."""
     requests = analyses.load.requests(call.caller)
     has_alternate = call.is_required and {step.use for step in call.fallback_steps} == {"alternate"}
     if not (call.is_hard or has_alternate):
         return True
     if not isinstance(requests, Known):
         return all(other.share() < 1 or restriction_of(other) for other in same_target_calls)
-    by_kind: dict[object, float] = {}
+    rate_by_request_kind: dict[object, float] = {}
     for other in same_target_calls:
         rate = analyses.load.of_call(other)
         kind = restriction_of(other)
         if isinstance(rate, Known):
-            by_kind[kind] = max(requests_making(other, rate.value), by_kind.get(kind, 0.0))
-    return exceeds(requests.value, sum(by_kind.values()))
+            rate_by_request_kind[kind] = max(requests_making(other, rate.value), rate_by_request_kind.get(kind, 0.0))
+    return exceeds(requests.value, sum(rate_by_request_kind.values()))
 
 
-def _clears_of_slots(call: Call, rate: float, count: int, usage: Occupancy, analyses: Analyses) -> Iterator[Clear]:
-    """Yield a bulkhead and a timeout that each leave enough slots free and cut off no healthy call."""
-    waiting = (stated(call.spec, "bulkhead.max_waiting") or 0) if is_stated(call.spec.bulkhead) else 0
+def _bulkhead_and_timeout_clears(
+    call: Call, rate: float, count: int, usage: Occupancy, analyses: Analyses
+) -> Iterator[Clear]:
+    """Yield a bulkhead and a timeout that each leave enough workers free and cut off no healthy call."""
+    max_waiting = (stated(call.spec, "bulkhead.max_waiting") or 0) if is_stated(call.spec.bulkhead) else 0
     times = (slowest_healthy(analyses.latencies.as_promised.quantiles(target)) for target in call.targets)
-    places = _max_bulkhead_size(usage, count) - int(waiting)
+    bulkhead_size = _max_bulkhead_size(usage, count) - int(max_waiting)
     healthy_latency = max(times, default=0.0)
-    if places * count > rate * healthy_latency and call.spec.bulkhead != "none":
-        yield Clear("bulkhead.max_concurrent", places, str(places), WARNING)
-    tries = tries_of_slow(call)
+    if bulkhead_size * count > rate * healthy_latency and call.spec.bulkhead != "none":
+        yield Clear("bulkhead.max_concurrent", bulkhead_size, str(bulkhead_size), WARNING)
+    attempts = tries_of_slow(call)
     pauses = waits(call)
     has_plain_timeout = call.has_timeout and try_limit(call) == Known(call.timeout)
-    if not has_plain_timeout or not isinstance(tries, Known):
+    if not has_plain_timeout or not isinstance(attempts, Known):
         return
-    pause = pauses.value if tries.value > 1 and isinstance(pauses, Known) else 0.0
+    pause = pauses.value if attempts.value > 1 and isinstance(pauses, Known) else 0.0
     available = min([(usage.slots or 0.0) - usage.other, *(pool.size for pool in usage.pools)])
-    longest = (available / rate / rounds(call) - pause) / tries.value
-    if longest > healthy_latency and all(_ends_within(target, longest, analyses) for target in call.targets):
-        limit = at_most(longest, "s")
+    longest_timeout = (available / rate / rounds(call) - pause) / attempts.value
+    if longest_timeout > healthy_latency and all(
+        _ends_within(target, longest_timeout, analyses) for target in call.targets
+    ):
+        limit = at_most(longest_timeout, "s")
         yield Clear(call.timeout_field, limit.value, limit.text, WARNING)
 
 

@@ -54,7 +54,7 @@ _SPARE = 1
 """The connections that a fix leaves free even when all pools are full, so that an administrator can connect."""
 
 
-def _has_connection_figures(server: Component) -> bool:
+def _sets_limit_or_pool_size(server: Component) -> bool:
     """Return whether the server states its connection limit, or a caller of the store states its pool size."""
     if not isinstance(server, Datastore | Cache | Network):
         return False
@@ -68,7 +68,7 @@ def _has_connection_figures(server: Component) -> bool:
     "LAW022",
     "pools-exceed-connections",
     severity=ERROR,
-    applies=_has_connection_figures,
+    applies=_sets_limit_or_pool_size,
     mentions=("pool", "connections"),
     harm=3,
     when=3,
@@ -174,7 +174,9 @@ def _measured_peak_findings(server: Component, limit: ConnectionLimit, analyses:
     """Yield a finding if the server's measured peak of connections is near or at its limit."""
     peak = stated(server.spec, "connections.peak")
     accepted = limit.usable_in_part
-    if not peak or (peak < accepted and (peak_beyond_pools(server) or 0) <= NEAR * accepted):
+    if not peak:
+        return
+    if peak < accepted and (peak_beyond_pools(server) or 0) <= NEAR * accepted:
         return
     was_full = peak >= (limit.most if limit.is_default_reserve else accepted)
     needed_limit = math.ceil(peak / NEAR) + limit.reserve
@@ -215,14 +217,14 @@ def _full_scale_finding(
     accepted = limit.usable
     unpooled = sum(pool.usual for pool in pools if pool.is_unpooled)
     stated_limit = limit.most * limit.parts if limit.is_default_reserve else accepted
-    of_other_jobs = sum(
-        sorted(pool.usual for pool in pools if isinstance(pool.holder, Job))[:-1]
-    )  # jobs may never meet
+    # Jobs may never run at the same time, so only the largest one is certain to count.
+    job_connections = sorted(pool.usual for pool in pools if isinstance(pool.holder, Job))
+    of_other_jobs = sum(job_connections[:-1])
     total = usual if usual > stated_limit else deploying
     is_certain = usual - unpooled - of_other_jobs > stated_limit
     peak = stated(server.spec, "connections.peak")
     if peak and peak <= NEAR * accepted and all(stated(pool.call.spec, "pool.opens") != "at-once" for pool in pools):
-        is_certain = False  # they fill only while the store is slow
+        is_certain = False  # the pools fill only while the store is slow
     parts = _where_limit_applies(server, limit)
     reserve = f" ({show(limit.most)} minus {show(limit.reserve)} reserved by default)" * limit.is_default_reserve
     terms = _format_pool_sum(pools, is_deploying=total != usual)
@@ -315,9 +317,9 @@ def _remedy_at_peak(store: Component, crowding: Crowded, analyses: Analyses) -> 
     size = replace(crowding, most=crowding.most - _SPARE).size_that_fits
     pool = next(pool for pool in pools_at(store) if pool.call is crowding.caller.call)
     at_peak = replace(pool, processes=crowding.caller.replicas(1.0) * of_processes(pool.holder))
-    options: list[Remedy] = (
-        ["Lower `pool.size` to " + edit("pool.size", size)] if size >= least_size(at_peak, analyses.load) else []
-    )
+    options: list[Remedy] = []
+    if size >= least_size(at_peak, analyses.load):
+        options.append("Lower `pool.size` to " + edit("pool.size", size))
     if takes_a_pooler(store):
         options.append(add_pooler(store, crowding.most))
     if len(options) < 2:

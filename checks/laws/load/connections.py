@@ -185,19 +185,19 @@ FORWARDING_KINDS = frozenset({"backbone", "firewall", "nat", "resolver", "vpn"})
 
 @dataclass(frozen=True, slots=True)
 class _Connection:
-    """The two ends of one connection: `before` is the idle timeout of the end that opens, `after` of the other."""
+    """The two ends of one connection, with their idle timeouts in seconds."""
 
-    opens: Element
-    before: float | None
-    accepts: Element
-    after: float | None
+    client: Element
+    client_timeout: float | None
+    server: Element
+    server_timeout: float | None
 
     @property
     def missing(self) -> tuple[str, ...]:
-        """Return the field of the accepting end's idle timeout, if only the opening end states one."""
-        if self.before is None or self.after is not None:
+        """Return the path of the server's idle timeout field, if only the client sets one."""
+        if self.client_timeout is None or self.server_timeout is not None:
             return ()
-        return (f"{self.accepts.path[0]}.*.idle_timeout",)
+        return (f"{self.server.path[0]}.*.idle_timeout",)
 
 
 def _connections_on_path(call: Call) -> Iterator[_Connection]:
@@ -206,10 +206,9 @@ def _connections_on_path(call: Call) -> Iterator[_Connection]:
     client_timeout = _timeout_seconds(stated(call.spec, IDLE))
     lifetime = _timeout_seconds(stated(call.spec, "connections.lifetime"))
     if lifetime is not None:
-        client_timeout = (
-            lifetime if client_timeout is None else min(client_timeout, lifetime)
-        )  # no connection is idle for longer than it lives
-    # A network without an idle timeout only forwards connections, and so do some others.
+        # A connection can't be idle for longer than its lifetime.
+        client_timeout = lifetime if client_timeout is None else min(client_timeout, lifetime)
+    # A network becomes the next hop's client, unless it only forwards connections or has no idle timeout.
     for network in call.through:
         server_timeout = _timeout_seconds(idle_timeout(network))
         if server_timeout is not None:
@@ -222,8 +221,10 @@ def _connections_on_path(call: Call) -> Iterator[_Connection]:
 
 
 def _timeout_seconds(value: float | str | None) -> float | None:
-    """Return a stated timeout in seconds: infinite for "none", and None if it is not stated."""
-    return math.inf if value == "none" else None if value is None else float(value)
+    """Return a timeout in seconds: infinity for "none", and None if it is unset."""
+    if value == "none":
+        return math.inf
+    return None if value is None else float(value)
 
 
 def _idle_timeout_findings(call: Call) -> Iterator[Finding]:
@@ -231,16 +232,13 @@ def _idle_timeout_findings(call: Call) -> Iterator[Finding]:
     if _retries_resets(call):
         return
     for connection in _connections_on_path(call):
-        client = connection.opens
-        client_timeout = connection.before
-        server = connection.accepts
-        server_timeout = connection.after
-        if (
-            client_timeout is None
-            or server_timeout is None
-            or server_timeout > client_timeout
-            or client_timeout == server_timeout == math.inf
-        ):
+        client = connection.client
+        client_timeout = connection.client_timeout
+        server = connection.server
+        server_timeout = connection.server_timeout
+        if client_timeout is None or server_timeout is None:
+            continue
+        if server_timeout > client_timeout or client_timeout == server_timeout == math.inf:
             continue
         name = call.caller.label if client is call else client.name
         client_text = (

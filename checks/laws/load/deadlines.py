@@ -203,7 +203,8 @@ def _queue_stays_short(service: Service, served_in_time: float) -> bool:
         if not adapts(call):
             count = greatest(call.caller)
             in_flight += limit_in_flight(call) * count.value if isinstance(count, Known) else math.inf
-    return in_flight < math.inf and in_flight <= served_in_time * (replicas.value if isinstance(replicas, Known) else 1)
+    fewest_replicas = replicas.value if isinstance(replicas, Known) else 1
+    return in_flight < math.inf and in_flight <= served_in_time * fewest_replicas
 
 
 def _clears_of_queue(max_wait: float, rate: float) -> Iterator[Clear]:
@@ -348,6 +349,7 @@ def _callee_findings(
 
 
 def _is_from_long_retries(call: Call, overrun: TooLong, analyses: Analyses) -> bool:
+    """Return whether the overrun comes only from one inner call's retries, which PRM082 reports."""
     if len(overrun.slow.calls) > 1 or retries_timeouts(call):
         return False
     return _retries_outlast_deadline(overrun.slow.calls[0], overrun.seconds, analyses)
@@ -367,19 +369,19 @@ def _without_long_retries(call: Call, outer_timeout: float, overrun: TooLong, an
 
 def _severity_of_inversion(call: Call, outer_timeout: float, overrun: TooLong, analyses: Analyses) -> Severity:
     slowest = overrun.slow.calls[0]
-    count = len(overrun.slow.calls)
-    retries = retries_timeouts(call)
+    slow_call_count = len(overrun.slow.calls)
+    caller_retries = retries_timeouts(call)
     # At most two attempts of such an optional read overlap.
-    is_bridged = not call.is_hard and not call.may_write and overrun.seconds <= 2 * outer_timeout
-    is_rare = not retries and slowest.share() <= RARE_SHARE
-    if is_bridged or is_rare or (count == 1 and _is_ended_by_target(slowest, outer_timeout)):
+    is_harmless_read = not call.is_hard and not call.may_write and overrun.seconds <= 2 * outer_timeout
+    is_rare = not caller_retries and slowest.share() <= RARE_SHARE
+    if is_harmless_read or is_rare or (slow_call_count == 1 and _is_ended_by_target(slowest, outer_timeout)):
         return INFO
     is_long = exceeds(overrun.seconds, NARROW * outer_timeout)
-    if count > 1 or _overruns_only_with_late_answers(slowest, outer_timeout, analyses):
-        return WARNING if count <= 2 and retries and is_long else INFO
-    if retries and is_long:
+    if slow_call_count > 1 or _overruns_only_with_late_answers(slowest, outer_timeout, analyses):
+        return WARNING if slow_call_count <= 2 and caller_retries and is_long else INFO
+    if caller_retries and is_long:
         return ERROR
-    return WARNING if retries or is_long else INFO
+    return WARNING if caller_retries or is_long else INFO
 
 
 def _inversion_findings(call: Call, outer_timeout: float, overrun: TooLong, analyses: Analyses) -> Iterator[Finding]:
@@ -388,7 +390,7 @@ def _inversion_findings(call: Call, outer_timeout: float, overrun: TooLong, anal
     slowest = overrun.slow.calls[0]
     count = len(overrun.slow.calls)
     if show(longest, "s") == show(outer_timeout, "s"):
-        return  # a second of 10 minutes
+        return  # the overrun disappears in rounding, like 1s over 10 minutes
     retries = retries_timeouts(call)
     worker = slowest.caller.label
     waiter = first_to_give_up(call).label
@@ -427,7 +429,7 @@ def _remedy_for_inversion(call: Call, overrun: TooLong, outer_timeout: float, an
     """Return shorter inner timeouts or, if their targets need more time, a longer outer timeout."""
     advice = timeout_advice(analyses)
     propagate = "Propagate the caller's deadline (" + passed_deadline(overrun.calls) + ")"
-    # Another Fix on the screen may shorten the outer timeout.
+    # Another finding's fix may shorten the outer timeout, so try to fit that planned value first.
     if shorter := advice.shorten(overrun.calls, advice.planned(call)) or advice.shorten(overrun.calls, outer_timeout):
         note = ", so all attempts finish in time" if _any_retries_timeouts(overrun.calls) else ""
         raise_outer = advice.raise_outer([call], overrun.calls[0].caller, overrun.steps[-1].seconds)
@@ -444,14 +446,16 @@ def _any_retries_timeouts(calls: tuple[Call, ...]) -> bool:
 
 
 def _overruns_only_with_late_answers(call: Call, outer_timeout: float, analyses: Analyses) -> bool:
-    """Return whether only several answers just before their timeouts can exceed the outer timeout.
+    """Return whether the outer timeout is exceeded only if several responses arrive just before their timeouts.
 
-    A target that hangs then fails the request in time.
+    If the target simply hangs, the first call times out and fails the request in time.
     """
     calls_to_target = [other for other in calls_to_same_targets(call) if other.follows_request]
-    times_held = (time_held(other, analyses.retries) for other in calls_to_target)
-    fits = all(isinstance(time, Known) and not exceeds(time.value, outer_timeout) for time in times_held)
-    return call in calls_to_target and fits and all(other.is_hard for other in calls_to_target)
+    for other in calls_to_target:
+        held = time_held(other, analyses.retries)
+        if not isinstance(held, Known) or exceeds(held.value, outer_timeout):
+            return False
+    return call in calls_to_target and all(other.is_hard for other in calls_to_target)
 
 
 def _is_ended_by_target(call: Call, outer_timeout: float) -> bool:

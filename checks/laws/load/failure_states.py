@@ -140,7 +140,7 @@ def failure_state_overload(component: Component, analyses: Analyses) -> Iterator
 
 
 def _is_harmless(component: Component, takeover: TakenOver) -> bool:
-    """Return whether the overloaded component only refuses calls that are optional or have a further fallback."""
+    """Return whether the overloaded component only rejects calls that are optional or have a further fallback."""
     covered = (not call.spec.required or component in call.fallbacks[:-1] for call in takeover.calls)
     return takeover.refuses and not takeover.before and bool(takeover.calls) and all(covered)
 
@@ -154,7 +154,7 @@ def _overload_finding(component: Component, takeover: TakenOver, summary: str) -
     load, capacity, usual_load = (show(rate, "/s") for rate in (use.load, use.capacity, takeover.before))
     effect = "it rejects the rest" if takeover.refuses else "it fails too"
     severity = WARNING if takeover.refuses or is_estimated(component) else ERROR
-    if not takeover.before:  # it only replaces the other one, so its overload is no worse than that one alone
+    if not takeover.before:  # it is a pure standby, so overloading it is no worse than having none
         severity = INFO if isinstance(takeover.lost, External) else WARNING
     alternative = _advise_default_answer(component, takeover.lost)
     if _is_harmless(component, takeover):
@@ -185,7 +185,8 @@ def _advise_more_capacity(component: Component, use: Use) -> Remedy:
     """Return the instruction to let the component serve this load with headroom, with the new values if known."""
     field = _capacity_field(component)
     rate = round_up(use.load / NEAR, "/s")
-    advice = f"Raise {f'`{field}` on' if field else 'the capacity of'} '{component.short_label}' to handle "
+    what = f"`{field}` on" if field else "the capacity of"
+    advice = f"Raise {what} '{component.short_label}' to handle "
     if isinstance(component, External) and isinstance(stated(component.spec, field), float):
         return advice + edit(field, rate.text)
     multiple = rate.value / use.capacity if use.capacity else 0.0
@@ -227,7 +228,7 @@ def _capacity_field(component: Component) -> str:
 
 
 def _deploy_stops_replicas_first(service: Service, analyses: Analyses) -> bool:
-    """Return whether a deploy may stop old replicas before new ones serve, as stated or by default in Kubernetes."""
+    """Return whether a deploy may stop old replicas before new ones are ready, which is the Kubernetes default."""
     deploy = given(service.spec.deploy)
     if deploy.max_unavailable is not None or deploy.strategy == "recreate":
         return True
@@ -388,7 +389,7 @@ def _unavailable_in_deploy(service: Service, count: int) -> int:
     max_unavailable = ROLLING if deploy.max_unavailable is None else deploy.max_unavailable
     if deploy.strategy == "blue-green":
         return 0
-    return min(
-        count,
-        max_unavailable if isinstance(max_unavailable, int) else math.floor(count * float(max_unavailable) + 1e-9),
-    )
+    if isinstance(max_unavailable, int):
+        return min(count, max_unavailable)
+    share = float(max_unavailable)
+    return min(count, math.floor(count * share + 1e-9))

@@ -166,7 +166,7 @@ def _transfer_cost_findings(
     """Yield a finding if the traffic costs more than `max_share` of the budget. `kind` is "region" or "zone"."""
     budget = stated(system.spec, "budget")
     if budget is None or not exceeds(traffic.cost, max_share * budget):
-        missing = (*(("budget",) if budget is None else ()), *traffic.missing)
+        missing = ("budget", *traffic.missing) if budget is None else traffic.missing
         if missing:
             raise Unknown(*missing)
         return
@@ -215,7 +215,7 @@ def _describe_transfer(transfer: Transfer) -> str:
 def _smaller_size_clears(
     traffic: Moved, costliest: Transfer, allowed_cost: float, severity: Severity
 ) -> Iterator[Clear]:
-    """Yield the size at which the cost fits, if one stated size of one call causes all of the cost."""
+    """Yield the size at which the cost fits the budget, if a single size field of one call causes all of it."""
     stated_size = stated(costliest.at.spec, costliest.field)
     if (
         traffic.missing
@@ -302,7 +302,7 @@ def _late_requests(requests: Iterable[Request]) -> list[Request]:
 
 
 def _late_requests_by_call(requests: Iterable[Request]) -> dict[Call, Request]:
-    """Return the worst late request for each call that is the longest of one."""
+    """Group the late requests by their slowest call, and return the worst request of each group."""
     by_call: dict[Call, Request] = {}
     for request in _late_requests(requests):
         by_call.setdefault(_longest_trip(request).call, request)
@@ -321,11 +321,12 @@ def _slow_chain_finding(service: Service, analyses: Analyses) -> Finding | None:
     request = late_requests[0]
     first, *later_trips = chains.longest_chain(max(request.trips, key=lambda trip: trip.time))
     # If a service in the chain has its own finding, that finding names the cause.
-    for caller in (trip.call.caller for trip in later_trips):
-        if isinstance(caller, Service) and _late_requests(
-            requests_of(caller, trips_of(caller, geography)[0], geography)
-        ):
-            return None
+    for later_trip in later_trips:
+        caller = later_trip.call.caller
+        if isinstance(caller, Service):
+            caller_trips, _ = trips_of(caller, geography)
+            if _late_requests(requests_of(caller, caller_trips, geography)):
+                return None
     path = " -> ".join((first.call.label, *(trip.call.called for trip in later_trips[:NAMED])))
     return Finding(
         at=first.call,

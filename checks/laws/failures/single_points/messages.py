@@ -121,14 +121,14 @@ def finding_of_domain(loss: StopsFlows, grade: Grade[Loss], remedy: Advice, anal
 
 
 def _with_shortfall(finding: Finding, loss: StopsFlows) -> Finding:
-    """Return the finding, with the reason why a stated protection does not take it away."""
+    """Append the reason why a declared protection isn't enough to the finding's message."""
     if loss.shortfall is None:
         return finding
     return replace(finding, message=f"{finding.message}. {upper_first(loss.shortfall.reason)}")
 
 
 def _with_objective_assumption(finding: Finding, grade: Grade[Loss]) -> Finding:
-    """Return the finding, with a note if it is only information because no objective is stated."""
+    """Add a note to the finding if it is info only because no SLO is set."""
     if grade is not NO_OBJECTIVE:
         return finding
     return replace(finding, also_assumes=(*finding.also_assumes, _WITHOUT_OBJECTIVE))
@@ -253,12 +253,12 @@ def _outage_in_words(point: SinglePoint) -> str:
 
 
 def _with_missed_lag(finding: Finding, loss: StopsFlows) -> Finding:
-    """Return the finding, with a note if messages wait longer for the recovery than a consumer promises."""
+    """Add a note to the finding if recovery takes longer than a consumer's lag limit."""
     lag = loss.missed_lag
     failure = loss.point.failure
     if lag is None or failure is None or surely_exceeds_budget(loss):
         return finding
-    if finding.severity == ERROR:  # a stated recovery breaks the promise at any rate
+    if finding.severity == ERROR:  # the declared recovery time exceeds the limit, whatever the failure rate
         traits = tuple(trait for trait in finding.traits if trait is not Trait.ASSUMED_DEFAULT)
         finding = replace(finding, assumes="", traits=traits)
     return replace(
@@ -394,7 +394,7 @@ def guess_in_words(point: SinglePoint) -> str:
 
 
 def _default_recovery_assumption(point: SinglePoint, bridged_seconds: float = 0.0) -> tuple[str, ...]:
-    """Return the assumption of a default recovery time, if the message shows a time and no guess names it."""
+    """Return a note that the message's recovery time is a default, unless another assumption already says so."""
     failure = point.failure
     if failure is None or failure.has_stated_recovery or not words_of_spending(point):
         return ()
@@ -491,7 +491,7 @@ def _sole_provider_finding(loss: SoleProvider, severity: Severity) -> Finding:
     )
     if severity > INFO:
         return finding
-    # The vendors of a system are one finding, and whatever else is said of one comes first.
+    # Merge these info findings into one per system, and rank it below any other finding about a vendor.
     externals = Element(loss.provider.system, "externals", ("externals",), None)
     harm = 0 if _fits_error_budget(loss) else 1
     return replace(finding, caused_by=Related(externals, "are hard dependencies"), harm=harm, when=0)
@@ -536,27 +536,27 @@ def domain_finding(
     """Return the finding that the loss of a zone, region or other domain stops flows after `bridged` seconds."""
     domain = point.element
     assert isinstance(domain, Domain)
-    others = (lost for lost in point.components if lost is not point.place)
-    shown = with_own_hits(point, analyses)
-    is_confined = _is_confined(shown, domain, analyses)
+    also_lost = (lost for lost in point.components if lost is not point.place)
+    own_impact = with_own_hits(point, analyses)
+    is_confined = _is_confined(own_impact, domain, analyses)
     return Finding(
         at=point.place,
         field=field,
         severity=severity,
-        message=_lost_domain_in_words(shown, domain, is_confined=is_confined),
-        summary=_summary_of_domain(shown, domain, is_confined=is_confined),
+        message=_lost_domain_in_words(own_impact, domain, is_confined=is_confined),
+        summary=_summary_of_domain(own_impact, domain, is_confined=is_confined),
         exposure=point.exposure,
         evidence=evidence_of(point),
         formula=FORMULA,
         remedy=remedy,
         related=(
-            *(Related(lost, f"goes down with {point.quoted_label}", field) for lost in others),
-            *stopped_flows(shown),
+            *(Related(lost, f"goes down with {point.quoted_label}", field) for lost in also_lost),
+            *stopped_flows(own_impact),
         ),
         key=f"{domain.kind} {domain.name}",
         shares=() if is_wide(domain) else (f"places of {point.place.label}",),
         assumes=guess_in_words(point),
-        also_assumes=_default_recovery_assumption(shown, bridged),
+        also_assumes=_default_recovery_assumption(own_impact, bridged),
         lost=tuple(lost.label for lost in (domain, *point.others)),
         traits=traits_of_reach(point),
     )

@@ -1,4 +1,4 @@
-"""The phrases and figures that all findings on a lost instance or domain share."""
+"""Phrases and evidence shared by all findings about a lost instance or failure domain."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def names_of_lost(point: SinglePoint, *further: Component) -> str:
 
 
 def names_of_hits(point: SinglePoint) -> str:
-    """Return the names of the stopped flows, or of their entries where a flow says no more than its entry."""
+    """Return the names of the affected flows. A flow of all requests to an entry is named after that entry."""
     return phrases.listed([_name_of_hit(hit, point) for hit in point.hits], most=NAMED)
 
 
@@ -79,9 +79,16 @@ def effect_of(point: SinglePoint) -> str:
 
 
 def traits_of_reach(point: SinglePoint) -> tuple[Trait, ...]:
-    """Return `STOPS_ALL` if the loss stops each flow with an objective. Without any, a whole domain is assumed to."""
-    promised = _flows_with_objective(point.place.system)
-    stops_all = promised <= {hit.flow for hit in point.hits} if promised else isinstance(point.element, Domain)
+    """Return `STOPS_ALL` if the loss takes down every flow that has an SLO.
+
+    If no flow has an SLO, losing a whole failure domain is assumed to take down everything.
+    """
+    slo_flows = _flows_with_objective(point.place.system)
+    if slo_flows:
+        stopped = {hit.flow for hit in point.hits}
+        stops_all = slo_flows <= stopped
+    else:
+        stops_all = isinstance(point.element, Domain)
     return (Trait.STOPS_ALL,) if stops_all else ()
 
 

@@ -80,14 +80,14 @@ def remedy_for_zone(point: SinglePoint) -> Advice:
     for component in lost:
         for change in _changes_for_zone(component):
             by_text.setdefault(str(change), []).append((component, change))
-    sentences = [_for_all(text, changes) for text, changes in by_text.items()]
+    sentences = [_merge_instructions(text, changes) for text, changes in by_text.items()]
     fix = joined(" ", sentences)
     # Where the team has to choose the zones, the other edits alone do not help.
-    is_whole = all(sentence.alternatives[0].edits for sentence in sentences)
-    return Advice(_field_for_zone(first), fix if is_whole else as_manual_step(fix))
+    all_have_edits = all(sentence.alternatives[0].edits for sentence in sentences)
+    return Advice(_field_for_zone(first), fix if all_have_edits else as_manual_step(fix))
 
 
-def _for_all(template: str, changes: Sequence[tuple[Component, Remedy]]) -> Fix:
+def _merge_instructions(template: str, changes: Sequence[tuple[Component, Remedy]]) -> Fix:
     """Return one instruction for components that need the same change, with the edits of each."""
     names = _names_in_remedy([component for component, _ in changes])
     return with_edits_of(template.replace("{names}", names), (change for _, change in changes))
@@ -103,6 +103,7 @@ def _has_leader(component: Component) -> bool:
 
 
 def _needs_three_zones(component: Component) -> bool:
+    """Return whether the component, or one of its topics, relies on a quorum that two zones cannot protect."""
     count = least_instances(component)
     has_two_nodes = isinstance(count, Known) and count.value == 2  # any third voter runs elsewhere
     if states_technology(component) and setup_of(component).count > 2:
@@ -167,7 +168,8 @@ def _changes_for_zone(component: Component) -> list[Remedy]:
         return ["Run a second instance of {names} in another zone" + in_brackets(second, component) + "."]
     is_spread = len(zones(component)) > 1
     changes: list[Remedy] = []
-    if (is_spread and not _has_leader(component)) or (_needs_three_zones(component) and len(zones(component)) < 3):
+    is_spread_without_leader = is_spread and not _has_leader(component)
+    if is_spread_without_leader or (_needs_three_zones(component) and len(zones(component)) < 3):
         placement = in_zones(component, 3)
         spread = "Spread {names} evenly across 3 zones" + placement + ", so no zone holds half of the members."
         changes.append(spread + _odd_member_note(component))
@@ -234,11 +236,11 @@ def remedy_for_domain(point: SinglePoint, severity: Severity) -> Advice:
     both_places = f"domains: {{{domain.kind}: {names_in_brackets([domain.name, 'OTHER'])}}}"
     statement = " (`zones`)" if field == "zones" else in_brackets((both_places,), *point.components)
     # A single instance needs a second one too, and data needs its copies.
-    is_whole = not any(has_one_instance(lost) or keeps_data(lost) for lost in point.components)
+    edit_is_enough = not any(has_one_instance(lost) or keeps_data(lost) for lost in point.components)
     return Advice(
         field,
         _run_in_second_place(
-            point, f"outside {domain.quoted_label}" + (statement if is_whole else as_manual_step(statement))
+            point, f"outside {domain.quoted_label}" + (statement if edit_is_enough else as_manual_step(statement))
         ),
     )
 
@@ -249,16 +251,16 @@ def _leave_the_host(point: SinglePoint, host: str, severity: Severity) -> Remedy
     if any(component.has_imported("domains.host") for component in point.components):
         replication = _replicate_over_three_hosts(_split_by_replication(stores)[0], host)
         return only_precautions(*replication) + _run_in_second_place(point, "on another host")
-    others = [component for component in point.components if component not in stores]
+    stateless = [component for component in point.components if component not in stores]
     steps: list[Remedy] = []
-    if others:
+    if stateless:
         by_field: dict[str, list[Component]] = {}
-        for single in filter(has_one_instance, others):
+        for single in filter(has_one_instance, stateless):
             by_field.setdefault(least_count_field(single), []).append(single)
         counts = [quoted_on_each(f"{field}: 2", singles) for field, singles in by_field.items()]
-        two_hosts = quoted_on_each(hosts_to_state(host, 2), others)
+        two_hosts = quoted_on_each(hosts_to_state(host, 2), stateless)
         steps.append(
-            f"Run {_names_in_remedy(others)} on a second host too (" + joined(", ", [*counts, two_hosts]) + ")."
+            f"Run {_names_in_remedy(stateless)} on a second host too (" + joined(", ", [*counts, two_hosts]) + ")."
         )
     replicable, other_steps = _split_by_replication(stores)
     steps += _replicate_over_three_hosts(replicable, host)
@@ -268,11 +270,13 @@ def _leave_the_host(point: SinglePoint, host: str, severity: Severity) -> Remedy
 
 def _split_by_replication(components: Sequence[Component]) -> tuple[list[Component], list[Remedy]]:
     """Return the components that more instances help, and the advice for each of the others."""
-    advice = {component: _advice_of_its_own(component) for component in components}
-    return [component for component in components if not advice[component]], list(filter(None, advice.values()))
+    advice = {component: _special_replication_advice(component) for component in components}
+    replicable = [component for component in components if not advice[component]]
+    special_advice = [remedy for remedy in advice.values() if remedy]
+    return replicable, special_advice
 
 
-def _advice_of_its_own(component: Component) -> Remedy:
+def _special_replication_advice(component: Component) -> Remedy:
     """Return the advice for a store that can't simply keep two or three replicas, or "" for any other component."""
     if keeps_data(component) and (
         setup_of(component).count not in (2, 3) or topology_of(component) is Topology.INDEPENDENT
@@ -282,10 +286,10 @@ def _advice_of_its_own(component: Component) -> Remedy:
 
 
 def _with_steps(remedy: Remedy, steps: Sequence[Remedy]) -> Fix:
-    """Return the remedy followed by the steps. If one of them has no edits, the others alone don't help."""
+    """Return the remedy followed by the steps. The whole fix is manual if any part of it has no edits."""
     fix = joined(" ", filter(None, (remedy, *steps)))
-    is_whole = all(as_fix(step).alternatives[0].edits for step in (remedy, *steps) if step)
-    return fix if is_whole else as_manual_step(fix)
+    all_have_edits = all(as_fix(step).alternatives[0].edits for step in (remedy, *steps) if step)
+    return fix if all_have_edits else as_manual_step(fix)
 
 
 def _replicate_over_three_hosts(stores: Sequence[Component], host: str) -> Iterator[Remedy]:

@@ -1,4 +1,4 @@
-"""Grades a single loss. Its cause decides that there is a finding; figures only decide how bad it is."""
+"""Grades a single loss. Its cause decides whether there is a finding, and the numbers only decide the severity."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ QUARTERS_PER_YEAR = 4
 
 
 class Guess(Enum):
-    """An assumption about something that is not stated. Without it, the downtime may fit into the error budget."""
+    """An assumption about an unset field. Without it, the downtime may fit into the error budget."""
 
     CACHE_IS_NEEDED = auto()
     RATE_AND_RECOVERY = auto()
@@ -51,10 +51,11 @@ def guess_behind(point: SinglePoint) -> Guess | None:
     if not failure.has_stated_recovery:
         return Guess.RATE_AND_RECOVERY
     for hit in point.hits:
-        if hit.budget and failure.recovery * hit.share >= (
-            hit.budget.in_window or hit.budget.in_year / QUARTERS_PER_YEAR
-        ):
-            return None  # one failure is enough, at any rate
+        if not hit.budget:
+            continue
+        window_budget = hit.budget.in_window or hit.budget.in_year / QUARTERS_PER_YEAR
+        if failure.recovery * hit.share >= window_budget:
+            return None  # one failure uses up the budget, so the assumed failure rate doesn't matter
     return Guess.RATE
 
 
@@ -63,8 +64,8 @@ def _point_of(loss: Loss) -> SinglePoint | None:
 
 
 def _is_provider_without_fallback(loss: Loss) -> bool:
-    """Return whether a strict objective needs a provider of unknown availability that is stated to have no fallback."""
-    # LAW102 and LAW103 grade a provider whose availability is stated.
+    """Return whether a strict SLO depends on a provider with unknown availability and explicitly no fallback."""
+    # LAW102 and LAW103 grade a provider whose availability is declared.
     if not isinstance(loss, SoleProvider) or loss.limit is not None or loss.point is None:
         return False
     if not any(hit.budget and not exceeds(BEYOND_ONE_PROVIDER, hit.budget.availability) for hit in loss.point.hits):
@@ -88,16 +89,21 @@ def surely_exceeds_budget(loss: Loss) -> bool:
 
 
 def _surely_misses_lag(loss: Loss) -> bool:
-    """Return whether a stated recovery time breaks a consumer's promised lag. The loss of a zone does not count."""
+    """Return whether a declared recovery time exceeds a consumer's lag limit."""
     if isinstance(loss, DelaysWork):
         return loss.failure.has_stated_recovery and not loss.failure.shown
-    if not isinstance(loss, StopsFlows) or loss.missed_lag is None or loss.point.failure is None:
+    if not isinstance(loss, StopsFlows) or loss.missed_lag is None:
         return False
-    is_rare = isinstance(loss.point.element, Domain) and loss.point.element.kind == "zone"
-    return loss.point.failure.has_stated_recovery and not loss.point.failure.shown and not is_rare
+    failure = loss.point.failure
+    if failure is None:
+        return False
+    lost = loss.point.element
+    if isinstance(lost, Domain) and lost.kind == "zone":
+        return False  # zone outages are too rare to count
+    return failure.has_stated_recovery and not failure.shown
 
 
-def _may_break_promise(loss: Loss) -> bool:
+def _may_miss_slo(loss: Loss) -> bool:
     if isinstance(loss, DelaysWork):
         return True
     return isinstance(loss, StopsFlows) and (exceeds_budget(loss.point) or loss.missed_lag is not None)
@@ -183,9 +189,7 @@ SEVERITIES: tuple[Grade[Loss], ...] = (
         "the target can't be met",
         _surely_misses_lag,
     ),
-    Grade(
-        WARNING, "either of those limits is exceeded using default values", "your values may differ", _may_break_promise
-    ),
+    Grade(WARNING, "either of those limits is exceeded using default values", "your values may differ", _may_miss_slo),
     Grade(
         INFO, "only queued work depends on it, and that work can wait", "work is delayed, not lost", _only_pauses_work
     ),
@@ -232,7 +236,7 @@ def _is_usual_wide_loss(point: SinglePoint) -> bool:
     """
     if not isinstance(point.element, Domain) or not is_wide(point.element) or exceeds_budget(point):
         return False
-    # A second vendor, or a failover, was chosen to survive the first, and is lost with it.
+    # A second vendor or a failover exists to survive the primary's outage, so losing both at once isn't typical.
     if point.cause == "alternatives":
         return not all(isinstance(lost, External) for lost in point.components)
     # Nobody expects a failover between the sites of one provider to survive that provider.
