@@ -155,7 +155,7 @@ def _advise_higher_ceiling(index: int, name: str, used: float, unit: str) -> Rem
 
 
 def _growth_in_a_year(component: Component, ceiling: Any, analyses: Analyses) -> float:
-    """Return the factor by which the use grows until a year from today; 1 if no growth is stated."""
+    """Return the factor by which the use grows until a year from today; 1 if no growth is declared."""
     growth = growth_of_use(component, ceiling)
     if growth is None or isinstance(growth, Unknown):
         return 1.0
@@ -167,7 +167,7 @@ def _ceiling_finding(component: Component, index: int, ceiling: Any, use: Use, a
     maximum = float(ceiling.max)
     name = component.label
     unit = _unit_of(ceiling)
-    figures = f"{show(use.at_most, unit)} of {show(maximum, unit)}"
+    usage_of_limit = f"{show(use.at_most, unit)} of {show(maximum, unit)}"
     is_scaled_up = use.factor != 1
     usage = f"reaches {show(use.at_most, unit)} at maximum scale" if is_scaled_up else f"is {show(use.at_most, unit)}"
     message = f"The '{ceiling.name}' limit on '{name}' is {show(maximum, unit)}, and usage {usage}"
@@ -176,7 +176,7 @@ def _ceiling_finding(component: Component, index: int, ceiling: Any, use: Use, a
     if ceiling.on_reach in _EFFECTS_AT_CEILING:
         message += f". Above {show(maximum, unit)}, '{name}' {_EFFECTS_AT_CEILING[ceiling.on_reach]}"
     resource = f"({ceiling.name})" if unit else ceiling.name
-    summary = f"'{name}' {'can reach' if is_scaled_up else 'uses'} {figures}"
+    summary = f"'{name}' {'can reach' if is_scaled_up else 'uses'} {usage_of_limit}"
     scale = f"`{instances_field(component)}`" if (ceiling.grows_with or "").lower() in INSTANCES else "the load"
     use_less = f"cap {scale}" if is_scaled_up else "reduce usage (`use`)"
     in_a_year = use.at_most * _growth_in_a_year(component, ceiling, analyses)

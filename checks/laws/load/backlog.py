@@ -329,8 +329,9 @@ class _Outage:
         catch_up = self.catch_up
         where = "" if self.bottleneck is None else f" at '{self.bottleneck.label}'"
         return (
-            f"After an outage of {self.duration_text}, '{self.consume.consumer.label}' takes {show(catch_up.time, 's')} to "
-            f"catch up on '{self.topic.label}' (a backlog of {show(catch_up.backlog, 'messages')}, with "
+            f"After an outage of {self.duration_text}, '{self.consume.consumer.label}' takes "
+            f"{show(catch_up.time, 's')} to catch up on '{self.topic.label}' "
+            f"(a backlog of {show(catch_up.backlog, 'messages')}, with "
             f"{show(catch_up.rate - catch_up.arriving, '/s')} of spare capacity{where})"
         )
 
@@ -414,11 +415,10 @@ def _with_bottleneck(finding: Finding, outage: _Outage, bottleneck: Component) -
     """Return the finding of a slow catch-up if a component that the consumers call sets their pace."""
     needed = show(outage.catch_up.rate_for(MAX_CATCH_UP_MULTIPLE * outage.catch_up.outage), "/s")
     name = bottleneck.label
+    multiple = outage.catch_up.time / outage.catch_up.outage
     return replace(
         finding,
-        message=(
-            f"{outage.sentence}. That is {show(outage.catch_up.time / outage.catch_up.outage)} times as long as the outage"
-        ),
+        message=f"{outage.sentence}. That is {show(multiple)} times as long as the outage",
         clears=(),
         remedy=f"Raise the limit on '{name}' or call it less often, so consumers can process messages at {needed}.",
     )

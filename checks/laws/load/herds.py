@@ -122,12 +122,13 @@ def recovery_herd(caller: Component, analyses: Analyses) -> Iterator[Finding]:
         yield worst
         # A client has one `reconnect.jitter`, but each startup call of a service needs its own `jitter`.
         other_calls = [] if isinstance(caller, Client) else [call for call in herds if call is not worst.at]
-        for alone in ({call: herds[call]} for call in other_calls):
+        for call in other_calls:
+            alone = {call: herds[call]}
             if finding := _worst_overload(caller, alone, reached_by(alone, analyses.load)):
                 yield finding
         return
     if isinstance(caller, Service) and not reached and all(call.spec.phase not in STARTING for call in caller.calls):
-        raise NotApplicable  # only an order of starts is stated
+        raise NotApplicable  # only a startup order is declared, without any startup calls
     missing = [name for estimate in estimates if isinstance(estimate, Unknown) for name in estimate.fields]
     if missing or not reached:
         raise Unknown(*(missing or ["services.*.capacity.per_replica"]))
@@ -151,8 +152,8 @@ def _is_held_back(reached: Reached, herds: dict[Call, Herd]) -> bool:
     The reached component may reject it, or a limit in front of it.
     """
     limit = rate_limit(reached.component)
-    refuses = refuses_excess(reached.component) and (limit is None or not exceeds(limit, reached.most))
-    if not refuses and exceeds(reached.admitted, reached.most):
+    rejects_excess = refuses_excess(reached.component) and (limit is None or not exceeds(limit, reached.most))
+    if not rejects_excess and exceeds(reached.admitted, reached.most):
         return False
     return all(_spreads_retries(herd) for herd in herds.values())
 

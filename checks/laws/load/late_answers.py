@@ -1,4 +1,4 @@
-"""Good answers that arrive after the timeout: failures although the caller and its target are healthy."""
+"""Responses that arrive after the timeout, so requests fail although the caller and its target are healthy."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ from archlint.system.naming import name_element, name_targets
 
 def _can_time_out(call: Call | Flow) -> bool:
     """Return whether a timeout can make the call or flow fail."""
-    if isinstance(call, Flow):  # LIM180 judges the networks that name their technology
+    if isinstance(call, Flow):  # LIM180 checks the networks that name their technology
         return any(
             stated(network.spec, "timeout") and not stated(network.spec, "technology") for network in call.through
         )
@@ -110,25 +110,25 @@ def timeout_cuts_into_slo(waiter: Call | Flow, analyses: Analyses) -> Iterator[F
     call = way_in(waiter) if isinstance(waiter, Flow) else waiter
     if call is None:
         raise NotApplicable
-    promise = _objective_for_call(call, analyses) if fails_on_timeout(call) else None
-    if not call.targets or (promise is not None and promise.share <= 0):
+    slo = _objective_for_call(call, analyses) if fails_on_timeout(call) else None
+    if not call.targets or (slo is not None and slo.share <= 0):
         raise NotApplicable
-    if promise is None:
+    if slo is None:
         yield from _short_timeout_findings(call, analyses)
         return
     latency = one_of([analyses.latencies.quantiles(target) for target in call.targets])
-    limit, tries = need(call, try_limit(call), tries_of_slow(call))
-    losses = _Losses(promise.share, max(1, round(call.spec.per_request)), tries)
+    limit, attempts = need(call, try_limit(call), tries_of_slow(call))
+    losses = _TimeoutLosses(slo.share, max(1, round(call.spec.per_request)), attempts)
     late_share = analyses.latencies.timed_out(call)
-    failed_share = promise.share * (late_share or 0.0)
+    failed_share = slo.share * (late_share or 0.0)
     max_failed_share = losses.of(1 - latency.within(limit))
-    if not exceeds(failed_share, promise.budget):
+    if not exceeds(failed_share, slo.budget):
         if late_share is None:
             yield from _short_timeout_findings(call, analyses)
-        elif exceeds(max_failed_share, promise.budget):
-            raise Unknown(f"{_target_section(call)}.*.{field_of(losses.quantile(promise.budget))}")
+        elif exceeds(max_failed_share, slo.budget):
+            raise Unknown(f"{_target_section(call)}.*.{field_of(losses.quantile(slo.budget))}")
         return
-    longer = _longer_timeout_clear(call, latency, losses, promise.budget)
+    longer = _longer_timeout_clear(call, latency, losses, slo.budget)
     yield Finding(
         at=call,
         field=call.timeout_field,
@@ -136,16 +136,16 @@ def timeout_cuts_into_slo(waiter: Call | Flow, analyses: Analyses) -> Iterator[F
         message=(
             f"The {show(limit, 's')} timeout on {name_element(call)} cuts off at least "
             f"{show(latency.exceeding(limit), 'fraction')} of responses. As a result, {show(failed_share, 'fraction')} "
-            f"of requests fail, but the SLO for {promise.by} allows only {show(promise.budget, 'fraction')}"
+            f"of requests fail, but the SLO for {slo.by} allows only {show(slo.budget, 'fraction')}"
         ),
-        exposure=failed_share / promise.budget if promise.budget else None,
+        exposure=failed_share / slo.budget if slo.budget else None,
         evidence=(
             Evidence("timeout", limit, "s"),
             Evidence("answers that come later", latency.exceeding(limit), "fraction"),
-            Evidence("tries", tries),
-            Evidence("requests that make the call", promise.share, "fraction"),
+            Evidence("tries", attempts),
+            Evidence("requests that make the call", slo.share, "fraction"),
             Evidence("requests that fail", failed_share, "fraction"),
-            Evidence("allowed by the objective", promise.budget, "fraction"),
+            Evidence("allowed by the objective", slo.budget, "fraction"),
         ),
         formula="failed share >= late response share ^ attempts x share of requests making the call",
         clears=(longer,),
@@ -159,7 +159,7 @@ def timeout_cuts_into_slo(waiter: Call | Flow, analyses: Analyses) -> Iterator[F
 
 def _advise_longer_timeout(call: Call, seconds: float, analyses: Analyses) -> Remedy:
     """Return the advice to raise the timeout, and those of the callers that would then give up first."""
-    if call.is_hard:  # with less, retries would hide that good answers are cut off
+    if call.is_hard:  # cover the p99, or retries would hide that healthy responses time out
         seconds = max(seconds, *(analyses.latencies.quantiles(target).least(0.99) for target in call.targets))
     seconds = with_margin(seconds)
     longer = f"Set `{call.timeout_field}` to " + edit(call.timeout_field, at_least(seconds, "s").text, call)
@@ -173,7 +173,10 @@ def _short_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
     This is the check for a call that no objective covers.
     """
     latency = one_of([analyses.latencies.quantiles(target) for target in call.targets])
-    if not (latency.points or latency.mean) or not call.spec.share or not isinstance(limit := try_limit(call), Known):
+    if not (latency.points or latency.mean) or not call.spec.share:
+        raise NotApplicable
+    limit = try_limit(call)
+    if not isinstance(limit, Known):
         raise NotApplicable
     fails_request = fails_on_timeout(call) and not retries_timeouts(call)
     # A request that can work without the answer cuts off the slowest answers on purpose, but not most of them.
@@ -206,10 +209,10 @@ def _short_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
 
 
 @dataclass(frozen=True, slots=True)
-class _Promise:
+class _CallSlo:
     """An availability objective that covers a call.
 
-    `budget` is the share of requests that may fail, `by` names who promises it, and `share` is the share of those
+    `budget` is the share of requests that may fail, `by` names the SLO's owner, and `share` is the share of those
     requests that make the call.
     """
 
@@ -218,54 +221,54 @@ class _Promise:
     share: float
 
 
-def _objective_for_call(call: Call, analyses: Analyses) -> _Promise | None:
+def _objective_for_call(call: Call, analyses: Analyses) -> _CallSlo | None:
     """Return the availability objective that covers the call, or None."""
     caller_objective = stated(call.caller.spec, "slo.availability")
     # A call that only some requests make counts only for the flows that make it.
     if restriction_of(call):
         return _strictest_flow_objective(call)
     if isinstance(caller_objective, float):
-        return _Promise(1 - caller_objective, f"'{call.caller.label}'", min(1.0, call.spec.share))
+        return _CallSlo(1 - caller_objective, f"'{call.caller.label}'", min(1.0, call.spec.share))
     objective = analyses.objectives.availability(call.caller)
     if objective is None:
         return None
-    return _Promise(
+    return _CallSlo(
         1 - objective.value, f"the '{objective.flow.name}' flow", objective.share * min(1.0, call.spec.share)
     )
 
 
-def _strictest_flow_objective(call: Call) -> _Promise | None:
+def _strictest_flow_objective(call: Call) -> _CallSlo | None:
     """Return the strictest availability objective among the flows that make the call, or None."""
-    strictest: _Promise | None = None
+    strictest: _CallSlo | None = None
     for flow in flows_making(call):
         objective = getattr(SloScope.objective(flow), "availability", None)
         if objective is None:
             continue
         if strictest is None or 1 - objective < strictest.budget:
-            strictest = _Promise(1 - objective, f"the '{flow.name}' flow", min(1.0, call.spec.share))
+            strictest = _CallSlo(1 - objective, f"the '{flow.name}' flow", min(1.0, call.spec.share))
     return strictest
 
 
 @dataclass(frozen=True, slots=True)
-class _Losses:
+class _TimeoutLosses:
     """Computes the share of requests that fail because of late answers. `leaves` is the calls per request."""
 
     share: float
     leaves: int
-    tries: float
+    attempts: float
 
     def of(self, late: float) -> float:
         """Return the share of requests that fail if the share `late` of the answers comes after the timeout."""
-        return self.share * slow_share(math.pow(late, self.tries), self.leaves)
+        return self.share * slow_share(math.pow(late, self.attempts), self.leaves)
 
     def quantile(self, budget: float) -> float:
         """Return the quantile of the target's latency that must be within the timeout to meet the budget."""
         allowed = min(1.0, budget / self.share / self.leaves)
-        return 1 - math.pow(allowed, 1 / self.tries) if self.tries else 1.0
+        return 1 - math.pow(allowed, 1 / self.attempts) if self.attempts else 1.0
 
 
-def _longer_timeout_clear(call: Call, latency: Quantiles, losses: _Losses, budget: float) -> Clear:
-    """Return the timeout that includes the slowest stated quantile that the budget requires."""
+def _longer_timeout_clear(call: Call, latency: Quantiles, losses: _TimeoutLosses, budget: float) -> Clear:
+    """Return the timeout that includes the slowest declared quantile that the budget requires."""
     needed = max(seconds for quantile, seconds in latency.points if exceeds(losses.of(1 - quantile), budget))
     limit = at_least(needed, "s")
     field = call.timeout_field

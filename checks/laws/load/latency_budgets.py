@@ -1,4 +1,4 @@
-"""Latency budgets: the latency that is promised, and the time that the calls on the path take."""
+"""Latency budgets: compares latency SLOs with the time that the calls on the path take."""
 
 from __future__ import annotations
 
@@ -137,9 +137,8 @@ def slo_tighter_than_dependency(call: Call, analyses: Analyses) -> Iterator[Find
         if exceeds(slowest, limit.seconds):
             yield _slow_call_finding(call, limit, call_quantile, slowest)
             return
-        if (
-            finding := _cache_miss_finding(call, limit, analyses) or _promised_latency_finding(call, limit, analyses)
-        ) is not None:
+        finding = _cache_miss_finding(call, limit, analyses) or _target_slo_finding(call, limit, analyses)
+        if finding is not None:
             yield finding
             return
         if call_quantile > 0 and latency.most(call_quantile) > limit.seconds:
@@ -157,13 +156,13 @@ def _describe_slo(name: str, limit: LatencyLimit) -> str:
     return f"'{name}' has a {limit.name} SLO of {show(limit.seconds, 's')}"
 
 
-def _promised_latency_finding(call: Call, limit: LatencyLimit, analyses: Analyses) -> Finding | None:
+def _target_slo_finding(call: Call, limit: LatencyLimit, analyses: Analyses) -> Finding | None:
     """Return a warning if the target has no measured latency, and its SLA or objective allows more than the limit."""
     target = call.target
     if target is None or analyses.latencies.seen_by_caller(call).points:
         return None
-    promised_latency = analyses.latencies.as_promised.seen_by_caller(call)
-    slowest = LatencyTerm(promised_latency, limit.share).least(limit.q)
+    latency_at_slo = analyses.latencies.as_promised.seen_by_caller(call)
+    slowest = LatencyTerm(latency_at_slo, limit.share).least(limit.q)
     if not exceeds(slowest, limit.seconds):
         return None
     return replace(
@@ -251,12 +250,12 @@ def looser_objective_clears(limit: LatencyLimit, seconds: float, severity: Sever
     return (Clear(limit.field, objective.value, objective.text, severity, at=limit.at),)
 
 
-def _promises_a_latency(component: Component) -> bool:
-    return any(_latency_promises(component))
+def _has_latency_slo(component: Component) -> bool:
+    return any(_latency_slos(component))
 
 
-def _latency_promises(component: Component) -> Iterator[tuple[Flow | Component, LatencyLimit]]:
-    """Yield each latency limit with who promises it: first the flows that enter the component, then the component."""
+def _latency_slos(component: Component) -> Iterator[tuple[Flow | Component, LatencyLimit]]:
+    """Yield each latency SLO with its owner: first the flows that enter the component, then the component itself."""
     for flow in component.entered_by:
         yield from ((flow, limit) for limit in limits_of(flow, SloScope.objective(flow)))
     yield from ((component, limit) for limit in limits_of(component, stated(component.spec, "slo")))
@@ -266,7 +265,7 @@ def _latency_promises(component: Component) -> Iterator[tuple[Flow | Component, 
     "LAW063",
     "flow-latency-over-budget",
     severity=ERROR,
-    applies=_promises_a_latency,
+    applies=_has_latency_slo,
     mentions=LATENCY_GOALS,
     harm=2,
     when=4,
@@ -334,23 +333,23 @@ def flow_latency_over_budget(component: Component, analyses: Analyses) -> Iterat
     """
     missing = []
     reported = set[Flow | Component]()
-    for promiser, limit in _latency_promises(component):
-        if promiser in reported or (promiser is component and reported):
+    for owner, limit in _latency_slos(component):
+        if owner in reported or (owner is component and reported):
             continue
-        verdict = _judge_latency_promise(promiser, limit, analyses)
+        verdict = _check_latency_slo(owner, limit, analyses)
         if isinstance(verdict, Finding):
-            reported.add(promiser)
+            reported.add(owner)
             yield verdict
-            yield from _other_slow_call_findings(promiser, limit, analyses)
+            yield from _other_slow_call_findings(owner, limit, analyses)
         elif verdict is not None:
             missing.append(verdict)
     if missing:
         raise Unknown(*missing)
 
 
-def _other_slow_call_findings(promiser: Flow | Component, limit: LatencyLimit, analyses: Analyses) -> Iterator[Finding]:
+def _other_slow_call_findings(owner: Flow | Component, limit: LatencyLimit, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding for each call besides the slowest that exceeds the limit on its own."""
-    bounds = analyses.latencies.bounds(promiser, limit.q, limit.seconds)
+    bounds = analyses.latencies.bounds(owner, limit.q, limit.seconds)
     slowest = bounds.slowest_call
     if slowest is None or not exceeds(bounds.largest_part, limit.seconds):
         return
@@ -358,63 +357,63 @@ def _other_slow_call_findings(promiser: Flow | Component, limit: LatencyLimit, a
         seconds = step.part.least(limit.q)
         # A call that is slower than the slowest is too rare to affect this percentile.
         if step.call is not slowest and exceeds(seconds, limit.seconds) and seconds <= bounds.largest_part:
-            yield _over_budget_finding(promiser, limit, seconds, bounds.most_at_entry, step.call)
+            yield _over_budget_finding(owner, limit, seconds, bounds.most_at_entry, step.call)
 
 
-def _judge_latency_promise(promiser: Flow | Component, limit: LatencyLimit, analyses: Analyses) -> Finding | str | None:
-    """Return a finding, or the missing field that would decide, or None if the latency promise holds."""
-    bounds = analyses.latencies.bounds(promiser, limit.q, limit.seconds)
+def _check_latency_slo(owner: Flow | Component, limit: LatencyLimit, analyses: Analyses) -> Finding | str | None:
+    """Return a finding if the latency SLO is at risk, None if it is met, or the missing field that would decide."""
+    bounds = analyses.latencies.bounds(owner, limit.q, limit.seconds)
     path = bounds.path
     low = bounds.largest_part
+    # A single call or network exceeds the limit on its own.
     if exceeds(low, limit.seconds):
-        return _over_budget_finding(promiser, limit, low, bounds.most_at_entry, bounds.slowest_call)
+        return _over_budget_finding(owner, limit, low, bounds.most_at_entry, bounds.slowest_call)
     for network, seconds in bounds.least_by_network.items():
         if exceeds(seconds, limit.seconds):
-            return _over_budget_finding(promiser, limit, seconds, math.inf, None, network)
+            return _over_budget_finding(owner, limit, seconds, math.inf, None, network)
     if bounds.is_kept_at_entry:
         return None
+    # Next, compare means. The entry's own mean only counts if the SLO covers all of its requests.
     by_mean = bounds.least_by_mean
-    covers_all_requests = not isinstance(promiser, Flow) or promiser.spec.operation is None
+    covers_all_requests = not isinstance(owner, Flow) or owner.spec.operation is None
     entry_mean = bounds.mean_at_entry if covers_all_requests and len(path.entry.entered_by) <= 1 else 0.0
     if exceeds(path.mean, limit.seconds) and (path.mean >= entry_mean or exceeds(by_mean, limit.seconds)):
-        return _mean_over_budget_finding(promiser, limit, path, certain=exceeds(by_mean, limit.seconds))
+        return _mean_over_budget_finding(owner, limit, path, certain=exceeds(by_mean, limit.seconds))
     if exceeds(entry_mean, limit.seconds):
-        return _slow_entry_finding(promiser, limit, path.entry, entry_mean)
+        return _slow_entry_finding(owner, limit, path.entry, entry_mean)
+    # Finally, compare the upper bound, which can only show a possible miss.
     high = bounds.most_of_calls
-    if (
-        high < math.inf
-        and exceeds(high, limit.seconds)
-        and _is_transit_reported_elsewhere(promiser, limit, path, analyses)
-    ):
+    is_upper_bound_over = high < math.inf and exceeds(high, limit.seconds)
+    if is_upper_bound_over and _is_transit_reported_elsewhere(owner, limit, path, analyses):
         high = path.if_slow_together(limit.q, with_transit=False)
     if exceeds(high, limit.seconds) and high < math.inf:
         note = describe_timeout_in_bound(path, limit.q)
-        return _possibly_over_budget_finding(promiser, limit, max(low, by_mean), high, path.leaves, note)
-    partial_finding = _known_calls_finding(promiser, limit, analyses) if high == math.inf else None
+        return _possibly_over_budget_finding(owner, limit, max(low, by_mean), high, path.leaves, note)
+    partial_finding = _known_calls_finding(owner, limit, analyses) if high == math.inf else None
     return partial_finding or f"services.*.{field_of(limit.q)}"  # the work of the entry itself comes on top
 
 
-def _slow_entry_finding(promiser: Flow | Component, limit: LatencyLimit, entry: Component, mean: float) -> Finding:
+def _slow_entry_finding(owner: Flow | Component, limit: LatencyLimit, entry: Component, mean: float) -> Finding:
     """Return the warning that the entry's mean latency is above the limit."""
     # It is only a warning, because a few very slow requests could explain the mean.
     return replace(
-        _over_budget_finding(promiser, limit, mean, math.inf, None),
+        _over_budget_finding(owner, limit, mean, math.inf, None),
         severity=WARNING,
-        message=f"{_describe_slo(promiser.name, limit)}, but '{entry.label}' takes {show(mean, 's')} on average",
+        message=f"{_describe_slo(owner.name, limit)}, but '{entry.label}' takes {show(mean, 's')} on average",
         clears=(),
     )
 
 
 def _is_transit_reported_elsewhere(
-    promiser: Flow | Component, limit: LatencyLimit, path: Path, analyses: Analyses
+    owner: Flow | Component, limit: LatencyLimit, path: Path, analyses: Analyses
 ) -> bool:
     """Return whether another check reports the time on the network: LAW071 between regions, or PAT070 in sidecars."""
-    is_far = exceeds(analyses.time_between_regions(promiser, limit.name), limit.seconds)
-    return is_far or (bool(promiser.system.networks) and any(sidecars(step.call) for step in path.steps))
+    is_far = exceeds(analyses.time_between_regions(owner, limit.name), limit.seconds)
+    return is_far or (bool(owner.system.networks) and any(sidecars(step.call) for step in path.steps))
 
 
-def _known_calls_finding(promiser: Flow | Component, limit: LatencyLimit, analyses: Analyses) -> Finding | None:
-    """Return a warning if the calls whose latency is stated or promised already exceed the limit, else None.
+def _known_calls_finding(owner: Flow | Component, limit: LatencyLimit, analyses: Analyses) -> Finding | None:
+    """Return a warning if the calls with a declared latency, SLO or SLA already exceed the limit, otherwise None.
 
     This is for paths on which not every call states the quantile.
     """
@@ -422,12 +421,15 @@ def _known_calls_finding(promiser: Flow | Component, limit: LatencyLimit, analys
         (analyses.latencies, f"each one hits its {limit.name}"),
         (analyses.latencies.as_promised, "the dependencies are as slow as their `slo` or `sla` allows"),
     ):
-        path = latencies.path(promiser) if isinstance(promiser, Flow) else latencies.path_of(promiser)
-        if path is not None and exceeds(total := path.if_known_are_slow(limit.q), limit.seconds):
+        path = latencies.path(owner) if isinstance(owner, Flow) else latencies.path_of(owner)
+        if path is None:
+            continue
+        total = path.if_known_are_slow(limit.q)
+        if exceeds(total, limit.seconds):
             return replace(
-                _possibly_over_budget_finding(promiser, limit, 0.0, total, path.leaves),
+                _possibly_over_budget_finding(owner, limit, 0.0, total, path.leaves),
                 message=(
-                    f"{_describe_slo(promiser.name, limit)}, but its calls add up to at least {show(total, 's')} if "
+                    f"{_describe_slo(owner.name, limit)}, but its calls add up to at least {show(total, 's')} if "
                     f"{condition}"
                 ),
                 evidence=(Evidence("budget", limit.seconds, "s"), Evidence("sum of the calls", total, "s")),
@@ -438,7 +440,7 @@ def _known_calls_finding(promiser: Flow | Component, limit: LatencyLimit, analys
 
 
 def _over_budget_finding(
-    promiser: Flow | Component,
+    owner: Flow | Component,
     limit: LatencyLimit,
     low: float,
     high: float,
@@ -446,14 +448,14 @@ def _over_budget_finding(
     network: Component | None = None,
 ) -> Finding:
     """Return the finding that one part of the path alone exceeds the limit. `low` and `high` bound its latency."""
-    entry = network or (promiser.entry if isinstance(promiser, Flow) else promiser)
+    entry = network or (owner.entry if isinstance(owner, Flow) else owner)
     element = slowest or entry
-    part = f"'{promiser.name}'" if element is None else name_element(element)
+    part = f"'{owner.name}'" if element is None else name_element(element)
     return Finding(
-        at=promiser,
+        at=owner,
         field=limit.field,
-        summary=_summarise(promiser.name, f"can take {show(low, 's')}", limit),
-        message=f"{_describe_slo(promiser.name, limit)}, but {part} alone takes at least {show(low, 's')}",
+        summary=_summarise(owner.name, f"can take {show(low, 's')}", limit),
+        message=f"{_describe_slo(owner.name, limit)}, but {part} alone takes at least {show(low, 's')}",
         exposure=low / limit.seconds if limit.seconds else None,
         evidence=(
             Evidence("budget", limit.seconds, "s"),
@@ -470,17 +472,17 @@ def _over_budget_finding(
     )
 
 
-def _mean_over_budget_finding(promiser: Flow | Component, limit: LatencyLimit, path: Path, *, certain: bool) -> Finding:
+def _mean_over_budget_finding(owner: Flow | Component, limit: LatencyLimit, path: Path, *, certain: bool) -> Finding:
     """Return the finding that the mean time of all calls exceeds the limit."""
     # Means add up, whether or not the calls are independent.
     mean = path.mean
     return Finding(
-        at=promiser,
+        at=owner,
         field=limit.field,
         severity=ERROR if certain else WARNING,
-        summary=_summarise(promiser.name, f"averages {show(mean, 's')}", limit),
+        summary=_summarise(owner.name, f"averages {show(mean, 's')}", limit),
         message=(
-            f"{_describe_slo(promiser.name, limit)}, but it spends an average of {show(mean, 's')} on "
+            f"{_describe_slo(owner.name, limit)}, but it spends an average of {show(mean, 's')} on "
             f"{show(path.leaves, 'calls')}"
         ),
         exposure=mean / limit.seconds if limit.seconds else None,
@@ -512,17 +514,17 @@ def describe_timeout_in_bound(path: Path, q: float) -> str:
 
 
 def _possibly_over_budget_finding(
-    promiser: Flow | Component, limit: LatencyLimit, low: float, high: float, call_count: int, timeout_note: str = ""
+    owner: Flow | Component, limit: LatencyLimit, low: float, high: float, call_count: int, timeout_note: str = ""
 ) -> Finding:
     """Return the warning that the latency, between `low` and `high` seconds, may exceed the limit."""
     basis = f". {timeout_note}" if timeout_note else f" if every step hits its {limit.name}"
     return Finding(
-        at=promiser,
+        at=owner,
         field=limit.field,
         severity=WARNING,
-        summary=_summarise(promiser.name, f"can take {show(high, 's')}", limit),
+        summary=_summarise(owner.name, f"can take {show(high, 's')}", limit),
         message=(
-            f"{_describe_slo(promiser.name, limit)}, but with {show(call_count, 'calls')} it can take "
+            f"{_describe_slo(owner.name, limit)}, but with {show(call_count, 'calls')} it can take "
             f"{show(high, 's')}{basis}. The known lower bound is "
             f"{show(low, 's')} (the slowest step alone)"
         ),

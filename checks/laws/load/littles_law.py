@@ -1,4 +1,4 @@
-"""Little's law: requests in flight = rate x time. Each of them needs a slot."""
+"""Little's law: requests in flight = rate x time. Each of them needs a worker."""
 
 from __future__ import annotations
 
@@ -103,22 +103,22 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
     rate = load.value if isinstance(load, Known) else analyses.load.at_least(service)
     if stated(service.spec, time_field) is None:
         time_by_calls = max(analyses.latencies.path_of(service).mean, time_by_operations(service))
-    slot_time = Known(time_by_calls) if time_by_calls else time_field
-    if trigger_finding := _trigger_limit_finding(
-        service, rate, time_by_calls or stated(service.spec, time_field) or 0.0
-    ):
+    service_time = Known(time_by_calls) if time_by_calls else time_field
+    known_time = time_by_calls or stated(service.spec, time_field) or 0.0
+    if trigger_finding := _trigger_limit_finding(service, rate, known_time):
         yield trigger_finding
-    replica_slots = _slots_per_replica(service)
-    assumed_default = "".join(replica_slots.sources) if isinstance(replica_slots, Known) else ""
-    time, slots, count = need(service, slot_time, replica_slots, analyses.capacity.most_at_peak(service))
+    replica_concurrency = _concurrency_per_replica(service)
+    assumed_default = "".join(replica_concurrency.sources) if isinstance(replica_concurrency, Known) else ""
+    time, concurrency, count = need(service, service_time, replica_concurrency, analyses.capacity.most_at_peak(service))
     offered = littles_concurrency(rate, time)
-    available = count * slots
+    available = count * concurrency
     per_replica = stated(service.spec, "capacity.per_replica")
     overloaded = per_replica is not None and rate >= count * per_replica
-    if not available or not exceeds(offered, HEADROOM * available) or (overloaded and per_replica * time < slots):
+    # If the rate per replica is exceeded and is the tighter limit, LAW130 reports that instead.
+    if not available or not exceeds(offered, HEADROOM * available) or (overloaded and per_replica * time < concurrency):
         need(service, load, exact_count, "capacity.service_time" if time_field == "latency.p50" else time_field)
         if assumed_default:
-            need(service, "capacity.concurrency")  # a default proves no fit
+            need(service, "capacity.concurrency")  # a default value can't prove that the load fits
         return
     is_known = isinstance(load, Known) and isinstance(exact_count, Known)
     is_certain = overloaded or (
@@ -145,8 +145,10 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
             Evidence("slots", available),
         ),
         formula="in flight = peak load x service time; limit = replicas x concurrency",
-        clears=tuple(_slot_clears(service, rate, time, slots, count)) if is_known and not time_by_calls else (),
-        remedy=_advise_more_slots(service, offered, slots, count, analyses.surges.at(service)),
+        clears=tuple(_concurrency_clears(service, rate, time, concurrency, count))
+        if is_known and not time_by_calls
+        else (),
+        remedy=_advise_more_workers(service, offered, concurrency, count, analyses.surges.at(service)),
         harm=overload_harm(offered / available) if is_certain else 2,
         assumes=assumed_default,
         traits=default_trait_if(bool(assumed_default)),
@@ -157,13 +159,13 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
 
 def _trigger_limit_finding(function: Service, rate: float, time: float) -> Finding | None:
     """Return the finding that a function's triggers start too few runs, or None."""
-    slots = slots_of_triggers(function)
+    concurrency = slots_of_triggers(function)
     in_flight = littles_concurrency(rate, time)
-    if not slots or not exceeds(in_flight, slots):
+    if not concurrency or not exceeds(in_flight, concurrency):
         return None
     runs = most_runs(function)
     # The function's own limit is no higher, so the triggers are not the cause.
-    if runs is not None and runs <= slots:
+    if runs is not None and runs <= concurrency:
         return None
     return Finding(
         at=function.consumes[0] if function.consumes else function,
@@ -173,10 +175,10 @@ def _trigger_limit_finding(function: Service, rate: float, time: float) -> Findi
         summary=f"'{function.label}' is throttled by its triggers",
         message=(
             f"'{function.label}' must handle {show(in_flight, 'concurrent requests')} at peak ({show(rate, '/s')} x "
-            f"{show(time, 's')}), but its triggers allow only {show(slots)}"
+            f"{show(time, 's')}), but its triggers allow only {show(concurrency)}"
         ),
-        exposure=in_flight / slots,
-        evidence=(Evidence("requests in flight", in_flight), Evidence("slots", slots)),
+        exposure=in_flight / concurrency,
+        evidence=(Evidence("requests in flight", in_flight), Evidence("slots", concurrency)),
         formula="in flight = peak load x service time; limit = trigger concurrency x batch size",
         remedy=either(
             f"Raise the trigger concurrency to {at_least(in_flight / HEADROOM).text}", f"Speed up '{function.label}'"
@@ -185,17 +187,17 @@ def _trigger_limit_finding(function: Service, rate: float, time: float) -> Findi
     )
 
 
-def _slots_per_replica(service: Service) -> Known[int] | str:
-    """Return the stated or default slots of one replica, or else the name of the missing field."""
-    slots = slots_of(service)
-    if slots is not None:
-        return Known(slots)
+def _concurrency_per_replica(service: Service) -> Known[int] | str:
+    """Return one replica's declared or default concurrency, or the name of the missing field."""
+    concurrency = slots_of(service)
+    if concurrency is not None:
+        return Known(concurrency)
     return default_slots(service) or "capacity.concurrency"
 
 
 def _adapt_for_function(finding: Finding, function: Service, in_flight: float) -> Finding:
     """Return the finding with advice for a serverless function: raise its limit on instances."""
-    # An instance of a function cannot get more slots.
+    # A function instance's concurrency can't be raised.
     field = "replicas" if isinstance(function.spec.replicas, int) else "replicas.max"
     needed = at_least(in_flight / HEADROOM)
     return replace(
@@ -215,14 +217,12 @@ def _wait_note(service: Service, rate: float, count: int, analyses: Analyses) ->
     objective = analyses.capacity.latency_objective(service)
     time = stated(service.spec, "capacity.service_time")
     server_count = servers(service)
-    if (
-        objective is None
-        or not time
-        or not isinstance(server_count, Known)
-        or rate * time >= server_count.value * count
-    ):
+    if objective is None or not time or not isinstance(server_count, Known):
         return ""
-    wait = Station(rate, server_count.value / time, server_count.value, time, None, method_before(service)).wait(count)
+    workers = server_count.value
+    if rate * time >= workers * count:
+        return ""  # overloaded, so the wait is unbounded
+    wait = Station(rate, workers / time, workers, time, None, method_before(service)).wait(count)
     if wait is None or not exceeds(wait + time, objective):
         return ""
     return (
@@ -231,21 +231,23 @@ def _wait_note(service: Service, rate: float, count: int, analyses: Analyses) ->
     )
 
 
-def _advise_more_slots(service: Service, in_flight: float, slots: float, replicas: int, surge: float) -> Remedy:
+def _advise_more_workers(service: Service, in_flight: float, concurrency: float, replicas: int, surge: float) -> Remedy:
     needed = in_flight / HEADROOM
-    if not slots or not replicas:
+    if not concurrency or not replicas:
         return f"Raise `replicas` and `capacity.concurrency` to allow {at_least(needed).text} concurrent requests."
-    more_replicas = run_replicas(service, int(at_least(needed / slots).value), in_flight / slots, surge)
-    slots_each = at_least(max(needed, in_flight * surge / NEAR) / replicas)
-    return either(more_replicas, "Raise `capacity.concurrency` to " + edit("capacity.concurrency", slots_each.text))
+    more_replicas = run_replicas(service, int(at_least(needed / concurrency).value), in_flight / concurrency, surge)
+    needed_concurrency = at_least(max(needed, in_flight * surge / NEAR) / replicas)
+    return either(
+        more_replicas, "Raise `capacity.concurrency` to " + edit("capacity.concurrency", needed_concurrency.text)
+    )
 
 
-def _slot_clears(service: Service, rate: float, time: float, slots: float, count: int) -> Iterator[Clear]:
+def _concurrency_clears(service: Service, rate: float, time: float, concurrency: float, count: int) -> Iterator[Clear]:
     """Yield the values that would each fix the finding: concurrency, replicas, time in service or peak load."""
     size = scale(service)
     if not isinstance(size, Known):
         return
-    replicas = at_least(rate * time / HEADROOM / slots)
+    replicas = at_least(rate * time / HEADROOM / concurrency)
     # If autoscaling sets the number of replicas, only its bounds can be changed.
     if not size.value.is_fixed:
         replica_rate = rate_of_one(service)
@@ -257,10 +259,10 @@ def _slot_clears(service: Service, rate: float, time: float, slots: float, count
     yield Clear("capacity.concurrency", needed.value, needed.text, WARNING)
     if stated(service.spec, "replicas") is not None:
         yield Clear("replicas", replicas.value, replicas.text, WARNING)
-    shorter_time = at_most(HEADROOM * count * slots / rate, "s")
+    shorter_time = at_most(HEADROOM * count * concurrency / rate, "s")
     yield Clear(slot_time_field(service), shorter_time.value, shorter_time.text, WARNING)
     if stated(service.spec, "load.peak") is not None:
-        peak = at_most(HEADROOM * count * slots / time, "/s")
+        peak = at_most(HEADROOM * count * concurrency / time, "/s")
         yield Clear("load.peak", peak.value, peak.text, WARNING)
 
 

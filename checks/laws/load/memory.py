@@ -105,48 +105,51 @@ def memory_below_in_flight_work(service: Service, analyses: Analyses) -> Iterato
     limit_field, limit = memory_limit(service)
     if limit is None:
         raise Unknown("memory.limit")
-    places = places_of(service)
-    if isinstance(places, Known) and per_request and not exceeds(working_set + places.value * per_request, limit):
-        return  # however slow its dependencies are
+    admitted = places_of(service)
+    if isinstance(admitted, Known) and per_request and not exceeds(working_set + admitted.value * per_request, limit):
+        return  # all admitted requests fit, however slow the dependencies are
     usual, when_slow = _requests_in_flight(service, analyses) if per_request else (Known(0.0), Known(0.0))
-    certain = isinstance(usual, Known) and exceeds(
-        working_set + min(usual.value, _value_or_infinity(places)) * per_request, limit
-    )
-    in_flight = (
-        min(usual.value, _value_or_infinity(places))
-        if certain and isinstance(usual, Known)
-        else min(map(_value_or_infinity, (places, when_slow)))
-    )
-    slots = stated(service.spec, "capacity.concurrency") or 0.0
+    at_peak = min(_value_or_infinity(usual), _value_or_infinity(admitted))
+    is_full_at_peak = isinstance(usual, Known) and exceeds(working_set + at_peak * per_request, limit)
+    in_flight = at_peak if is_full_at_peak else min(_value_or_infinity(admitted), _value_or_infinity(when_slow))
+    concurrency = stated(service.spec, "capacity.concurrency") or 0.0
     has_backlog = (
-        not certain and analyses.load.only_consumes(service) and exceeds(working_set + slots * per_request, limit)
+        not is_full_at_peak
+        and analyses.load.only_consumes(service)
+        and exceeds(working_set + concurrency * per_request, limit)
     )
     if has_backlog:
-        in_flight = slots
-    elif not exceeds(working_set + in_flight * per_request, limit) or (not certain and sheds_load(service)):
+        in_flight = concurrency
+    elif not exceeds(working_set + in_flight * per_request, limit) or (not is_full_at_peak and sheds_load(service)):
         return
-    elif not certain:
-        in_flight = _least_requests_when_slow(service, places, when_slow, analyses)
+    elif not is_full_at_peak:
+        in_flight = _least_requests_when_slow(service, admitted, when_slow, analyses)
         if not exceeds(working_set + in_flight * per_request, limit):
-            need(service, places, when_slow)
+            need(service, admitted, when_slow)
     if in_flight == math.inf:
         raise NotApplicable  # no-timeout and unbounded-queue report the causes
     total = working_set + in_flight * per_request
-    needed_when_slow = working_set + per_request * _finite_requests_when_slow(service, places, when_slow, analyses)
+    needed_when_slow = working_set + per_request * _finite_requests_when_slow(service, admitted, when_slow, analyses)
     fitting = (limit - working_set) / per_request if per_request else 0.0
     condition = "With a backlog" if has_backlog else "If a dependency is slow"
-    start = "An" if certain else f"{condition}, an"
-    unlimited = "" if slots or certain else ". `capacity.concurrency` is not set"
+    start = "An" if is_full_at_peak else f"{condition}, an"
+    unlimited = "" if concurrency or is_full_at_peak else ". `capacity.concurrency` is not set"
+    if is_full_at_peak:
+        requests_formula = "peak load per instance x mean time"
+    elif has_backlog:
+        requests_formula = "concurrency"
+    else:
+        requests_formula = "min(normal requests + requests waiting for the slow dependency, concurrency + queue depth)"
     yield Finding(
         at=service,
         field=limit_field,
-        severity=ERROR if certain else WARNING,
-        harm=OUTAGE if certain else None,  # each new instance is killed again
-        when=4 if certain else None,
+        severity=ERROR if is_full_at_peak else WARNING,
+        harm=OUTAGE if is_full_at_peak else None,  # each new instance is killed again
+        when=4 if is_full_at_peak else None,
         summary=f"'{service.label}' can run out of memory",
         message=(
             f"{start} instance of '{service.label}' needs {show(total, 'B')} with "
-            f"{show(math.ceil(in_flight), 'requests')} in flight{' at peak' if certain else ''}, but its memory limit "
+            f"{show(math.ceil(in_flight), 'requests')} in flight{' at peak' if is_full_at_peak else ''}, but its memory limit "
             f"is {show(limit, 'B')}{unlimited}"
         ),
         exposure=total / limit if limit else None,
@@ -159,20 +162,18 @@ def memory_below_in_flight_work(service: Service, analyses: Analyses) -> Iterato
         ),
         formula=(
             "memory in use = working set + requests per instance x memory per request; requests per instance = "
-            + (
-                "peak load per instance x mean time"
-                if certain
-                else "concurrency"
-                if has_backlog
-                else "min(normal requests + requests waiting for the slow dependency, concurrency + queue depth)"
-            )
+            + requests_formula
         ),
         clears=tuple(
             _memory_clears(
-                limit_field, service, total, (limit - working_set) / per_request if per_request else math.inf, certain
+                limit_field,
+                service,
+                total,
+                (limit - working_set) / per_request if per_request else math.inf,
+                is_full_at_peak,
             )
         ),
-        remedy=_memory_remedy(limit_field, total, needed_when_slow, fitting, is_full_at_peak=certain),
+        remedy=_memory_remedy(limit_field, total, needed_when_slow, fitting, is_full_at_peak=is_full_at_peak),
     )
 
 
@@ -183,14 +184,14 @@ def _memory_remedy(
     raise_limit = f"Raise `{limit_field}` to " + edit(limit_field, round_up(max(needed, when_slow), "B").text)
     if exceeds(when_slow, needed):
         raise_limit += ", which also covers requests that pile up when a dependency is slow"
-    slots = math.floor(fitting * NEAR)
-    if slots < 1:
+    concurrency = math.floor(fitting * NEAR)
+    if concurrency < 1:
         return either(raise_limit)
     if is_full_at_peak:
         return either(raise_limit, "Use less memory per request, for example by streaming (`memory.per_request`)")
     return either(
         "Limit concurrent requests to what fits in memory ("
-        + quoted_edit(f"capacity: {{concurrency: {slots}}}")
+        + quoted_edit(f"capacity: {{concurrency: {concurrency}}}")
         + " and "
         + quoted_edit("queue: none")
         + ")",
@@ -199,25 +200,25 @@ def _memory_remedy(
 
 
 def _finite_requests_when_slow(
-    service: Service, places: Derived[float], when_slow: Derived[float], analyses: Analyses
+    service: Service, admitted: Derived[float], when_slow: Derived[float], analyses: Analyses
 ) -> float:
     """Return the requests in an instance while a dependency is slow, or 0 if their number has no bound."""
-    requests = _least_requests_when_slow(service, places, when_slow, analyses)
+    requests = _least_requests_when_slow(service, admitted, when_slow, analyses)
     return requests if requests < math.inf else 0.0
 
 
 def _least_requests_when_slow(
-    service: Service, places: Derived[float], when_slow: Derived[float], analyses: Analyses
+    service: Service, admitted: Derived[float], when_slow: Derived[float], analyses: Analyses
 ) -> float:
     """Return a lower bound of the requests in an instance while a dependency is slow.
 
-    It leaves out a queue or normal requests that are not stated.
+    The queue and the normal requests are left out if they aren't declared.
     """
     if isinstance(when_slow, Unknown):
         when_slow = most_waiting(service, analyses.capacity.most_at_peak(service), analyses.load, analyses.retries)
-    max_requests = places.value if isinstance(places, Known) else stated(service.spec, "capacity.concurrency")
+    max_requests = admitted.value if isinstance(admitted, Known) else stated(service.spec, "capacity.concurrency")
     if max_requests is None and service.spec.queue is None:
-        max_requests = math.inf  # no control is stated that would keep requests out
+        max_requests = math.inf  # no declared limit keeps requests out
     return min(when_slow.value, max_requests or 0.0) if isinstance(when_slow, Known) else 0.0
 
 
@@ -236,12 +237,19 @@ def _requests_in_flight(service: Service, analyses: Analyses) -> tuple[Derived[f
     return usual, combine(lambda normal, extra: normal + extra, usual, waiting)
 
 
-def _memory_clears(field: str, service: Service, total: float, max_requests: float, certain: bool) -> Iterator[Clear]:
+def _memory_clears(
+    field: str, service: Service, total: float, max_requests: float, is_full_at_peak: bool
+) -> Iterator[Clear]:
     """Yield the memory limit, and if possible the queue depth, that would each fix the finding."""
     megabytes = math.ceil(total / MEGABYTE - 1e-9)
-    yield Clear(field, megabytes * MEGABYTE, f"{megabytes}MB", ERROR if certain else WARNING)
-    slots = stated(service.spec, "capacity.concurrency")
+    yield Clear(field, megabytes * MEGABYTE, f"{megabytes}MB", ERROR if is_full_at_peak else WARNING)
+    concurrency = stated(service.spec, "capacity.concurrency")
     depth = stated(service.spec, "queue.depth")
-    if not certain and slots is not None and isinstance(depth, int | float) and slots <= max_requests < math.inf:
-        places = math.floor(max_requests + 1e-9) - math.ceil(slots)
-        yield Clear("queue.depth", places, str(places), WARNING)
+    if (
+        not is_full_at_peak
+        and concurrency is not None
+        and isinstance(depth, int | float)
+        and concurrency <= max_requests < math.inf
+    ):
+        max_depth = math.floor(max_requests + 1e-9) - math.ceil(concurrency)
+        yield Clear("queue.depth", max_depth, str(max_depth), WARNING)

@@ -71,11 +71,21 @@ def is_meshed(service: Service) -> bool:
 def _lowest_peer_ceiling(service: Service) -> Any:
     """Return the lowest ceiling that peers use up, or None. Its `grows_with` decides, or else its name."""
     ceilings = stated(service.spec, "ceilings") or ()
-    growing = [ceiling for ceiling in ceilings if ceiling.grows_with in ("instances", "peers", "replicas")]
-    named = [ceiling for ceiling in ceilings if any(word in ceiling.name.lower() for word in HELD)]
-    if stated(service.spec, "peers.threads_each") is None:
-        named = [ceiling for ceiling in named if any(word in ceiling.name.lower() for word in SOCKET_WORDS)] or named
-    return min(growing or named, key=lambda ceiling: float(ceiling.max), default=None)
+    by_growth = []
+    by_name = []
+    sockets = []
+    for ceiling in ceilings:
+        if ceiling.grows_with in ("instances", "peers", "replicas"):
+            by_growth.append(ceiling)
+        name = ceiling.name.lower()
+        if any(word in name for word in HELD):
+            by_name.append(ceiling)
+            if any(word in name for word in SOCKET_WORDS):
+                sockets.append(ceiling)
+    # Without `threads_each`, only socket usage is known: at least one per peer.
+    if stated(service.spec, "peers.threads_each") is None and sockets:
+        by_name = sockets
+    return min(by_growth or by_name, key=lambda ceiling: float(ceiling.max), default=None)
 
 
 @check(
@@ -278,7 +288,7 @@ def _total_capacity(component: Component, calls: dict[Call, Known[float] | Unkno
         max_instances = greatest(component)
         replica_rate = estimated_rate(component)
         missing = [
-            name for figure in (max_instances, replica_rate) if isinstance(figure, Unknown) for name in figure.fields
+            name for value in (max_instances, replica_rate) if isinstance(value, Unknown) for name in value.fields
         ]
         if isinstance(max_instances, Unknown) or isinstance(replica_rate, Unknown):
             return Known(limit) if limit is not None else Unknown(*missing)
@@ -300,12 +310,15 @@ def _total_capacity(component: Component, calls: dict[Call, Known[float] | Unkno
 def _mixed_capacity(store: Component, rates: dict[Call, Known[float] | Unknown]) -> float | None:
     """Return the rate that a store can serve of this mix of reads and writes.
 
-    Return None unless both kinds occur and have a stated capacity.
+    Return None unless both kinds occur and have a declared capacity.
     """
-    known = [(call.writes, rate.value) for call, rate in rates.items() if isinstance(rate, Known)]
-    reads, writes = (sum(rate for is_write, rate in known if is_write == kind) for kind in (False, True))
-    used = [usage.used for usage in usages_of_mix(store, reads, writes) if usage.peak]
-    return (reads + writes) / max(used) if len(used) > 1 else None
+    known_rates = {call: rate.value for call, rate in rates.items() if isinstance(rate, Known)}
+    reads = sum(rate for call, rate in known_rates.items() if not call.writes)
+    writes = sum(rate for call, rate in known_rates.items() if call.writes)
+    utilisations = [usage.used for usage in usages_of_mix(store, reads, writes) if usage.peak]
+    if len(utilisations) < 2:
+        return None
+    return (reads + writes) / max(utilisations)
 
 
 def _polling_finding(

@@ -123,7 +123,7 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
             return
     sharing = sharing_pool(call)
     if sharing[0] is not call:
-        raise NotApplicable
+        raise NotApplicable  # a shared pool is checked once, at its first call
     size, count = need(call, "pool.size", analyses.capacity.most_at_peak(call.caller))
     exact_count = analyses.capacity.instances_at_peak(call.caller)
     in_use, missing = lower_bound_sum(connections_in_use(other, analyses.load) for other in sharing)
@@ -132,7 +132,8 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
     available = per_instance * count
     is_unlimited = size == 0 and stated(call.spec, "pool.bounded") is False
     if is_unlimited or not count or not exceeds(offered, HEADROOM * available):
-        need(call, *(() if missing is None else (missing,)), exact_count, *map(analyses.load.of_call, sharing))
+        unknown_usage = () if missing is None else (missing,)
+        need(call, *unknown_usage, exact_count, *map(analyses.load.of_call, sharing))
         return
     is_certain = exceeds(offered, available) and all(stated(other.spec, "pool.hold") is not None for other in sharing)
     targets = " and ".join(dict.fromkeys(map(name_targets, sharing)))

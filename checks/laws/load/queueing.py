@@ -211,7 +211,7 @@ def _queueing_station(service: Service, objective: float | None, offered: float,
 
 
 def _meets_its_objective(service: Service, p99: float | None, analyses: Analyses) -> bool:
-    """Return whether the service's stated latency at peak, waits included, meets its p99 objective.
+    """Return whether the service's declared latency at peak, including queueing, meets its p99 SLO.
 
     Without a p99 objective, it must meet all objectives for quantiles above the median.
     """
@@ -318,7 +318,7 @@ def _utilisation_clears(service: Service, station: Station, count: int, severity
 class _LoadOfKind:
     """One kind of load on a whole component, such as reads: at least `load` of `capacity`.
 
-    `missing` lists the fields that are not stated.
+    `missing` lists the unset fields.
     """
 
     load_field: str
@@ -419,9 +419,9 @@ def _advise_capacity(component: Component, parts: list[_LoadOfKind], target: flo
     """Return the advice to scale until utilisation is `target`: the busiest capacity if that is enough, or all."""
     largest = max(parts, key=lambda part: part.busy)
     busy = sum(part.busy for part in parts)
-    others = busy - largest.busy
-    if exceeds(target, others):
-        rates = {largest.capacity_field: largest.load / (target - others)}
+    other_utilisation = busy - largest.busy
+    if exceeds(target, other_utilisation):
+        rates = {largest.capacity_field: largest.load / (target - other_utilisation)}
     else:
         rates = {part.capacity_field: part.capacity * busy / target for part in parts if part.capacity and part.load}
     changes = (edit(field, round_up(rate, "/s").text) + f" (`{field}`)" for field, rate in rates.items())
@@ -473,7 +473,7 @@ def _clears_of_parts(component: Component, largest: _LoadOfKind, busy: float) ->
 def _describe_capacity(load: float, capacity: float, count: int) -> str:
     """Return the clause that compares the load with what `count` replicas can serve."""
     replicas = show(count, "replicas")
-    # Two equal figures look fine, so say why they are not.
+    # Two equal numbers look fine, so say why they are not.
     if show(load, "/s") == show(capacity, "/s"):
         return f"which is the full capacity of its {replicas}. At 100% utilisation, its queue never drains"
     return f"but can serve only {show(capacity, '/s')} with {replicas}"

@@ -102,7 +102,7 @@ MOST_SPEEDUP = 3.0
 """A Fix does not ask to make a consumer faster by more than this multiple."""
 
 USUAL_PEAK = 2.0
-"""The multiple of the mean up to which a Fix sizes consumers for the peak, if no lag is stated."""
+"""The multiple of the mean up to which a Fix sizes consumers for the peak, if no lag limit is set."""
 
 LONGEST_WAIT = 1.0
 """Seconds of work in the queue that a Fix advises, unless callers give up sooner."""
@@ -216,8 +216,12 @@ def _unbounded_topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Find
     unlimited = [field for field, limit in limits.items() if limit == UNLIMITED]
     if not unlimited and limits["retention"] is None and _limits_by_default(topic, analyses):
         return
-    field = "max_length" if limits["retention"] == NONE else "retention"
-    field = unlimited[0] if unlimited else field
+    if unlimited:
+        field = unlimited[0]
+    elif limits["retention"] == NONE:
+        field = "max_length"
+    else:
+        field = "retention"
     yield Finding(
         at=topic,
         field=field,
@@ -242,8 +246,13 @@ def _advise_topic_limit(topic: Topic, field: str) -> Fix:
         + ". "
     )
     if field in ("max_length", "max_size") and runs(topic, "rabbitmq"):
-        refuse = quote_settings({"overflow": "reject-publish"})
-        return limit + "By default a full queue drops its oldest messages, so make it reject new ones (" + refuse + ")."
+        reject_setting = quote_settings({"overflow": "reject-publish"})
+        return (
+            limit
+            + "By default a full queue drops its oldest messages, so make it reject new ones ("
+            + reject_setting
+            + ")."
+        )
     return limit + "Messages beyond the limit are lost, so alert on consumer lag well before that point."
 
 
@@ -258,9 +267,9 @@ def _is_kept_on_purpose(topic: Topic) -> bool:
     """Return whether something is rebuilt from the topic's messages, or the system requires a full history."""
     manifest = topic.system.manifest
     required = [manifest.system.requires, *(flow.requires for flow in manifest.flows.values())]
-    if any("FullAuditTrail" in (names or ()) for names in required) or "event-sourcing" in (
-        manifest.system.pattern or ()
-    ):
+    if any("FullAuditTrail" in (names or ()) for names in required):
+        return True
+    if "event-sourcing" in (manifest.system.pattern or ()):
         return True
     sources = [
         *(projection.source for projection in manifest.projections.values()),
@@ -380,7 +389,8 @@ def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Ite
         if lag_finding is None:
             raise
         rate_finding = None
-    yield from filter(None, [rate_finding or lag_finding])
+    if finding := rate_finding or lag_finding:
+        yield finding
 
 
 def _measured_lag_finding(consume: Consume, analyses: Analyses) -> Finding | None:
@@ -419,8 +429,11 @@ def _slow_consumers_finding(consume: Consume, analyses: Analyses) -> Finding | N
         raise NotApplicable
     count = active_consumers(consume)
     parallel_limit = parallelism(consume)
-    active = count.value if isinstance(count, Known) else parallel_limit.consumers if parallel_limit else None
-    if active is None:
+    if isinstance(count, Known):
+        active = count.value
+    elif parallel_limit:
+        active = parallel_limit.consumers
+    else:
         raise Unknown("instances")
     if not active:
         raise NotApplicable
@@ -433,7 +446,10 @@ def _slow_consumers_finding(consume: Consume, analyses: Analyses) -> Finding | N
 
 
 def _slow_group_finding(consume: Consume, active: int, pace: Pace, analyses: Analyses) -> Finding | None:
-    """Return the finding for the fastest reading of the pace that is too slow, or None."""
+    """Return a finding if the consumer group falls behind, or None.
+
+    The manifest can imply several processing rates (`pace.readings`). The finding uses the highest that is too low.
+    """
     for reading in pace.readings:
         try:
             finding = _backlog_finding(consume, active, reading.rate, analyses)
@@ -480,7 +496,7 @@ def _finding_at_peak(
     capacity = active * per_consumer
     allowed = allowed_lag(consume, analyses.objectives)
     lag = None if allowed is None else allowed.seconds
-    # After the run of a job, its messages are worked off.
+    # Consumers can drain a job's messages after it ends, which `peak_for_consumer` accounts for.
     has_mean = isinstance(load.mean_of_topic(topic), Known)
     if not has_mean and exceeds(peak_for_consumer(topic, load, None), capacity):
         return _peak_backlog_finding(consume, load, peak, active, per_consumer, lag, peak)
@@ -594,6 +610,15 @@ def _growing_backlog_finding(
     more_instances_help = instances is not None and (parallel_limit is None or needed.value <= parallel_limit.consumers)
     effect += _idle_consumers_note(consume, needed.value)
     rate_kind, when = ("mean", "on average") if severity == ERROR else ("peak", "at peak")
+    clears: tuple[Clear, ...] = ()
+    if len(sharing(consume)) == 1:
+        needed_instances = needed.value if more_instances_help else None
+        clears = tuple(_consumer_clears(consume, needed_rate, active, needed_instances, severity))
+    harm = None
+    if severity == ERROR:
+        harm = 4  # the backlog never drains
+    elif rate >= 2 * active * per_consumer:
+        harm = 3  # most messages are late
     return Finding(
         at=consume,
         field="instances" if more_instances_help or instances is None else "per_instance",
@@ -612,13 +637,9 @@ def _growing_backlog_finding(
             Evidence("rate out", active * per_consumer, "/s"),
         ),
         formula="processing rate = min(instances, partitions) x per_instance",
-        clears=tuple(
-            _consumer_clears(consume, needed_rate, active, needed.value if more_instances_help else None, severity)
-        )
-        if len(sharing(consume)) == 1
-        else (),
+        clears=clears,
         related=(Related(topic, parallel_limit.words, parallel_limit.field),) if parallel_limit else (),
-        harm=4 if severity == ERROR else 3 if rate >= 2 * active * per_consumer else None,  # never done, or mostly late
+        harm=harm,
     )
 
 

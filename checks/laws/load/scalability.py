@@ -119,7 +119,10 @@ def past_scalability_peak(service: Service, analyses: Analyses) -> Iterator[Find
     """
     # Look at load tests first: a fitted curve needs three sizes, and hides a sudden fall.
     load_test_finding = _throughput_drop_in_load_test(service, analyses)
-    yield from _past_peak_findings(service, analyses) if load_test_finding is None else (load_test_finding,)
+    if load_test_finding is None:
+        yield from _past_peak_findings(service, analyses)
+    else:
+        yield load_test_finding
 
 
 def _throughput_drop_in_load_test(service: Service, analyses: Analyses) -> Finding | None:
@@ -173,10 +176,10 @@ def _past_peak_findings(service: Service, analyses: Analyses) -> Iterator[Findin
     at_peak = analyses.capacity.instances_at_peak(service)
     if in_cell(service, max_replicas) <= peak:
         return
-    certain_count = at_peak.value if isinstance(at_peak, Known) else fewest(service)
-    count = certain_count.value if isinstance(certain_count, Known) else certain_count
+    running = at_peak if isinstance(at_peak, Known) else fewest(service)
+    count = running.value if isinstance(running, Known) else None
     is_past_peak = isinstance(count, int) and in_cell(service, count) > peak
-    instances = in_cell(service, count if is_past_peak and isinstance(count, int) else max_replicas)
+    instances = in_cell(service, count if is_past_peak and count is not None else max_replicas)
     field = _max_replicas_field(service)
     share_of_best = model.law.capacity(instances) / model.law.capacity(peak)
     yield Finding(
@@ -316,7 +319,11 @@ def _largest_useful_count(law: Usl, min_gain: float, max_count: int) -> int:
     # A binary search works: up to the peak, each replica adds less than the one before.
     while high - low > 1:
         middle = (low + high) // 2
-        low, high = (middle, high) if (_gain_of_last_replica(law, middle) or 0.0) >= min_gain else (low, middle)
+        gain = _gain_of_last_replica(law, middle) or 0.0
+        if gain >= min_gain:
+            low = middle
+        else:
+            high = middle
     return low
 
 
@@ -425,8 +432,8 @@ def _capacity_clears(service: Service, model: Model, rate: float, offered: float
         peak = at_most(capacity, "/s")
         yield Clear("load.peak", peak.value, peak.text, WARNING)
     if model.fitted is None and rate and rate == stated(service.spec, "capacity.per_replica"):
-        slots = stated(service.spec, "capacity.concurrency")
+        concurrency = stated(service.spec, "capacity.concurrency")
         service_time = stated(service.spec, "capacity.service_time")
         faster = at_least(offered / (capacity / rate), "/s")
-        if slots is None or not service_time or faster.value <= slots / service_time:
+        if concurrency is None or not service_time or faster.value <= concurrency / service_time:
             yield Clear("capacity.per_replica", faster.value, faster.text, WARNING)

@@ -136,7 +136,7 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
         need(service, load)
         return
     if not is_near and exceeds(offered, rate * count / share):
-        raise NotApplicable  # more replicas are enough: utilisation
+        raise NotApplicable  # more replicas would be enough, which LAW130 reports
     yield Finding(
         at=service,
         field="capacity.serial_fraction",
@@ -175,7 +175,7 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
 
 def _over_ceiling_finding(service: Service, offered: float, when: str, ceiling: float) -> Finding:
     """Return the finding that the load exceeds what any number of replicas can serve."""
-    # The number of replicas is not stated, and does not matter.
+    # The replica count isn't set, but doesn't matter here.
     serial = show(need(service, "capacity.serial_fraction"), "fraction")
     return Finding(
         at=service,
@@ -417,10 +417,11 @@ def _lock_rate_from_holders(lock: Lock, analyses: Analyses) -> Known[float] | No
     if spec.scope not in ("global", "table") or not spec.hold or spec.hold >= MAX_HOLD_IN_REQUEST:
         return None
     for holder in filter(None, map(lock.system.services.get, spec.holders or ())):
-        calls = [call for call in holder.calls if call.spec.to == spec.store and call.writes]
-        rates = ((call, analyses.load.of_call_at_least(call)) for call in calls)
-        rate += min(
-            (requests_making(call, call_rate.value) for call, call_rate in rates if isinstance(call_rate, Known)),
-            default=0.0,
-        )
+        write_rates = []
+        for call in holder.calls:
+            if call.spec.to == spec.store and call.writes:
+                call_rate = analyses.load.of_call_at_least(call)
+                if isinstance(call_rate, Known):
+                    write_rates.append(requests_making(call, call_rate.value))
+        rate += min(write_rates, default=0.0)
     return Known(rate, "derived") if rate * spec.hold >= 1 else None

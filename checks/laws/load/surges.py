@@ -68,7 +68,7 @@ LONG_BURST = 10.0
 
 
 def _may_have_latency_objective(service: Service) -> bool:
-    """Return whether the service, a flow that enters it, or one of its callers may promise a latency."""
+    """Return whether the service, a flow that enters it, or one of its callers may have a latency SLO."""
     if service.incoming and isinstance(servers(service), Known):
         return True
     slo = stated(service.spec, "slo")
@@ -136,11 +136,11 @@ def queueing_delay_over_slo(service: Service, analyses: Analyses) -> Iterator[Fi
             capacity: {concurrency: 2, service_time: 100ms}
             slo: {latency_p99: 400ms}
     """
-    promised = analyses.objectives.latency_on(service)
-    if not promised or analyses.load.only_consumes(service):
+    slos = analyses.objectives.latency_on(service)
+    if not slos or analyses.load.only_consumes(service):
         raise NotApplicable
     measured = analyses.latencies.quantiles(service)
-    limits = [limit for limit in promised if measured.most(limit.q) > limit.seconds]
+    limits = [limit for limit in slos if measured.most(limit.q) > limit.seconds]
     if not limits:
         return
     load, servers_each, service_time, count = need(
@@ -158,7 +158,7 @@ def queueing_delay_over_slo(service: Service, analyses: Analyses) -> Iterator[Fi
     ):
         raise NotApplicable  # utilisation reports the cause
     if count * servers_each > MOST_SERVERS:
-        raise NotApplicable  # more than the formula takes
+        raise NotApplicable  # too many for the queueing formula
     for limit in limits:
         is_own = limit in analyses.objectives.latency_at(service)
         finding = _queue_wait_finding(service, limit, load, servers_each, service_time, count, is_own=is_own)
@@ -235,15 +235,14 @@ def _replica_clears(
     """Yield the smallest number of replicas whose wait meets the limit, if the number is fixed."""
     if not isinstance(stated(service.spec, "replicas"), int):
         return
-    needed = fewest(
-        lambda count: (
-            count > 0
-            and not exceeds(
-                MMc(load, service_time, servers_each * count).wait_quantile(limit.q), limit.seconds - service_time
-            )
-        ),
-        1,
-    )
+
+    def meets_limit(count: int) -> bool:
+        if count <= 0:
+            return False
+        wait = MMc(load, service_time, servers_each * count).wait_quantile(limit.q)
+        return not exceeds(wait, limit.seconds - service_time)
+
+    needed = fewest(meets_limit, 1)
     if needed is not None:
         yield Clear("replicas", needed, str(needed), ERROR)
 
@@ -336,21 +335,23 @@ def surge_not_survivable(component: Component, analyses: Analyses) -> Iterator[F
     if factor <= 1:
         raise NotApplicable
     yield from _surged_pool_findings(component, factor, analyses)
-    field, (busy, figures, missing) = max(_usage_by_limit(component, analyses), key=lambda usage: usage[1][0])
+    field, (busy, evidence, missing) = max(_usage_by_limit(component, analyses), key=_utilisation_of_limit)
     if exceeds(busy, 1.0):
-        raise NotApplicable  # it is too much without a surge: utilisation
+        raise NotApplicable  # overloaded even without a surge, which LAW130 reports
     if not exceeds(busy * factor, 1.0):
         if missing:
             raise Unknown(*missing)
         return
-    refuses = isinstance(component, External) or refuses_excess(component)
+    rejects_excess = isinstance(component, External) or refuses_excess(component)
 
-    rejection_note = f", so it rejects {show(1 - 1 / (busy * factor), 'fraction')} of requests" if refuses else ""
+    rejection_note = (
+        f", so it rejects {show(1 - 1 / (busy * factor), 'fraction')} of requests" if rejects_excess else ""
+    )
     clears = tuple(_surge_replica_clears(component, factor, analyses))
     yield Finding(
         at=component,
         field=field,
-        severity=WARNING if refuses or is_estimated(component) else ERROR,
+        severity=WARNING if rejects_excess or is_estimated(component) else ERROR,
         summary=f"a surge of {show(factor, 'x')} overloads '{component.label}'",
         message=(
             f"A surge of {show(factor, 'x')} takes '{component.label}' to {show(busy * factor, 'fraction')} of its "
@@ -358,7 +359,7 @@ def surge_not_survivable(component: Component, analyses: Analyses) -> Iterator[F
         ),
         exposure=busy * factor,
         evidence=(
-            *figures,
+            *evidence,
             Evidence("surge", factor, "x"),
             Evidence("utilisation in the surge", busy * factor, "fraction"),
         ),
@@ -374,18 +375,18 @@ def _burst_findings(component: Component, analyses: Analyses) -> Iterator[Findin
     if factor <= analyses.surges.at(component) or (not isinstance(component, External) and refuses_excess(component)):
         return
     try:
-        field, (busy, figures, _) = max(_usage_by_limit(component, analyses), key=lambda usage: usage[1][0])
+        field, (busy, evidence, _) = max(_usage_by_limit(component, analyses), key=_utilisation_of_limit)
     except Unknown:
         return
-    work = busy * factor
-    is_refused = field.startswith("rate_limit")
-    if is_refused:
-        work *= _share_of_one_second(component)
-    if exceeds(busy, 1.0) or not exceeds(work, SHORT_BURST):
+    seconds_of_work = busy * factor
+    is_rejected = field.startswith("rate_limit")
+    if is_rejected:
+        seconds_of_work *= _share_of_one_second(component)
+    if exceeds(busy, 1.0) or not exceeds(seconds_of_work, SHORT_BURST):
         return
-    outcome = f"each second of the burst delays all requests by {show(work - 1, 's')}"
-    if is_refused:
-        outcome = f"it rejects {show(1 - 1 / work, 'fraction')} of the burst's requests"
+    outcome = f"each second of the burst delays all requests by {show(seconds_of_work - 1, 's')}"
+    if is_rejected:
+        outcome = f"it rejects {show(1 - 1 / seconds_of_work, 'fraction')} of the burst's requests"
     remedy: Remedy = f"Buffer bursts in a queue in front of '{component.label}', or rate-limit them upstream."
     if isinstance(component, Service):
         field = "load_shedding"
@@ -393,14 +394,14 @@ def _burst_findings(component: Component, analyses: Analyses) -> Iterator[Findin
     yield Finding(
         at=component,
         field=field,
-        severity=WARNING if is_refused or exceeds(work, LONG_BURST) else INFO,
-        summary=f"bursts reach {show(work, 'x')} the capacity of '{component.label}'",
+        severity=WARNING if is_rejected or exceeds(seconds_of_work, LONG_BURST) else INFO,
+        summary=f"bursts reach {show(seconds_of_work, 'x')} the capacity of '{component.label}'",
         message=(
-            f"Load in the busiest second (`burst`) is {show(work, 'x')} the capacity of '{component.label}', so "
+            f"Load in the busiest second (`burst`) is {show(seconds_of_work, 'x')} the capacity of '{component.label}', so "
             f"{outcome}"
         ),
-        exposure=work,
-        evidence=(*figures, Evidence("burst over peak", factor, "x")),
+        exposure=seconds_of_work,
+        evidence=(*evidence, Evidence("burst over peak", factor, "x")),
         formula="seconds of work = burst / capacity",
         remedy=remedy,
         key="burst",
@@ -408,7 +409,7 @@ def _burst_findings(component: Component, analyses: Analyses) -> Iterator[Findin
 
 
 def _share_of_one_second(vendor: Component) -> float:
-    """Return the part of what a vendor admits at once that its rate gives in one second."""
+    """Return one second of the vendor's rate limit, as a share of the largest burst that it admits."""
     quota = quota_of(vendor) if isinstance(vendor, External) else None
     if quota is None:
         return 1.0
@@ -428,12 +429,10 @@ def _surge_remedy(
     rates = {field: rate}
     # Reads and writes both rise, so more of one capacity alone may not be enough.
     other = {"capacity.reads": "writes", "capacity.writes": "reads"}.get(field)
-    if (
-        other
-        and (other_rate := stated(component.spec, f"capacity.{other}"))
-        and analyses.load.access_at_least(component, other)
-    ):
-        rates[f"capacity.{other}"] = other_rate
+    if other:
+        other_rate = stated(component.spec, f"capacity.{other}")
+        if other_rate and analyses.load.access_at_least(component, other):
+            rates[f"capacity.{other}"] = other_rate
     changes = [
         f"`{name}` to " + edit(name, round_up(today * needed_multiple, unit).text) for name, today in rates.items()
     ]
@@ -445,11 +444,13 @@ def _surged_pool_findings(service: Component, factor: float, analyses: Analyses)
     if not isinstance(service, Service) or sheds_load(service) or all(call.spec.pool is None for call in service.calls):
         return
     for pool in usages(service, analyses.load, analyses.latencies):
-        if pool.resource != "pool" or not isinstance(call := pool.element, Call):
+        call = pool.element
+        if pool.resource != "pool" or not isinstance(call, Call):
             continue
         rise = min([factor, *map(analyses.surges.at, call.targets)])
         surged = at_multiple(pool, rise)
-        if exceeds(used := surged.used, 1) and not pool.is_overloaded:
+        used = surged.used
+        if exceeds(used, 1) and not pool.is_overloaded:
             size = surged.limit
             larger = at_least(used * stated(call.spec, "pool.size") / NEAR).text
             yield Finding(
@@ -473,22 +474,29 @@ def _surged_pool_findings(service: Component, factor: float, analyses: Analyses)
             )
 
 
-_Busy = tuple[float, tuple[Evidence, ...], tuple[str, ...]]
+_LimitUsage = tuple[float, tuple[Evidence, ...], tuple[str, ...]]
+"""The share of a limit that the peak uses, its evidence, and the missing fields."""
 
 
-def _usage_by_limit(component: Component, analyses: Analyses) -> Iterator[tuple[str, _Busy]]:
+def _utilisation_of_limit(field_and_usage: tuple[str, _LimitUsage]) -> float:
+    _, (utilisation, _, _) = field_and_usage
+    return utilisation
+
+
+def _usage_by_limit(component: Component, analyses: Analyses) -> Iterator[tuple[str, _LimitUsage]]:
     """Yield the field of each limit of the component, with the share of that limit that the peak uses."""
     if isinstance(component, Service):
         yield replica_count_field(component), _service_usage(component, analyses)
     elif isinstance(component, Datastore | Cache):
         yield _store_usage(component, analyses)
     if (limit := _total_rate_limit(component)) is not None:
-        yield limit[0], _rate_limit_usage(component, limit[1], analyses)
+        field, max_rate = limit
+        yield field, _rate_limit_usage(component, max_rate, analyses)
     if throughput := stated(component.spec, "capacity.throughput"):
         yield "capacity.throughput", _throughput_usage(component, throughput, analyses)
 
 
-def _throughput_usage(component: Component, throughput: float, analyses: Analyses) -> _Busy:
+def _throughput_usage(component: Component, throughput: float, analyses: Analyses) -> _LimitUsage:
     """Return the share of the throughput that the peak uses, its evidence and the missing fields."""
     if isinstance(component, Broker):
         inflows = [Inflow(analyses, topic) for topic in component.topics.values()]
@@ -503,25 +511,25 @@ def _throughput_usage(component: Component, throughput: float, analyses: Analyse
     )
 
 
-def _service_usage(service: Component, analyses: Analyses) -> _Busy:
+def _service_usage(service: Component, analyses: Analyses) -> _LimitUsage:
     """Return the share of the service's largest capacity that the peak uses, its evidence and the missing fields."""
     from archlint.analysis.load.scaling import capacity_with_contention
 
     rate, max_replicas = need(service, estimated_rate(service), greatest(service))
     load = analyses.load.requests(service)
     offered = load.value if isinstance(load, Known) else analyses.load.at_least(service)
-    figures = (
+    evidence = (
         Evidence("peak load", offered, "/s"),
         Evidence("replicas", max_replicas),
         Evidence("rate of one", rate, "/s"),
     )
     missing = load.fields if isinstance(load, Unknown) else ()
     if contended := capacity_with_contention(service, max_replicas):
-        return offered / contended, (*figures, Evidence("capacity with contention", contended, "/s")), missing
-    return (offered / (max_replicas * rate) if max_replicas * rate else math.inf), figures, missing
+        return offered / contended, (*evidence, Evidence("capacity with contention", contended, "/s")), missing
+    return (offered / (max_replicas * rate) if max_replicas * rate else math.inf), evidence, missing
 
 
-def _rate_limit_usage(component: Component, limit: float, analyses: Analyses) -> _Busy:
+def _rate_limit_usage(component: Component, limit: float, analyses: Analyses) -> _LimitUsage:
     """Return the share of the rate limit that the peak uses, its evidence and the missing fields."""
     parts = receivers(component)
     offered = sum(map(analyses.load.at_least, parts))
@@ -529,22 +537,26 @@ def _rate_limit_usage(component: Component, limit: float, analyses: Analyses) ->
     return offered / limit, (Evidence("peak load", offered, "/s"), Evidence("capacity", limit, "/s")), tuple(missing)
 
 
-def _store_usage(store: Component, analyses: Analyses) -> tuple[str, _Busy]:
+def _store_usage(store: Component, analyses: Analyses) -> tuple[str, _LimitUsage]:
     """Return the store's fullest capacity, with the share that the known load uses, evidence and missing fields."""
-    figures, missing = [], []
+    evidence = []
+    missing: list[str] = []
     for access in ("reads", "writes"):
         load = analyses.load.reads(store) if access == "reads" else analyses.load.writes(store)
         if isinstance(load, Known) and not load.value:
             continue
         capacity = stated(store.spec, f"capacity.{access}")
         offered = analyses.load.access_at_least(store, access)
-        missing += [*(load.fields if isinstance(load, Unknown) else ()), *([] if capacity else [f"capacity.{access}"])]
+        if isinstance(load, Unknown):
+            missing += load.fields
         if capacity:
-            figures += [Evidence(access, offered, "/s"), Evidence(f"capacity for {access}", capacity, "/s")]
+            evidence += [Evidence(access, offered, "/s"), Evidence(f"capacity for {access}", capacity, "/s")]
+        else:
+            missing.append(f"capacity.{access}")
     if not (declared := peak_usages(store, analyses.load)):
         return "capacity.reads", (0.0, (), tuple(missing))
     usage = fullest(declared)
-    return usage.field, (usage.used, tuple(figures), tuple(missing))
+    return usage.field, (usage.used, tuple(evidence), tuple(missing))
 
 
 def _surge_replica_clears(component: Component, factor: float, analyses: Analyses) -> Iterator[Clear]:

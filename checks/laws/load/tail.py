@@ -128,9 +128,9 @@ def fan_out_tail(call: Call, analyses: Analyses) -> Iterator[Finding]:
         if exceeds(slowest, time_left):
             yield _slowest_answer_finding(call, limit, part, leaf, slowest, time_left)
             return
-        promised = replace(part, latency=analyses.latencies.as_promised.seen_by_caller(call))
-        if not latency.points and exceeds(slowest := promised.least(limit.q), limit.seconds):
-            finding = _slowest_answer_finding(call, limit, promised, leaf, slowest, time_left)
+        part_at_slo = replace(part, latency=analyses.latencies.as_promised.seen_by_caller(call))
+        if not latency.points and exceeds(slowest := part_at_slo.least(limit.q), limit.seconds):
+            finding = _slowest_answer_finding(call, limit, part_at_slo, leaf, slowest, time_left)
             message = (
                 f"{finding.message}. This is based on the `slo` or `sla` of {name_targets(call)}, which doesn't set "
                 "`latency`"
@@ -149,10 +149,12 @@ def fan_out_tail(call: Call, analyses: Analyses) -> Iterator[Finding]:
 def _broken_upstream_limits(call: Call, analyses: Analyses) -> Iterator[LatencyLimit]:
     """Yield the latency objectives upstream of the caller that their paths are known to exceed."""
     latencies = analyses.latencies
-    for limit in () if restriction_of(call) else analyses.objectives.latency_on(call.caller):
-        promiser = limit.at
-        assert isinstance(promiser, Flow | Component)
-        path = latencies.path(promiser) if isinstance(promiser, Flow) else latencies.path_of(promiser)
+    if restriction_of(call):
+        return
+    for limit in analyses.objectives.latency_on(call.caller):
+        owner = limit.at
+        assert isinstance(owner, Flow | Component)
+        path = latencies.path(owner) if isinstance(owner, Flow) else latencies.path_of(owner)
         if path is not None and exceeds(max(path.least(limit.q), path.mean), limit.seconds):
             yield replace(limit, share=min(1.0, call.spec.share))
 

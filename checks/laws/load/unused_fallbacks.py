@@ -12,7 +12,7 @@ from archlint.system.mentions import mentions
 
 
 def is_only_fallback_of(component: Component, calls: Set[Call]) -> bool:
-    """Return whether the component can leave the manifest with the fallbacks of these calls."""
+    """Return whether only these calls' fallbacks use the component, so it can be removed along with them."""
     # What it calls might be left unused in turn.
     if component.is_imported or (component.outgoing and not isinstance(component, Topic)):
         return False
@@ -20,12 +20,15 @@ def is_only_fallback_of(component: Component, calls: Set[Call]) -> bool:
 
 
 def removal_of(component: Component, calls: Set[Call]) -> Fix:
-    """Return the name of the component with the edit that removes it. The only topic takes its unused broker along."""
+    """Return the component's quoted name, with the edit that removes it.
+
+    If it is the only topic of an otherwise unused broker, the broker is removed instead.
+    """
     host = component.host
     if isinstance(host, Broker) and len(host.topics) == 1 and not _has_other_use(host, calls):
         component = host
     name = f"'{component.short_label}'"
-    # An empty mapping goes too.
+    # Remove the whole mapping if it would be left empty.
     section = str(component.path[0])
     if isinstance(component, Topic) and len(component.broker.topics) == 1:
         return name + implied_edit("topics", "", component.broker)
@@ -47,7 +50,7 @@ def _has_other_use(component: Component, calls: Set[Call]) -> bool:
 
 @once
 def _fallback_users(system: System) -> dict[Component, set[Element]]:
-    """Return for each fallback what falls back to it. That of an optional call makes no edge."""
+    """Map each fallback to the elements that use it, including optional calls, whose fallbacks have no edge."""
     users = defaultdict(set)
     for edge in system.dependencies:
         for fallback in filter(None, getattr(edge.item, "fallbacks", ())):

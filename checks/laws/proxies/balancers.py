@@ -69,7 +69,7 @@ def _balanced_services(network: Component) -> dict[tuple[Balancer, Service], lis
 def _retried_targets(network: Component) -> dict[tuple[Balancer, Component], list[Flow | Call]]:
     """Return the flows and calls that this component may retry, by balancer and target.
 
-    The targets are the services that it balances. If its retries are stated, they also include externals, stores and
+    The targets are the services that it balances. If its retries are set, they also include externals, stores and
     what is behind a further balancer.
     """
     traffic: dict[tuple[Balancer, Component], list[Flow | Call]] = dict(_balanced_services(network).items())
@@ -78,13 +78,13 @@ def _retried_targets(network: Component) -> dict[tuple[Balancer, Component], lis
         return traffic
     for route, target in _traffic_through(network):
         last_balancer = balancer_of(route)
-        is_last = last_balancer is not None and last_balancer.network is network
-        if (
-            target is not None
-            and (network in route.through or is_last)
-            and not (is_last and isinstance(target, Service))
-        ):
-            traffic.setdefault((last_balancer if last_balancer and is_last else balancer, target), []).append(route)
+        if target is None:
+            continue
+        if last_balancer is not None and last_balancer.network is network:
+            if not isinstance(target, Service):  # balanced services are already included
+                traffic.setdefault((last_balancer, target), []).append(route)
+        elif network in route.through:
+            traffic.setdefault((balancer, target), []).append(route)
     return traffic
 
 
@@ -176,10 +176,10 @@ def balancer_repeats_writes(network: Component, analyses: Analyses) -> Iterator[
         repeats_all = balancer.repeats_writes and not assumed_of(network, "retries.on")
         writes = [write for route in routes for write in _unsafe_writes(service, route, repeats_all)]
         max_instances = greatest(service)
-        tries = balancer.tries(max_instances.value if isinstance(max_instances, Known) else 2)
-        if failures and tries > 1:
+        attempts = balancer.tries(max_instances.value if isinstance(max_instances, Known) else 2)
+        if failures and attempts > 1:
             for write in sorted(dict.fromkeys(writes), key=lambda call: not call.spec.idempotency):
-                yield _repeated_write_finding(balancer, service, write, tries, failures)
+                yield _repeated_write_finding(balancer, service, write, attempts, failures)
 
 
 def _repeats_writes_after_any_error(balancer: Balancer) -> bool:
@@ -191,15 +191,18 @@ def _repeats_writes_after_any_error(balancer: Balancer) -> bool:
 def _unsafe_writes(service: Component, route: Flow | Call, repeats_all: bool) -> list[Call]:
     """Return the writes that may be done twice if a balancer sends this flow or call to the service again."""
     if isinstance(route, Call) and passes_on(route) and route.spec.retries is not None:
-        return []  # PRM070 judges the retries of a call
+        return []  # PRM070 checks the retries of a call
     if isinstance(route, Call) and (route.access is not None or not passes_on(route)):
         return [route] if _is_unsafe_to_repeat(route) else []
-    calls = (
-        call
-        for call in getattr(service, "calls", ())
-        if call.trigger == "request" and (isinstance(route, Call) or request_makes(call, route) is not False)
-    )
-    return [call for call in calls if _is_unsafe_to_repeat(call) and (repeats_all or call.spec.idempotency == "none")]
+    writes = []
+    for call in getattr(service, "calls", ()):
+        if call.trigger != "request":
+            continue
+        if isinstance(route, Flow) and request_makes(call, route) is False:
+            continue
+        if _is_unsafe_to_repeat(call) and (repeats_all or call.spec.idempotency == "none"):
+            writes.append(call)
+    return writes
 
 
 def _is_unsafe_to_repeat(call: Call) -> bool:
@@ -227,7 +230,7 @@ def _repeated_write_remedy(balancer: Balancer, write: Call) -> Remedy:
 
 
 def _repeated_write_finding(
-    balancer: Balancer, service: Component, write: Call, tries: int, failures: list[Failure]
+    balancer: Balancer, service: Component, write: Call, attempts: int, failures: list[Failure]
 ) -> Finding:
     network = balancer.network
     slowest = slowest_answer(service)
@@ -248,10 +251,10 @@ def _repeated_write_finding(
         summary=f"'{network.label}' retries may duplicate '{service.label}' writes",
         message=(
             f"'{network.label}' retries {requests} to '{service.label}' after a {listed(failures, 'or')} "
-            f"(up to {tries} attempts). Nothing deduplicates the write to {name_targets(write)}, "
+            f"(up to {attempts} attempts). Nothing deduplicates the write to {name_targets(write)}, "
             f"so it may be applied more than once{late_note}"
         ),
-        evidence=(Evidence("tries", tries), Evidence("tries of a POST", tries if balancer.repeats_writes else 1)),
+        evidence=(Evidence("tries", attempts), Evidence("tries of a POST", attempts if balancer.repeats_writes else 1)),
         remedy=_repeated_write_remedy(balancer, write),
         related=(Related(write, "may be duplicated", "idempotency"),),
         assumes=assumed_of(network, "retries.on"),
@@ -355,7 +358,9 @@ def _calls_of_some_requests(service: Service, routes: list[Flow | Call]) -> Iter
     """Yield the service's calls that some requests on these routes wait for, and other requests do not make."""
     for call in service.calls:
         is_made_by_route = {_is_made_on(call, route) for route in routes}
-        if call.follows_request and is_made_by_route != {False} and (is_made_by_route != {True} or call.spec.share < 1):
+        is_never_made = is_made_by_route == {False}
+        is_always_made = is_made_by_route == {True} and call.spec.share >= 1
+        if call.follows_request and not is_never_made and not is_always_made:
             yield call
 
 

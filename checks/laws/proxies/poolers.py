@@ -109,9 +109,16 @@ def sessions_exceed_pooler(pooler: Component, analyses: Analyses) -> Iterator[Fi
     if not keeps_sessions(pooler):
         raise Unknown("pool_mode" if isinstance(pooler, Network) else "settings.pool_mode")
     sessions = usual if usual > available else deploying
-    defaults = ["mode"] * (not is_stated) + ["pool size"] * (opened_by(pooler) is None)
-    assumed = [f"the pooler's default {' and '.join(defaults)}"] * bool(defaults)
-    assumed += [f"a single '{pooler.label}' node"] * isinstance(greatest(pooler), Unknown)
+    defaults = []
+    if not is_stated:
+        defaults.append("mode")
+    if opened_by(pooler) is None:
+        defaults.append("pool size")
+    assumed = []
+    if defaults:
+        assumed.append(f"the pooler's default {' and '.join(defaults)}")
+    if isinstance(greatest(pooler), Unknown):
+        assumed.append(f"a single '{pooler.label}' node")
     by_transaction = edit("pool_mode" if isinstance(pooler, Network) else "settings.pool_mode", "transaction")
     change_mode = (
         "Set `pool_mode` to " + by_transaction + " if clients don't rely on session state, such as advisory locks"

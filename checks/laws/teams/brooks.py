@@ -165,10 +165,12 @@ def _teams_in_owner(owner: str, component: Component, analyses: Analyses) -> lis
     """Return the teams that the text of an `owner` names, in the order of the text."""
     if owner in component.system.teams:
         return [owner]
-    parts = _split(_LIST_SEPARATORS, re.sub(r"\([^()]*\)", "", owner) if "(" in owner else owner)
+    without_remarks = re.sub(r"\([^()]*\)", "", owner) if "(" in owner else owner
+    parts = _split(_LIST_SEPARATORS, without_remarks)
     listed = [part for part in parts if not _is_contact(part)] or parts
     if len(set(listed)) > 1:
         return list(dict.fromkeys(listed))
+    # "Search and discovery" may be one team, so split at joining words only if every part names a team.
     joined = _split(_JOINING_WORDS, owner)
     known_teams = analyses.ownership.names(component.system)
     are_teams = all(

@@ -74,7 +74,9 @@ def consumer_group_of_several_teams(consume: Consume, analyses: Analyses) -> Ite
 
 def _are_of_different_teams(first: Component, second: Component, analyses: Analyses) -> bool:
     teams = {analyses.ownership.team(first), analyses.ownership.team(second)}
-    return first.system is not second.system if None in teams else len(teams) > 1
+    if None in teams:  # an owner is unknown, so assume one team per system
+        return first.system is not second.system
+    return len(teams) > 1
 
 
 def _with_team(component: Component, analyses: Analyses) -> str:

@@ -173,7 +173,11 @@ def store_written_by_several_teams(store: Datastore, analyses: Analyses) -> Iter
     team_by_write = {call: analyses.ownership.team(call.caller) for call in calls if call.writes}
     teams = sorted({team for team in team_by_write.values() if team is not None})
     if len(teams) < 2:
-        missing = ["access"] * any(call.access is None for call in calls) + ["owner"] * (None in team_by_write.values())
+        missing = []
+        if any(call.access is None for call in calls):
+            missing.append("access")
+        if None in team_by_write.values():
+            missing.append("owner")
         if missing:
             raise Unknown(*missing)
         return
@@ -404,8 +408,11 @@ def synchronous_calls_cross_teams(system: System, analyses: Analyses) -> Iterato
             continue
         team = analyses.ownership.team(edge.source)
         owners = {analyses.ownership.team(target) for target in edge.targets}
-        if team and len(owners) == 1 and owners.isdisjoint((None, team)):
-            edges_by_teams.setdefault((team, str(*owners)), []).append(edge)
+        if not team or len(owners) != 1:
+            continue
+        (owner,) = owners
+        if owner is not None and owner != team:
+            edges_by_teams.setdefault((team, str(owner)), []).append(edge)
     for (caller_team, target_team), edges in edges_by_teams.items():
         calls = [edge.item for edge in sorted(edges, key=lambda edge: (edge.kind, edge.source.label, edge.item.name))]
         yield Finding(

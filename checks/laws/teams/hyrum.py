@@ -1,4 +1,4 @@
-"""Hyrum's law: users depend on everything that an interface does, whatever its owner promised."""
+"""Hyrum's law: users depend on everything that an interface does, whatever its contract says."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def has_interface(service: Service) -> bool:
 def _consumer_count(service: Service, analyses: Analyses) -> int | None:
     """Return how many other teams, systems or outside clients use the service's API, or None if unknown.
 
-    The stated `api.consumers` comes first. Otherwise the callers in the checked systems are counted.
+    `api.consumers` is used if it is set. Otherwise the callers in the checked systems are counted.
     """
     stated_count = stated(service.spec, "api.consumers")
     if stated_count is not None:
@@ -56,7 +56,9 @@ def _consumer_count(service: Service, analyses: Analyses) -> int | None:
     owning_team = analyses.ownership.team(service)
     teams = {(caller.system.name, analyses.ownership.team(caller)) for caller in callers}
     teams |= {(service.system.name, team) for team in teams_of_transactions(service)}
-    other_teams = {pair for pair in teams if pair[0] != service.system.name or pair[1] not in (None, owning_team)}
+    other_teams = {
+        (system, team) for system, team in teams if system != service.system.name or team not in (None, owning_team)
+    }
     # Apps and partners update when they like, so a release of the service never includes them.
     outside_clients = {caller for caller in callers if isinstance(caller, Client) and caller.spec.owner is None}
     return len(other_teams) + len(outside_clients) or None
@@ -116,7 +118,8 @@ def api_without_version_or_deprecation(service: Service, analyses: Analyses) -> 
     api = {name: stated(service.spec, f"api.{name}") for name in ("version", "deprecation_window", "contract_tests")}
     if api["deprecation_window"] == 0:
         api["deprecation_window"] = NONE
-    has_version, has_notice = (api[name] not in (None, NONE) for name in ("version", "deprecation_window"))
+    has_version = api["version"] not in (None, NONE)
+    has_notice = api["deprecation_window"] not in (None, NONE)
     if (has_version and api["deprecation_window"] != NONE) or (has_notice and api["contract_tests"]):
         return
     if consumers is None:
@@ -250,7 +253,11 @@ def undocumented_interface(call: Call, analyses: Analyses) -> Iterator[Finding]:
         return  # its readers fill it
     if not analyses.ownership.names_teams(call.system):
         raise NotApplicable  # LAW050 asks for the owners
-    missing = ["access"] * (not only_reads(call)) + ["owner"] * (reader_team is None or store_team is None)
+    missing = []
+    if not only_reads(call):
+        missing.append("access")
+    if reader_team is None or store_team is None:
+        missing.append("owner")
     if missing:
         raise Unknown(*missing)
     yield Finding(
