@@ -99,6 +99,7 @@ def counter_exhaustion(store: Datastore, analyses: Analyses, options: Times) -> 
         counter_range = range_of(store, counter)
         if isinstance(counter_range, Unknown):
             missing.update(counter_range.fields)
+            # If the counter runs out too soon even when starting from 0, its current value isn't needed.
             from_zero = range_of(store, counter, now_if_unknown=0.0)
             if not isinstance(from_zero, Unknown):
                 findings = finding_of(store, index, from_zero, analyses, options)

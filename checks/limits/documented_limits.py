@@ -24,7 +24,7 @@ from archlint.plugin import (
 )
 from archlint.records import replace
 
-if TYPE_CHECKING:  # what computes is imported where a manifest names a technology
+if TYPE_CHECKING:  # at run time, these are only imported if a manifest names a technology
     from archlint.analysis.limits.comparison import Breach
     from archlint.analysis.limits.technology_limits import Level
 
@@ -263,7 +263,7 @@ _CHOSEN_MEASURES = frozenset({"replication_clients"})
 """Measures that the team chooses: neither load nor data raise them."""
 
 _TRADE_OFF_MULTIPLES = {"voters": 1.5, "database_size": 2.0, "stored_per_node": 2.0}
-"""By measure, the multiple of the recommendation below which a higher figure is a trade-off.
+"""By measure, the multiple of the recommendation below which a higher value is a trade-off.
 
 More voters cost speed but tolerate more failures. More data on a node makes a restore longer but needs fewer nodes.
 """
@@ -313,7 +313,7 @@ def _trade_off_multiple(breach: Breach) -> float:
 
 
 def _is_minimum_for_single_node(breach: Breach) -> bool:
-    """Return whether the limit advises more members or copies for a component with one node. LAW120 judges that."""
+    """Return whether the limit advises more members or copies for a component with one node. LAW120 checks that."""
     limit = breach.bound.limit
     nodes = greatest(breach.subject.component)
     is_count = limit.bounds is not None and limit.bounds.dimension == "count"

@@ -33,7 +33,7 @@ from archlint.system.elements import Dependency, Job
 from archlint.time_units import MINUTE
 
 NEAR = 0.8
-"""The share of the allowed rate above which a peak that is higher than the measured ones is refused."""
+"""The share of the rate limit above which an unusually high peak gets rejected."""
 
 
 def _has_rate_limit(external: External) -> bool:
@@ -160,7 +160,7 @@ def _send_less(external: External, quota: Quota, analyses: Analyses) -> str:
 
 
 def _is_sent_later(edge: Dependency, analyses: Analyses, *, drains: bool) -> bool:
-    """Return whether a refused call is sent again later: by a job that backs off, or from a queue that `drains`."""
+    """Return whether a rejected call is retried later, by a job that backs off or from a queue that `drains`."""
     if isinstance(edge.source, Job) and edge.call is not None:
         return gets_rare(edge.call) and not {"429", "any"}.isdisjoint(retried_on(edge.call))
     return drains and _is_behind_a_queue(edge.source, analyses)
@@ -169,15 +169,15 @@ def _is_sent_later(edge: Dependency, analyses: Analyses, *, drains: bool) -> boo
 def _is_behind_a_queue(caller: Component, analyses: Analyses) -> bool:
     """Return whether all work of the caller starts with messages, which it or its callers consume."""
     callers = postorder((caller,), lambda component: (call.caller for call in component.incoming_calls))
-    return all(
-        isinstance(component, Service)
-        and (
-            not component.entered_by and not component.spec.load
-            if component.incoming_calls
-            else analyses.load.only_consumes(component)
-        )
-        for component in callers
-    )
+    for component in callers:
+        if not isinstance(component, Service):
+            return False
+        if component.incoming_calls:
+            if component.entered_by or component.spec.load:
+                return False  # it also receives requests directly
+        elif not analyses.load.only_consumes(component):
+            return False
+    return True
 
 
 def _rate_limit_finding(
@@ -185,7 +185,7 @@ def _rate_limit_finding(
 ) -> Finding:
     """Return the finding that the rate is near or above the quota.
 
-    `is_partial`: some load is not known. `fails_requests`: a refused call fails, and cannot wait in a queue.
+    `is_partial`: some load is not known. `fails_requests`: a rejected call fails, and cannot wait in a queue.
     """
     is_exceeded = exceeds(rate, quota.rate)
     needed_quota = _quota_for_rate(rate / NEAR, quota)

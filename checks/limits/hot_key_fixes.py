@@ -1,4 +1,4 @@
-"""Writes the repair that vendors publish for a hot key, with its figure: a split, a hash, a finer key, or slots.
+"""Writes the vendor-recommended fix for a hot key, with its numbers: a split, a hash, a finer key or several rows.
 
 Giving the hot key its own partition never helps, because that partition has the same limit.
 """
@@ -37,9 +37,10 @@ def raise_count(component: Component, count: int) -> Remedy:
 
 @dataclass(frozen=True, slots=True)
 class HotSpot:
-    """The `busiest` unit of a component, which may get the share `room` of its writes, or of its reads.
+    """A component's `busiest` partition, shard or row.
 
-    `more_units` gives the sentence that adds units, if that takes more than their number.
+    `room` is the largest share of the writes (or reads, if `of_reads`) that it can handle. `more_units` writes the
+    advice to add units, if that involves more than raising their count.
     """
 
     component: Component
@@ -72,64 +73,67 @@ def _most_partitions(component: Component, count: int) -> float:
     return min((limit.amount for limit in limits if limit.kind == "hard" and limit.amount >= count), default=math.inf)
 
 
-def repair_hot_key(spot: HotSpot) -> Remedy:
-    """Return the Fix for a unit that its key fills: the usual repair of this kind of store first."""
-    component = spot.component
-    if statement := _statement_of_guess(spot):
+def repair_hot_key(hotspot: HotSpot) -> Remedy:
+    """Return the fix for a unit that one key overloads, starting with the typical fix for this kind of store."""
+    component = hotspot.component
+    if statement := _advise_declaring_key(hotspot):
         return either(statement)
-    if keeps_objects(component) and (spot.busiest.unit == "prefix" or is_keyed_by_prefix(component)):
-        return _spread_over_prefixes(spot)
+    if keeps_objects(component) and (hotspot.busiest.unit == "prefix" or is_keyed_by_prefix(component)):
+        return _spread_over_prefixes(hotspot)
     if isinstance(component, Topic):
-        return _repair_key_of_topic(spot, component)
-    if spot.of_reads:
+        return _repair_key_of_topic(hotspot, component)
+    if hotspot.of_reads:
         in_readers = "Cache the value in each client for a second" if isinstance(component, Cache) else ""
-        return either(_split(spot, ". Write the value to every sub-key, and read from any one"), in_readers)
-    if spot.busiest.unit == "row":
-        return _repair_hot_record(spot)
-    if spot.key.is_in_order and given(spot.busiest.key).stated_by == "grows":
-        return _repair_rising_key(spot)
-    if spot.key.is_of_index:
-        return _repair_key_of_index(spot)
+        return either(_split(hotspot, ". Write the value to every sub-key, and read from any one"), in_readers)
+    if hotspot.busiest.unit == "row":
+        return _repair_hot_record(hotspot)
+    if hotspot.key.is_in_order and given(hotspot.busiest.key).stated_by == "grows":
+        return _repair_rising_key(hotspot)
+    if hotspot.key.is_of_index:
+        return _repair_key_of_index(hotspot)
     if behaves(component, "asks-all-shards"):
-        return either(spread_routing(component, spot.relief), "Route by document ID" + _without_key(spot))
-    split = _split(spot, ", and merge them on read")
-    is_wrong_key = spot.busiest.of_key > _SHARE_OF_A_BAD_KEY and not spot.key.rises
-    return either(finer_key(spot), split) if is_wrong_key else either(split, finer_key(spot))
+        return either(spread_routing(component, hotspot.relief), "Route by document ID" + _without_key(hotspot))
+    split = _split(hotspot, ", and merge them on read")
+    is_wrong_key = hotspot.busiest.of_key > _SHARE_OF_A_BAD_KEY and not hotspot.key.rises
+    return either(finer_key(hotspot), split) if is_wrong_key else either(split, finer_key(hotspot))
 
 
-def _statement_of_guess(spot: HotSpot) -> Remedy:
-    """Return how to state what only the name of a key says, if the finding rests on that being unproven; else ""."""
-    hot = spot.busiest.key
+def _advise_declaring_key(hotspot: HotSpot) -> Remedy:
+    """Return advice to declare what the key's name only suggests, such as that it is hashed.
+
+    Return "" unless the finding depends on that being undeclared.
+    """
+    hot = hotspot.busiest.key
     if hot is None or hot.stated_by != "grows":
         return ""
-    key = spot.key
+    key = hotspot.key
     if may_be_hashed(key):
-        statement = quoted_edit("hashed: true", spot.component, under=key.field)
+        statement = quoted_edit("hashed: true", hotspot.component, under=key.field)
         return (
             "If the key is already hashed, declare that (" + statement + f" in `{key.field}`). Otherwise, hash the key"
         )
     part = unproven_part(key)
-    if part is None or part.kind == "salt":  # the figure of a salt is a split
+    if part is None or part.kind == "salt":  # a salt is declared with `split` instead
         return ""
-    share = round_down(min(spot.relief.share * hot.parts, _share_that_a_partition_holds(spot)), "fraction").text
-    statement = quoted_edit(f"hottest: {share}", spot.component, under=key.field)
+    share = round_down(min(hotspot.relief.share * hot.parts, _share_that_a_partition_holds(hotspot)), "fraction").text
+    statement = quoted_edit(f"hottest: {share}", hotspot.component, under=key.field)
     advice = f"If the busiest '{part.name}' value gets at most {share} of the writes, declare its share ("
     otherwise = ". If that value gets more, use a more granular key"
-    return advice + statement + f" in `{key.field}`)" + spot.with_more_units + otherwise
+    return advice + statement + f" in `{key.field}`)" + hotspot.with_more_units + otherwise
 
 
-def finer_key(spot: HotSpot) -> Remedy:
+def finer_key(hotspot: HotSpot) -> Remedy:
     """Return the advice to use a key whose values each get a share that fits, without its period."""
-    key = spot.key
-    max_share = spot.relief.share / (key.share_of_writes or 1.0)
-    share_of_data = 1.0 if key.is_of_index else _share_that_a_partition_holds(spot)
+    key = hotspot.key
+    max_share = hotspot.relief.share / (key.share_of_writes or 1.0)
+    share_of_data = 1.0 if key.is_of_index else _share_that_a_partition_holds(hotspot)
     share = _share_of_new_key(min(max_share, share_of_data))
     whole = (
         "data (more won't fit in one partition)" if share_of_data < min(max_share, _MAX_SHARE_OF_NEW_KEY) else "load"
     )
     change, name = _new_key(key)
-    new_key = replace_key(spot.component, f"hottest: {share}", name=name, key=key)
-    return f"{change}, so no value gets more than {share} of the {whole}. " + new_key + spot.with_more_units
+    new_key = replace_key(hotspot.component, f"hottest: {share}", name=name, key=key)
+    return f"{change}, so no value gets more than {share} of the {whole}. " + new_key + hotspot.with_more_units
 
 
 def spread_routing(index: Component, relief: Relief) -> Remedy:
@@ -147,92 +151,100 @@ def spread_routing(index: Component, relief: Relief) -> Remedy:
 
 
 def _new_key(key: Key) -> tuple[str, str]:
-    """Return in words how the key changes, and the name of the new one."""
+    """Return the advice on how to change the key, and the new key's name (or a placeholder)."""
     if not key.rises:
-        return "Use an ID as the index key" if key.is_of_index else f"Use {finer_key_than(key)}", "NEW_KEY"
-    later = sorted((part for part in key.parts[1:] if not part.is_time), key=lambda part: part.kind != "salt")
-    if not later or not key.is_in_order or not key.begins_with_rising_part:
+        advice = "Use an ID as the index key" if key.is_of_index else f"Use {finer_key_than(key)}"
+        return advice, "NEW_KEY"
+    candidates = [part for part in key.parts[1:] if not part.is_time]
+    if not candidates or not key.is_in_order or not key.begins_with_rising_part:
         return "Start the key with an ID or a hash", "NEW_KEY"
-    reordered = [later[0], *(part for part in key.parts if part is not later[0])]
-    return f"Start the key with '{later[0].name}'", " + ".join(part.name for part in reordered)
+    prefix = min(candidates, key=lambda part: part.kind != "salt")  # prefer a salt
+    other_names = [part.name for part in key.parts if part is not prefix]
+    return f"Start the key with '{prefix.name}'", " + ".join([prefix.name, *other_names])
 
 
-def _without_key(spot: HotSpot) -> Remedy:
-    return ", and remove `partition_key`" + implied_edit("partition_key", "", spot.component)
+def _without_key(hotspot: HotSpot) -> Remedy:
+    return ", and remove `partition_key`" + implied_edit("partition_key", "", hotspot.component)
 
 
-def _split_statement(spot: HotSpot) -> tuple[int, Remedy]:
+def _split_statement(hotspot: HotSpot) -> tuple[int, Remedy]:
     """Return into how many keys the hottest value must be split, and how to state that."""
-    key = spot.key
-    relief = spot.relief
-    parts = relief.parts * int(given(spot.busiest.key).parts)
+    key = hotspot.key
+    relief = hotspot.relief
+    parts = relief.parts * int(given(hotspot.busiest.key).parts)
     if key.values and relief.count:  # few keys do not fill the units evenly
         parts = max(parts, math.ceil(keys_for_even_partitions(relief.count) / key.values))
     if key.is_of_index:
-        return parts, quoted_edit(f"split: {parts}", spot.component, under=key.field) + " in its `indexes.keys` entry"
-    return parts, quoted_edit(f"partition_key.split: {parts}", spot.component)
+        return parts, quoted_edit(
+            f"split: {parts}", hotspot.component, under=key.field
+        ) + " in its `indexes.keys` entry"
+    return parts, quoted_edit(f"partition_key.split: {parts}", hotspot.component)
 
 
-def _split(spot: HotSpot, how_to_read: str = "") -> Remedy:
-    parts, statement = _split_statement(spot)
+def _split(hotspot: HotSpot, how_to_read: str = "") -> Remedy:
+    parts, statement = _split_statement(hotspot)
     split = f"Split the hottest key into {parts} sub-keys by adding a suffix (" + statement + ")"
-    return split + how_to_read + spot.with_more_units
+    return split + how_to_read + hotspot.with_more_units
 
 
-def _repair_key_of_topic(spot: HotSpot, topic: Topic) -> Remedy:
+def _repair_key_of_topic(hotspot: HotSpot, topic: Topic) -> Remedy:
     if topic.spec.ordering in ("per-key", "total"):  # a split gives up the order of the key's messages
-        return finer_key(spot) + ". Messages are then only ordered within each new key value."
-    return either(finer_key(spot), "If message order doesn't matter, " + in_lower_case(_split(spot)))
+        return finer_key(hotspot) + ". Messages are then only ordered within each new key value."
+    return either(finer_key(hotspot), "If message order doesn't matter, " + in_lower_case(_split(hotspot)))
 
 
-def _repair_hot_record(spot: HotSpot) -> Remedy:
-    parts, statement = _split_statement(spot)
-    if not keeps_objects(spot.component):
-        slots = f"Split the hot row into {parts} rows, write to one at random and sum them on read (" + statement + ")"
-        return either(slots, "Batch the updates into a single write")
+def _repair_hot_record(hotspot: HotSpot) -> Remedy:
+    parts, statement = _split_statement(hotspot)
+    if not keeps_objects(hotspot.component):
+        split_row = (
+            f"Split the hot row into {parts} rows, write to one at random and sum them on read (" + statement + ")"
+        )
+        return either(split_row, "Batch the updates into a single write")
     several = f"Use {parts} objects instead of one, and spread requests across them (" + statement + ")"
-    name = f"{spot.key.name or 'key'} prefix"
-    as_prefix = quoted_edit(f"partition_key.name: {quoted_name(name)}", spot.component)
+    name = f"{hotspot.key.name or 'key'} prefix"
+    as_prefix = quoted_edit(f"partition_key.name: {quoted_name(name)}", hotspot.component)
     return either(several, "If each key value covers many objects, declare the key as a prefix (" + as_prefix + ")")
 
 
-def _repair_rising_key(spot: HotSpot) -> Remedy:
-    """Return the advice for a key in order whose new values all go to the last range."""
-    key = spot.key
-    has_hot_value = key.hottest is not None and key.hottest.figure > spot.relief.share
-    if key.grows == "each-write" and behaves(spot.component, "can-hash-keys") and not has_hot_value:
-        hashed = quoted_edit("hashed: true", spot.component, under=key.field)
+def _repair_rising_key(hotspot: HotSpot) -> Remedy:
+    """Return the advice for a range-partitioned key whose new values all go to the last range."""
+    key = hotspot.key
+    has_hot_value = key.hottest is not None and key.hottest.figure > hotspot.relief.share
+    if key.grows == "each-write" and behaves(hotspot.component, "can-hash-keys") and not has_hot_value:
+        hashed = quoted_edit("hashed: true", hotspot.component, under=key.field)
         advice = "Hash the key (" + hashed + f" in `{key.field}`). Range reads must then query every shard"
-        return either(advice, finer_key(spot))
-    parts, statement = _split_statement(spot)
+        return either(advice, finer_key(hotspot))
+    parts, statement = _split_statement(hotspot)
     if key.has_salt_after_rising_part:
         parts = max(parts, int(key.split.figure))
         change, name = _new_key(key)
-        salted = replace_key(spot.component, f"grows: {key.grows}, split: {parts}", name=name, key=key)
-        return either(f"{change}, using {parts} distinct values. " + salted + spot.with_more_units)
-    salt = f"Salt the key with {parts} prefixes, and query them all on read (" + statement + ")" + spot.with_more_units
-    # An index of a time is there to be read by that time.
+        salted = replace_key(hotspot.component, f"grows: {key.grows}, split: {parts}", name=name, key=key)
+        return either(f"{change}, using {parts} distinct values. " + salted + hotspot.with_more_units)
+    salt = (
+        f"Salt the key with {parts} prefixes, and query them all on read (" + statement + ")" + hotspot.with_more_units
+    )
+    # A time-based index is queried by time, so it can't simply get a different key.
     prefers_salt = key.is_of_index or any(part.kind == "salt" for part in key.parts)
-    return either(salt, finer_key(spot)) if prefers_salt else either(finer_key(spot), salt)
+    return either(salt, finer_key(hotspot)) if prefers_salt else either(finer_key(hotspot), salt)
 
 
-def _repair_key_of_index(spot: HotSpot) -> Remedy:
-    key = spot.key
-    split = _split(spot, ", and merge them on read")
+def _repair_key_of_index(hotspot: HotSpot) -> Remedy:
+    key = hotspot.key
+    split = _split(hotspot, ", and merge them on read")
     if key.rises:
-        return either(split, finer_key(spot))
+        return either(split, finer_key(hotspot))
     reached = key.share_of_writes or 1.0
-    share = round_down(reached * spot.relief.share / spot.busiest.of_key, "fraction").text
-    statement = quoted_edit(f"share: {share}", spot.component, under=key.field)
+    share = round_down(reached * hotspot.relief.share / hotspot.busiest.of_key, "fraction").text
+    statement = quoted_edit(f"share: {share}", hotspot.component, under=key.field)
     sparse = (
         f"Use a sparse index of only the items you query, so it gets at most {share} of the writes (" + statement + ")"
     )
     return either(sparse, split) if key.may_be_sparse else either(split, sparse)
 
 
-def _spread_over_prefixes(spot: HotSpot) -> Remedy:
-    bucket = spot.component
-    digits = max(1, math.ceil(math.log(1 / spot.room, _HEX_DIGITS))) if spot.room > 0 else 1
+def _spread_over_prefixes(hotspot: HotSpot) -> Remedy:
+    bucket = hotspot.component
+    digits = max(1, math.ceil(math.log(1 / hotspot.room, _HEX_DIGITS))) if hotspot.room > 0 else 1
     prefixes = _HEX_DIGITS**digits
     statement = quoted_edit(f"partition_key: {{name: hash prefix, cardinality: {prefixes}}}", bucket, replaces=True)
     if stated(bucket.spec, "shards") is not None:
@@ -240,7 +252,7 @@ def _spread_over_prefixes(spot: HotSpot) -> Remedy:
     spread = (
         f"Start each object name with a hash to spread the objects across {prefixes:,} prefixes (" + statement + ")"
     )
-    return either(spread, "Put a cache in front of the bucket" if spot.of_reads else "Write fewer, larger objects")
+    return either(spread, "Put a cache in front of the bucket" if hotspot.of_reads else "Write fewer, larger objects")
 
 
 def _share_of_new_key(max_share: float) -> str:
@@ -249,11 +261,11 @@ def _share_of_new_key(max_share: float) -> str:
     return round_down(max_share if is_binding else _MAX_SHARE_OF_NEW_KEY, "fraction").text
 
 
-def _share_that_a_partition_holds(spot: HotSpot) -> float:
-    """Return the share of the component's data that fits under one key: of what it holds, and adds in a year."""
-    store = spot.component
+def _share_that_a_partition_holds(hotspot: HotSpot) -> float:
+    """Return the share of the component's data that fits under one key, including expected growth."""
+    store = hotspot.component
     total = stated(store.spec, "size") or 0.0
     limits = [limit.size for limit in size_limits(store) if limit.shards is None]
-    if limits and (inflow := inflow_of_hottest(store, spot.load)):
+    if limits and (inflow := inflow_of_hottest(store, hotspot.load)):
         total += inflow.rate * retention_of(store)
     return min((NEAR * limit / total for limit in limits if total), default=1.0)

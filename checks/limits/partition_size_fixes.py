@@ -20,11 +20,11 @@ from archlint.checks.fixes.split_keys import finer_key_than, quoted_name, replac
 from archlint.plugin import Component, Remedy, edit, either, given, quoted_edit, show, stated
 
 _MOST_SUFFIXES = 100
-"""Each read of a split value asks all its parts, so more of them are no repair."""
+"""Every read of a split key queries all of its parts, so more than this many isn't practical."""
 
 
 def repair_large_key(store: Component, load: Load, data: KeyData, excess: float) -> Remedy:
-    """Return the Fix for a value that holds `excess` times what it may."""
+    """Return the fix for a key value that holds `excess` times as much data as it should."""
     if data.index_key is not None:
         largest = round_down(given(data.size) / excess, "B").text
         change = "Add a bucket (such as the day) to the index key, so no key value holds more than "
@@ -40,7 +40,7 @@ def repair_large_key(store: Component, load: Load, data: KeyData, excess: float)
     # A wide-column store reads a partition by time. Elsewhere, each query would have to name the periods.
     takes_bucket = behaves(store, "writes-on-every-node") or key.grows == "each-period" or key.may_rise
     # A shorter period is no repair for a key that is only a time: one value still gets all writes.
-    if not takes_bucket or not _owners(key) or key.grows == "each-write":
+    if not takes_bucket or not _non_time_parts(key) or key.grows == "each-write":
         change = f"Use {finer_key_than(key)} (such as a hierarchical or composite key with an ID)"
         return either(_smaller_values(store, data, excess, most, change, "NEW_KEY"), split)
     bucket = _bucket_of_time(store, load, key, most) if most else ""
@@ -48,13 +48,13 @@ def repair_large_key(store: Component, load: Load, data: KeyData, excess: float)
     return either(bucket or _smaller_values(store, data, excess, most, change, _with_period(key, "day")), split)
 
 
-def _owners(key: Key) -> list[str]:
-    """Return the names of the parts of the key that are no time. A key without a name has some ID."""
+def _non_time_parts(key: Key) -> list[str]:
+    """Return the names of the key's parts that aren't timestamps, or ["ID"] if its parts are unknown."""
     return [part.name for part in key.parts if not part.is_time] if key.parts else ["ID"]
 
 
 def _with_period(key: Key, period: str) -> str:
-    return " + ".join((*_owners(key), period))
+    return " + ".join((*_non_time_parts(key), period))
 
 
 def _bytes_that_fit(store: Component, key: Key, data: KeyData, excess: float) -> float | None:
@@ -71,23 +71,23 @@ def _bytes_that_fit(store: Component, key: Key, data: KeyData, excess: float) ->
 def _smaller_values(
     store: Component, data: KeyData, excess: float, most: float | None, change: str, name: str
 ) -> Remedy:
-    """Return the advice to make this change of the key, with the figure that the new key must reach."""
+    """Return the advice to make this `change` to the key, with the target that the new key must reach."""
     key = key_of(store)
     if data.origin == "mean" and key.count:
         values = round_up(key.count * excess)
         aim = f"there are at least {show(values.value, 'key values')}"
-        figure = f"cardinality: {values.text}"
+        key_fields = f"cardinality: {values.text}"
     elif most is None:
         share = round_down((data.share or 1.0) / excess, "fraction").text
         aim = f"no key value has more than {share} of the records"
-        figure = f"hottest: {share}"
+        key_fields = f"hottest: {share}"
     else:
         largest = round_down(most, "B").text
         aim = f"no key value holds more than {largest}"
-        figure = f"largest: {largest}"
+        key_fields = f"largest: {largest}"
     if name != "NEW_KEY":
-        figure = f"grows: each-period, {figure}"
-    return f"{change}, so {aim}. " + replace_key(store, figure, name=name)
+        key_fields = f"grows: each-period, {key_fields}"
+    return f"{change}, so {aim}. " + replace_key(store, key_fields, name=name)
 
 
 def _bucket_of_time(store: Component, load: Load, key: Key, most: float) -> Remedy:

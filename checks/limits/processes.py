@@ -84,8 +84,8 @@ def more_threads_than_connections(call: Call, analyses: Analyses) -> Iterator[Fi
           db: {}
     """
     size = need(call, "pool.size")
-    slots = need(call.caller, "capacity.concurrency")
-    threads = math.ceil(min(slots, limit_in_flight(call)) / of_processes(call.caller))
+    concurrency = need(call.caller, "capacity.concurrency")
+    threads = math.ceil(min(concurrency, limit_in_flight(call)) / of_processes(call.caller))
     if threads <= size:
         return
     name = call.caller.label

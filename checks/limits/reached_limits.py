@@ -33,7 +33,7 @@ from archlint.plugin import (
 )
 from archlint.records import dataclass
 
-if TYPE_CHECKING:  # what computes is imported where a manifest names a technology
+if TYPE_CHECKING:  # at run time, these are only imported if a manifest names a technology
     from archlint.analysis.limits.comparison import Breach
     from archlint.analysis.limits.forecasts import Forecast
     from archlint.analysis.limits.growth import Growth
@@ -53,7 +53,7 @@ def _has_limits(component: Component) -> bool:
 
 
 def _has_growing_parts(component: Component) -> bool:
-    """Return whether the component states partitions or their key, and its load or its data is stated to grow."""
+    """Return whether the component declares partitions or a partition key, and growth of its load or data."""
     grows = component.system.spec.growth or stated(component.spec, "growth")
     return bool(grows) and any(stated(component.spec, field) for field in ("partition_key", "partitions", "shards"))
 
@@ -211,7 +211,7 @@ def _growth_finding(breach: Breach, growth: Growth, analyses: Analyses, forecast
 
 
 def _growth_remedy(breach: Breach, growth_factor: float, deadline: str, analyses: Analyses) -> Remedy:
-    """Return the advice for the figure that growth gives at the horizon."""
+    """Return the advice for the usage that growth will reach at the horizon."""
     from archlint.checks.limits.field_targets import with_field_target
     from archlint.checks.limits.limit_findings import advise_less_use, can_be_raised, how_to_raise
     from archlint.checks.limits.unit_limit_fixes import repair_of_unit
@@ -230,7 +230,7 @@ def _growth_remedy(breach: Breach, growth_factor: float, deadline: str, analyses
 
 
 def _describe_limit_kind(breach: Breach) -> str:
-    """Return whose limit it is, such as "the hard limit for Kafka" or the value of a stated field."""
+    """Return whose limit it is, such as "the hard limit for Kafka" or the field that sets it."""
     from archlint.checks.limits.limit_findings import technology_name
 
     kinds = {
@@ -381,12 +381,14 @@ def _compared_limits(component: Component, analyses: Analyses) -> Sequence[Breac
 
 
 def _is_relevant_limit(breach: Breach, share: float) -> bool:
-    """Return whether the limit is not stated in the manifest, and is exceeded or may be one day."""
+    """Return whether a limit that the manifest doesn't set is exceeded, or at least `share` used and may be later."""
     from archlint.analysis.limits.growth import FIXED
 
     limit = breach.bound.limit
-    if breach.bound.said or exceeds(breach.exposure, 1):
-        return not breach.bound.said
+    if breach.bound.said:
+        return False
+    if exceeds(breach.exposure, 1):
+        return True
     return limit.direction == "max" and limit.measure not in FIXED and not exceeds(share, breach.exposure)
 
 

@@ -1,4 +1,4 @@
-"""For each kind of figure that a limit can bound, the sentence that says how much the system uses."""
+"""For each kind of value that a limit can apply to, the sentence that says how much the system uses."""
 
 from __future__ import annotations
 
@@ -185,12 +185,12 @@ SENTENCES: Mapping[str, str] = {
     "transaction_duration": "Transaction {0} takes up to {figure}",
     "transaction_parts": "Transaction {0} has {figure}",
 }
-"""Templates by the meaning of a figure. `{0}`, `{1}` and so on name what the figure is of, or where it was found."""
+"""Templates by the meaning of a value. `{0}`, `{1}` and so on name what was measured, or where it was found."""
 
 
 @dataclass(frozen=True, slots=True)
 class _Amount:
-    """A figure as text. `{figure:writes}` says what a rate counts: `12k writes/s`."""
+    """A value as text. `{figure:writes}` says what a rate counts: `12k writes/s`."""
 
     text: str
 
@@ -204,12 +204,12 @@ def rate_with_noun(rate: str, noun: str) -> str:
     return f"{number} {noun}{slash}{unit}" if noun and slash else rate
 
 
-def sentence(figure: Figure, amount: str) -> str:
-    """Return the sentence that states the figure, with `amount` as its value."""
-    names = [_display_name(part) for part in (*figure.of, figure.at)]
+def sentence(measured: Figure, amount: str) -> str:
+    """Return the sentence that describes the measurement, with `amount` as its value."""
+    names = [_display_name(part) for part in (*measured.of, measured.at)]
     # Any lower statistic is shown as a lower bound of the p99.
-    percentile = "p999" if (figure.field or "").endswith("p999") else "p99"
-    return upper_first(SENTENCES[figure.means].format(*names, figure=_Amount(amount), percentile=percentile))
+    percentile = "p999" if (measured.field or "").endswith("p999") else "p99"
+    return upper_first(SENTENCES[measured.means].format(*names, figure=_Amount(amount), percentile=percentile))
 
 
 def _display_name(part: object) -> str:

@@ -133,6 +133,7 @@ def memory_below_in_flight_work(service: Service, analyses: Analyses) -> Iterato
     fitting = (limit - working_set) / per_request if per_request else 0.0
     condition = "With a backlog" if has_backlog else "If a dependency is slow"
     start = "An" if is_full_at_peak else f"{condition}, an"
+    when = " at peak" if is_full_at_peak else ""
     unlimited = "" if concurrency or is_full_at_peak else ". `capacity.concurrency` is not set"
     if is_full_at_peak:
         requests_formula = "peak load per instance x mean time"
@@ -149,7 +150,7 @@ def memory_below_in_flight_work(service: Service, analyses: Analyses) -> Iterato
         summary=f"'{service.label}' can run out of memory",
         message=(
             f"{start} instance of '{service.label}' needs {show(total, 'B')} with "
-            f"{show(math.ceil(in_flight), 'requests')} in flight{' at peak' if is_full_at_peak else ''}, but its memory limit "
+            f"{show(math.ceil(in_flight), 'requests')} in flight{when}, but its memory limit "
             f"is {show(limit, 'B')}{unlimited}"
         ),
         exposure=total / limit if limit else None,

@@ -397,8 +397,8 @@ def _burst_findings(component: Component, analyses: Analyses) -> Iterator[Findin
         severity=WARNING if is_rejected or exceeds(seconds_of_work, LONG_BURST) else INFO,
         summary=f"bursts reach {show(seconds_of_work, 'x')} the capacity of '{component.label}'",
         message=(
-            f"Load in the busiest second (`burst`) is {show(seconds_of_work, 'x')} the capacity of '{component.label}', so "
-            f"{outcome}"
+            f"Load in the busiest second (`burst`) is {show(seconds_of_work, 'x')} the capacity of "
+            f"'{component.label}', so {outcome}"
         ),
         exposure=seconds_of_work,
         evidence=(*evidence, Evidence("burst over peak", factor, "x")),

@@ -27,10 +27,11 @@ def cooler_key_clears(overload: HotPartition | SkewedKey, severity: Severity, an
     parts = overload.key.parts
     if declared is None or overload.key.place != _FIELD:
         return ()
-    least = 1 / values if (values := stated(component.spec, "partition_key.cardinality")) else 0.0
+    cardinality = stated(component.spec, "partition_key.cardinality")
+    even_share = 1 / cardinality if cardinality else 0.0
     unsplit = sorted({share * parts for share in _turning_points(component, analyses) if share > 0})
     rounded = (at_most(share, "fraction") for share in unsplit if share < declared)
-    candidates = [share for share in rounded if share.value > least]
+    candidates = [share for share in rounded if share.value > even_share]
     cleared = min(severity, WARNING)
     largest = _largest_below(cleared, candidates, component, analyses)
     return (Clear(_FIELD, largest.value, largest.text, cleared),) if largest else ()
@@ -58,7 +59,7 @@ def _turning_points(component: Component, analyses: Analyses) -> Iterator[float]
 def _largest_below(
     severity: Severity, shares: list[Threshold], component: Component, analyses: Analyses
 ) -> Threshold | None:
-    """Return the last of the ascending shares before the first that is reported at this severity, or None."""
+    """Return the largest of the ascending `shares` up to which findings stay below this severity, or None."""
 
     def is_milder(share: Threshold) -> bool:
         return all(left < severity for left in _severities_at(share.value, component, analyses))

@@ -60,15 +60,15 @@ def for_hot_partition(overload: HotPartition, analyses: Analyses) -> Remedy:
     surged = lane if lane.surge else lane.in_surge(*analyses.surges.highest(component))
     room = NEAR * surged.limit / surged.load
     more = partial(_advise_more_partitions, component, lane, analyses)
-    spot = HotSpot(component, analyses.load, busiest, room, lane.access == "reads", more)
-    return repair_hot_key(_within_all_limits(spot, analyses))
+    hotspot = HotSpot(component, analyses.load, busiest, room, lane.access == "reads", more)
+    return repair_hot_key(_within_all_limits(hotspot, analyses))
 
 
-def _within_all_limits(spot: HotSpot, analyses: Analyses) -> HotSpot:
-    """Return a topic's hot spot with the room of its tightest limit: records, bytes, reads or a consumer."""
-    if not isinstance(spot.component, Topic):
-        return spot
-    return replace(spot, room=min(spot.room, share_that_fits(spot.component, analyses)))
+def _within_all_limits(hotspot: HotSpot, analyses: Analyses) -> HotSpot:
+    """Lower a topic hotspot's `room` to fit its tightest limit: records, bytes, reads or a consumer."""
+    if not isinstance(hotspot.component, Topic):
+        return hotspot
+    return replace(hotspot, room=min(hotspot.room, share_that_fits(hotspot.component, analyses)))
 
 
 def _advise_more_partitions(component: Component, lane: Lane, analyses: Analyses, partitions: int) -> Remedy:
@@ -82,7 +82,7 @@ def _advise_more_partitions(component: Component, lane: Lane, analyses: Analyses
 
 def for_hot_row(overload: HotRow, load: Load) -> Remedy:
     # Waits for a lock grow fast well before it is always held.
-    room = _BUSY_LOCK * overload.takes / overload.lane.load
+    room = _BUSY_LOCK * overload.limit / overload.lane.load
     return repair_hot_key(HotSpot(overload.component, load, Busiest("row", overload.key), room))
 
 
@@ -114,7 +114,7 @@ def for_skewed_key(overload: SkewedKey, load: Load) -> Remedy:
 
 def values_needed(overload: TooFewValues) -> int:
     """Return how many values the key needs before its split, to fill the partitions evenly."""
-    return math.ceil(overload.gets / key_of(overload.component).split.figure)
+    return math.ceil(overload.demand / key_of(overload.component).split.figure)
 
 
 def for_too_few_values(overload: TooFewValues, load: Load) -> Remedy:
@@ -122,8 +122,8 @@ def for_too_few_values(overload: TooFewValues, load: Load) -> Remedy:
     store = overload.component
     sizes = [data.size for data in largest_values(store, load) if data.size]
     most = most_under_one_key(store) or 0.0
-    by_size = overload.takes * max(sizes) / (NEAR * most) if sizes and most > 0 else 0.0
-    return advise_more_values(store, max(overload.gets, by_size)) + "."
+    by_size = overload.limit * max(sizes) / (NEAR * most) if sizes and most > 0 else 0.0
+    return advise_more_values(store, max(overload.demand, by_size)) + "."
 
 
 _NO_THROUGHPUT = "Declare the throughput that one partition can handle. At zero, no number of partitions is enough."
@@ -234,11 +234,11 @@ def _send_in_batches(queue: Component) -> Fix:
 
 def for_large_shards(overload: LargePartitions) -> Remedy:
     if overload.shard is not None:
-        relief = overload.shard.relief(NEAR * overload.takes / overload.total)
+        relief = overload.shard.relief(NEAR * overload.limit / overload.total)
         return either(spread_routing(overload.component, relief), "Move the largest tenant to its own index")
     growth = growth_of(overload.component, "database_size")
     factor = growth.factor_after(YEAR / MONTH) if isinstance(growth, Growth) else 1.0
-    shards = round_shard_count(overload.component, max(1.0, factor) * overload.total / (NEAR * overload.takes))
+    shards = round_shard_count(overload.component, max(1.0, factor) * overload.total / (NEAR * overload.limit))
     ending = ", enough for a year of growth." if factor > 1 else "."
     return "Split large indexes and roll them over by size. Raise `shards` to " + edit("shards", shards) + ending
 

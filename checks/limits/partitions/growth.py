@@ -1,4 +1,4 @@
-"""Finds partitions that fit today and that growth fills, where no measure of the catalogue stands for them."""
+"""Finds partitions that fit today but will fill up with growth, where no catalogue measure covers them."""
 
 from __future__ import annotations
 
@@ -28,11 +28,11 @@ from archlint.records import dataclass
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class GrowingPartition:
-    """What the busiest partition `gets` today and what it `takes`, in `unit`. `key` is its hot key, if that decides."""
+    """The busiest partition's `demand` today and its `limit`, in `unit`. `key` is its hot key, if that decides."""
 
     component: Component
-    gets: float
-    takes: float
+    demand: float
+    limit: float
     unit: str
     growth: Growth
     key: HotKey | None = None
@@ -42,14 +42,14 @@ class GrowingPartition:
     @property
     def months(self) -> float:
         """Return the months until the partition is full."""
-        return self.growth.months_to(self.takes / self.gets)
+        return self.growth.months_to(self.limit / self.demand)
 
 
 def growing_partition_finding(component: Component, analyses: Analyses, horizon: float) -> Finding | None:
     """Return the finding about the partition that is full first, if that is within `horizon` months."""
     partitions = [*_loaded_partitions(component, analyses), *_search_shards(component, analyses)]
-    if any(exceeds(partition.gets, partition.takes) for partition in partitions):
-        return None  # the checks of today report it
+    if any(exceeds(partition.demand, partition.limit) for partition in partitions):
+        return None  # already overloaded, which other checks report
     first = min(partitions, key=lambda partition: partition.months, default=None)
     if first is None:
         return None
@@ -58,7 +58,7 @@ def growing_partition_finding(component: Component, analyses: Analyses, horizon:
 
 
 def _loaded_partitions(component: Component, analyses: Analyses) -> Iterator[GrowingPartition]:
-    """Yield the busiest partition for each stated limit, and for each documented one that a hot key shares."""
+    """Yield the busiest partition for each declared limit, and for each documented one that a hot key shares."""
     growth = growth_of(component, "request_rate")
     if not isinstance(growth, Growth):
         return
@@ -69,28 +69,28 @@ def _loaded_partitions(component: Component, analyses: Analyses) -> Iterator[Gro
             continue
         # Consumers can be added, up to one for each partition.
         busiest = lane.busiest(key, count)
-        demand = lane.load
+        total_demand = lane.load
         if lane.consume is not None and not has_hot_key(lane.consume):
-            demand = must_handle(lane.consume, analyses.load)  # what LAW133 reports once the limit is reached
-        gets = busiest.share * demand
+            total_demand = must_handle(lane.consume, analyses.load)  # what LAW133 reports once the limit is reached
+        demand = busiest.share * total_demand
         is_hot = exceeds(busiest.of_key, busiest.share / 2)
-        if gets:
+        if demand:
             yield GrowingPartition(
                 component=component,
-                gets=gets,
-                takes=lane.limit,
+                demand=demand,
+                limit=lane.limit,
                 unit=lane.unit,
                 growth=growth,
                 key=key if is_hot else None,
                 assumes=lane.assumes,
-                is_sustained=exceeds(lane.load, demand),
+                is_sustained=exceeds(lane.load, total_demand),
             )
 
 
 def _is_left_to_this_check(lane: Lane, key: HotKey | None) -> bool:
     if isinstance(lane, DocumentedLane):
         return lane.is_of_node and key is not None
-    # Without a key, the capacity of a store is no matter of its partitions.
+    # Without a hot key, a store's overall capacity isn't a partition problem.
     return key is not None or not lane.field.startswith(("capacity.reads", "capacity.writes"))
 
 
@@ -103,8 +103,8 @@ def _search_shards(store: Component, analyses: Analyses) -> Iterator[GrowingPart
         shard = largest_shard(store, analyses.load)
         yield GrowingPartition(
             component=store,
-            gets=stated(store.spec, "size") * shard.share,
-            takes=recommended_shard_size(store, analyses),
+            demand=stated(store.spec, "size") * shard.share,
+            limit=recommended_shard_size(store, analyses),
             unit="B",
             growth=growth,
             key=shard.key if shard.is_by_key else None,
@@ -115,24 +115,24 @@ def _search_shards(store: Component, analyses: Analyses) -> Iterator[GrowingPart
 def _finding(partition: GrowingPartition, forecast: Forecast, horizon: float) -> Finding:
     name = partition.component.label
     growth = partition.growth
-    monthly = show(growth.rate, "fraction") if growth.compound else show(growth.rate * partition.gets, partition.unit)
-    exposure = partition.gets / partition.takes * growth.factor_after(forecast.months_passed + horizon)
+    monthly = show(growth.rate, "fraction") if growth.compound else show(growth.rate * partition.demand, partition.unit)
+    exposure = partition.demand / partition.limit * growth.factor_after(forecast.months_passed + horizon)
     has_load = "has a sustained load of" if partition.is_sustained else "has a load of"
-    limit = f"its {show(partition.takes, partition.unit)} limit"
+    limit = f"its {show(partition.limit, partition.unit)} limit"
     field = "partitions" if isinstance(partition.component, Topic) else "shards"
     return Finding(
         at=partition.component,
         field=field if partition.key is None else partition.key.place,
         message=(
             f"The busiest partition of '{name}' {'holds' if partition.unit == 'B' else has_load} "
-            f"{show(partition.gets, partition.unit)}{forecast.as_of}, growing by {monthly} per month. "
+            f"{show(partition.demand, partition.unit)}{forecast.as_of}, growing by {monthly} per month. "
             f"It {forecast.reaches(limit)}"
         ),
         summary=f"'{name}' {forecast.reaches('a partition limit')}",
         exposure=exposure,
         evidence=(
-            Evidence("busiest partition", partition.gets, partition.unit),
-            Evidence("limit of a partition", partition.takes, partition.unit),
+            Evidence("busiest partition", partition.demand, partition.unit),
+            Evidence("limit of a partition", partition.limit, partition.unit),
             Evidence("growth a month", growth.rate, "fraction"),
             forecast_evidence("months until reached", forecast.months, forecast),
             forecast_evidence("reached", given(forecast.month), forecast),

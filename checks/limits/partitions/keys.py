@@ -74,9 +74,10 @@ def overloads_by_hot_keys(component: Component, analyses: Analyses) -> Iterator[
     is_overloaded = False
     missing: tuple[str, ...] = ()
     try:
-        for overload in _overloads_of_partitions(component, analyses) if can_have_hot_key(component) else ():
-            is_overloaded = True
-            yield overload
+        if can_have_hot_key(component):
+            for overload in _overloads_of_partitions(component, analyses):
+                is_overloaded = True
+                yield overload
     except Unknown as unknown:
         missing = unknown.fields
     if not is_overloaded and (row := hot_row(component, analyses)):
@@ -99,13 +100,15 @@ def _overloads_of_partitions(component: Component, analyses: Analyses) -> Iterat
                 yield overload
     for key in known_keys:
         overload = overload_by_key(key, component, analyses, has_reads=key == read_key)
-        # A share that replaces the stated one has already been compared with all but the reads.
+        # If an assumed write share replaces the declared one, it has already been checked for everything but reads.
         is_replaced = key != write_key and write_key is not None and bool(write_key.assumes)
         if overload and (not is_replaced or _is_of_reads(overload)):
             yield overload
             yield from _other_overloads(overload, analyses, has_reads=key == read_key)
     if len(known_keys) < len(keys):
-        if (overload := _flooded_shards(component, analyses) or _overload_by_few_keys(component, analyses)) is None:
+        # The hottest key's share is unknown, so only look for overloads that occur with any distribution.
+        overload = _flooded_shards(component, analyses) or _overload_by_few_keys(component, analyses)
+        if overload is None:
             raise Unknown("partition_key.hottest")
         yield overload
     if lacks_name_of_key(component):
@@ -118,7 +121,8 @@ def _other_overloads(worst: Overload, analyses: Analyses, *, has_reads: bool) ->
         return
     component = worst.component
     groups: dict[Hashable, list[Lane]] = {}
-    for lane in _stated_lanes(component, analyses)[0]:
+    declared_lanes, _ = _stated_lanes(component, analyses)
+    for lane in declared_lanes:
         if _is_separate(lane, worst.lane) and (has_reads or lane.access != "reads"):
             groups.setdefault(lane.consume or lane.access, []).append(lane)
     rise = analyses.surges.highest(component)
@@ -135,7 +139,7 @@ def _is_separate(lane: Lane, other: Lane) -> bool:
 def _stated_lanes(component: Component, analyses: Analyses) -> tuple[Sequence[Lane], Sequence[str]]:
     """Return the declared limits that a hot key can exceed, and the missing fields."""
     lanes, missing = lanes_of(component, analyses.load)
-    if partitions_of(component) == 1:  # LAW133 reports all that its keys share
+    if partitions_of(component) == 1:  # LAW133 reports the limits that all keys share
         return [lane for lane in lanes if lane.is_of_key], missing
     return lanes, missing
 
@@ -158,6 +162,7 @@ def _overload_by_few_keys(component: Component, analyses: Analyses) -> HotPartit
 
 
 def _with_full_lanes(worst: HotPartition, lanes: list[Lane]) -> HotPartition:
+    """Return the overload with `full_lanes` set to every kind of load that exceeds the hot partition's limit."""
     loaded = (lane.in_surge(*worst.rise) if worst.rise else lane for lane in lanes)
     full = (lane for lane in loaded if not _hot_partition(worst.key, worst.component, lane).fits)
     return replace(worst, full_lanes=tuple(full))
@@ -185,7 +190,7 @@ def _lanes_left_to_this_check(key: HotKey, component: Component, analyses: Analy
     """Yield the documented limits that no other check compares with the hottest key and its neighbours."""
     partitions = partitions_of(component) or 1
     for lane in documented_lanes(component, analyses.measures):
-        # The checks of limits report a key that alone is beyond one, and LIM003 one that is near a firm one.
+        # The LIM checks report a key that exceeds a limit on its own, and LIM003 a key that is near a firm limit.
         is_full = exceeds(lane.of_partition(key.share, partitions), lane.limit)
         reported_from = 1.0 if is_full or lane.bound.limit.kind == "recommended" else NEAR
         is_key_small = 0 < key.share * lane.load <= reported_from * lane.limit
@@ -194,7 +199,10 @@ def _lanes_left_to_this_check(key: HotKey, component: Component, analyses: Analy
 
 
 def _shows_room(lane: Lane) -> bool:
-    """Return whether a partition within this limit is known to have room. Under others, a consumer is full first."""
+    """Return whether staying within this limit proves that a partition has headroom.
+
+    Other documented limits are so high that the partition's consumer saturates first.
+    """
     if not isinstance(lane, DocumentedLane) or lane.is_of_node:
         return True
     return lane.measure in _INTO_A_PARTITION and lane.bound.limit.kind == "hard"
@@ -213,12 +221,16 @@ def _full_partition(
     lanes = [lane for lane in lanes if not lane.is_of_key]
     at_peak = [_hot_partition(key, component, lane) for lane in lanes]
     surged_lanes = [lane.in_surge(*rise) for lane in lanes if lane.rises_by(rise.factor)]
-    in_rise = [_hot_partition(key, component, lane, rise) for lane in surged_lanes]
-    full = [overload for overload in (*at_peak, *in_rise) if _is_overloaded_by_key(overload, load)]
-    # No other check compares a surge with the documented rate of a node.
-    unreported = (unit for unit in in_rise if _is_burst_into_store(component, rise) or _is_of_node(unit.lane))
-    full += [overload for overload in unreported if not overload.fits]
-    full = full or [unit for unit in map(_as_shared_by_consumers, at_peak) if _is_overloaded_by_key(unit, load)]
+    in_surge = [_hot_partition(key, component, lane, rise) for lane in surged_lanes]
+    full = [overload for overload in (*at_peak, *in_surge) if _is_overloaded_by_key(overload, load)]
+    for overload in in_surge:
+        # No other check compares a surge with the documented rate of a node.
+        is_only_checked_here = _is_burst_into_store(component, rise) or _is_of_node(overload.lane)
+        if is_only_checked_here and not overload.fits:
+            full.append(overload)
+    if not full:
+        per_consumer = map(_as_shared_by_consumers, at_peak)
+        full = [overload for overload in per_consumer if _is_overloaded_by_key(overload, load)]
     nearly_full = [overload for overload in at_peak if _is_nearly_filled_by_key(overload)]
     return max(full or nearly_full, key=lambda overload: overload.exposure, default=None)
 
@@ -229,10 +241,13 @@ def _is_of_node(lane: Lane) -> bool:
 
 def _fullest_unit(overload: HotPartition, lanes: list[Lane], rise: Rise) -> HotPartition | None:
     """Return the hot key's partition or consumer that saturates first, or None if that is the overload itself."""
-    # A limit that rests on a further assumption must not inflate a finding that doesn't.
-    comparable = (lane for lane in lanes if lane.assumes in ("", overload.lane.assumes))
-    units = (unit for lane in comparable for unit in _units_with_key(overload.key, overload.component, lane, rise))
-    fuller = (unit for unit in units if unit.fits == overload.fits and exceeds(unit.exposure, overload.exposure))
+    fuller: list[HotPartition] = []
+    for lane in lanes:
+        # A limit that rests on a further assumption must not inflate a finding that doesn't.
+        if lane.assumes not in ("", overload.lane.assumes):
+            continue
+        units = _units_with_key(overload.key, overload.component, lane, rise)
+        fuller += [unit for unit in units if unit.fits == overload.fits and exceeds(unit.exposure, overload.exposure)]
     return max(fuller, key=lambda unit: unit.exposure, default=None)
 
 
@@ -252,8 +267,8 @@ def _hot_partition(
     busiest = lane.busiest(key, partitions)
     return HotPartition(
         component=component,
-        gets=lane.load * (busiest.share if with_other_keys else busiest.of_key),
-        takes=lane.limit,
+        demand=lane.load * (busiest.share if with_other_keys else busiest.of_key),
+        limit=lane.limit,
         is_firm=not isinstance(lane, DocumentedLane) or lane.bound.is_firm,
         is_certain=not lane.assumes and (not key.assumes or exceeds(key.stated_share * lane.load, lane.limit)),
         rise=rise,
@@ -272,8 +287,8 @@ def _as_shared_by_consumers(overload: HotPartition) -> HotPartition:
     if lane.consume is None or believed.shortfall is None:
         return overload
     consumers = int(believed.figure)
-    gets = lane.load * busiest_share(lane.consume, consumers, overload.key.share)
-    return replace(overload, gets=gets, partitions=consumers, few_consumers=believed.shortfall)
+    demand = lane.load * busiest_share(lane.consume, consumers, overload.key.share)
+    return replace(overload, demand=demand, partitions=consumers, few_consumers=believed.shortfall)
 
 
 def _is_overloaded_by_key(overload: HotPartition, load: Load) -> bool:
@@ -290,13 +305,13 @@ def _is_overloaded_by_key(overload: HotPartition, load: Load) -> bool:
 
 def _is_filled_by_key(overload: HotPartition, share_of_limit: float) -> bool:
     """Return whether the partition of the hottest key is above a share of its limit, and an average one is not."""
-    threshold = overload.takes * share_of_limit
+    threshold = overload.limit * share_of_limit
     average = overload.lane.load / overload.partitions
     if overload.few_consumers:
         average = overload.lane.load * share_of_other_keys(overload.lane, overload.partitions)
     # If the average is at the limit, any key is too much. Only one above an even share is then the cause.
     has_room = not exceeds(average, threshold) if _is_uneven(overload) else exceeds(threshold, average)
-    return has_room and exceeds(overload.gets, threshold)
+    return has_room and exceeds(overload.demand, threshold)
 
 
 def _is_uneven(overload: HotPartition) -> bool:
@@ -325,8 +340,8 @@ def _flooded_shards(store: Component, analyses: Analyses) -> TooFewPartitions | 
         return None
     return TooFewPartitions(
         component=store,
-        gets=lane.load / shards,
-        takes=lane.limit,
+        demand=lane.load / shards,
+        limit=lane.limit,
         rise=rise,
         lane=lane,
         partitions=shards,
@@ -347,8 +362,8 @@ def _key_skew(key: HotKey, component: Component, analyses: Analyses) -> SkewedKe
         return None
     return SkewedKey(
         component=component,
-        gets=key.share,
-        takes=max_share,
+        demand=key.share,
+        limit=max_share,
         may_be_split=is_split_somehow(component),
         key=key,
         count=count,
@@ -370,7 +385,7 @@ def _units_sharing_keys(component: Component) -> tuple[int, Literal["partitions"
 
 
 def _is_beyond_advice(key: HotKey, component: Component, analyses: Analyses) -> bool:
-    """Return whether this key exceeds a rate that is recommended for its unit. That finding has the figures."""
+    """Return whether the key exceeds a recommended rate, which another finding reports with the numbers."""
     comparison = analyses.measures.compare(component)
     breaches = [breach for breach in comparison.breaches if breach.level == "beyond"] if comparison else []
     units = [breach.measured.busiest for breach in breaches if breach.measured.busiest is not None]
@@ -380,10 +395,12 @@ def _is_beyond_advice(key: HotKey, component: Component, analyses: Analyses) -> 
 def _fits_documented_limits(component: Component, share: float, analyses: Analyses) -> bool:
     """Return whether a share of the load is known to be within what the technology documents for one partition."""
     lanes = [lane for lane in documented_lanes(component, analyses.measures) if lane.measure in _OF_A_PARTITION]
-    is_read = isinstance(component, Topic) and bool(component.consumers)
-    if is_read and all(lane.measure != "partition_message_rate" for lane in lanes):
-        return False  # a consumer is the limit long before the bytes are
-    return any(lane.load for lane in lanes) and all(share * lane.load <= lane.limit for lane in lanes)
+    has_consumers = isinstance(component, Topic) and bool(component.consumers)
+    if has_consumers and all(lane.measure != "partition_message_rate" for lane in lanes):
+        return False  # a consumer saturates long before the byte limit is reached
+    if not any(lane.load for lane in lanes):
+        return False  # the load is unknown
+    return all(share * lane.load <= lane.limit for lane in lanes)
 
 
 def too_few_values(component: Component, analyses: Analyses) -> TooFewValues | None:
@@ -410,8 +427,8 @@ def too_few_values(component: Component, analyses: Analyses) -> TooFewValues | N
         return None
     return TooFewValues(
         component=component,
-        gets=needed_values,
-        takes=values,
+        demand=needed_values,
+        limit=values,
         may_be_split=is_split_somehow(component),
         partitions=partitions,
         has_known_limit=bool(lanes),

@@ -88,7 +88,7 @@ def _full_lanes_of_store(overload: Overload) -> tuple[Lane, ...]:
 
 
 def _shortfalls(overload: Overload, analyses: Analyses) -> Iterator[Shortfall | None]:
-    """Yield the reasons why the protections that are stated for the full partition do not suffice."""
+    """Yield the reasons why the overloaded partition's declared protections aren't enough."""
     component = overload.component
     match overload:
         case HotPartition(lane=lane):
@@ -153,7 +153,7 @@ def _move_to_key_field(finding: Finding, key: HotKey) -> Finding:
 
 
 def _describe_hot_key(component: Component, key: HotKey) -> str:
-    """Return what gets the load: one key, or the last range of keys that are each new."""
+    """Return what receives the load: the hottest key, or the last range of an ever-increasing key."""
     stated_key = key_of(component, key.field)
     is_range = key.stated_by == "grows" and stated_key.is_in_order and stated_key.grows == "each-write"
     return f"The {'last key range' if is_range else 'hottest key'} in '{component.label}'"
@@ -215,7 +215,7 @@ def _hot_partition_finding(overload: HotPartition, severity: Severity, analyses:
 def _nominal_evidence(unit: HotPartition) -> tuple[Evidence, ...]:
     if not unit.few_consumers:
         return ()
-    return nominal_evidence(unit.lane.of_partition(unit.key.share, unit.partitions) / unit.takes, unit.exposure)
+    return nominal_evidence(unit.lane.of_partition(unit.key.share, unit.partitions) / unit.limit, unit.exposure)
 
 
 def _hot_row_finding(overload: HotRow, load: Load) -> Finding:
@@ -225,16 +225,16 @@ def _hot_row_finding(overload: HotRow, load: Load) -> Finding:
     return Finding(
         at=overload.component,
         field="partition_key.hottest",
-        summary=f"a hot row in '{name}' gets {_describe_load(lane, overload.gets)}",
+        summary=f"a hot row in '{name}' gets {_describe_load(lane, overload.demand)}",
         message=(
-            f"The hottest row in '{name}' receives {_describe_load(lane, overload.gets)} ({show(share, 'fraction')} of "
+            f"The hottest row in '{name}' receives {_describe_load(lane, overload.demand)} ({show(share, 'fraction')} of "
             f"{show(lane.load, '/s')}), but can only handle {show(lane.limit, '/s')}. Each write holds "
             "the row lock until it commits, so the others have to wait"
         ),
         exposure=None if overload.may_have_many_rows else overload.exposure,
         evidence=(
             Evidence("share of the hottest key", share, "fraction"),
-            Evidence("writes to the row", overload.gets, "/s"),
+            Evidence("writes to the row", overload.demand, "/s"),
             Evidence("limit of a row", lane.limit, "/s"),
         ),
         formula="writes x hottest key share, compared with 1 / lock hold time",
@@ -247,7 +247,7 @@ def _hot_row_finding(overload: HotRow, load: Load) -> Finding:
 def _sticky_partition_finding(overload: StickyPartition) -> Finding:
     run = overload.run
     name = overload.component.label
-    wait = show(overload.gets, "s")
+    wait = show(overload.demand, "s")
     producer = run.publish.publisher.label
     return Finding(
         at=overload.component,
@@ -261,8 +261,8 @@ def _sticky_partition_finding(overload: StickyPartition) -> Finding:
         exposure=overload.exposure,
         evidence=(
             Evidence("messages in a row", run.messages),
-            Evidence("wait of the last", overload.gets, "s"),
-            Evidence("longest wait", overload.takes, "s"),
+            Evidence("wait of the last", overload.demand, "s"),
+            Evidence("longest wait", overload.limit, "s"),
         ),
         formula="batch.size / size x (1 / consumer rate - 1 / rate)",
         assumes=f"'{producer}' uses the Java producer's default partitioner",
@@ -273,16 +273,16 @@ def _sticky_partition_finding(overload: StickyPartition) -> Finding:
 
 def _compare_with_partition_limit(overload: HotPartition) -> str:
     """Return the text, with its leading punctuation, that compares the hot key's load with its partition's limit."""
-    limit = show(overload.takes, overload.lane.unit)
+    limit = show(overload.limit, overload.lane.unit)
     consumer = overload.lane.consumer
     if not overload.with_other_keys:
         return f", but {_describe_serving_part(overload, limit)}"
-    gets = show(overload.gets, overload.lane.unit)
+    demand = show(overload.demand, overload.lane.unit)
     if overload.few_consumers:
-        return f". Including other keys, one '{consumer}' consumer receives {gets} and can handle {limit}"
+        return f". Including other keys, one '{consumer}' consumer receives {demand} and can handle {limit}"
     capacity = f"the {limit} that one '{consumer}' consumer can handle" if consumer else f"its {limit} capacity"
     comparison = f"over {NEAR:.0%} of" if overload.fits else "more than"
-    return f". Including other keys, its partition receives {gets}, which is {comparison} {capacity}"
+    return f". Including other keys, its partition receives {demand}, which is {comparison} {capacity}"
 
 
 def _describe_fullest(overload: HotPartition) -> str:
@@ -294,8 +294,8 @@ def _describe_fullest(overload: HotPartition) -> str:
     unit = f"one '{lane.consumer}' consumer" if lane.consumer else "its partition"
     if fullest.with_other_keys and not overload.with_other_keys:
         unit = f"including other keys, {unit}"
-    usage = f"{fullest.exposure:.0%} of {show(fullest.takes, lane.unit)}"
-    return f". {upper_first(unit)} receives {_describe_load(lane, fullest.gets)} ({usage})"
+    usage = f"{fullest.exposure:.0%} of {show(fullest.limit, lane.unit)}"
+    return f". {upper_first(unit)} receives {_describe_load(lane, fullest.demand)} ({usage})"
 
 
 def _load_formula(overload: HotPartition) -> str:
@@ -337,7 +337,7 @@ def _evidence_of_partitions(overload: HotPartition | TooFewPartitions) -> tuple[
 
 def _skewed_key_finding(overload: SkewedKey, severity: Severity, analyses: Analyses) -> Finding:
     name = overload.component.label
-    share = show(overload.gets, "fraction")
+    share = show(overload.demand, "fraction")
     fair = 1 / overload.count
     effect = "so one partition becomes the bottleneck"
     if overload.count >= FEW:
@@ -350,7 +350,7 @@ def _skewed_key_finding(overload: SkewedKey, severity: Severity, analyses: Analy
         message=f"{_describe_hot_key(overload.component, overload.key)} receives {share} of the load, {effect}",
         exposure=overload.exposure,
         evidence=(
-            Evidence("share of the hottest key", overload.gets, "fraction"),
+            Evidence("share of the hottest key", overload.demand, "fraction"),
             Evidence(overload.parts, overload.count),
             Evidence("fair share", fair, "fraction"),
         ),
@@ -373,17 +373,17 @@ def _too_few_values_finding(overload: TooFewValues, load: Load) -> Finding:
         at=component,
         field="partition_key.cardinality",
         summary=(
-            f"'{component.label}' has only {show(overload.takes, 'key values')} for {show(overload.partitions, field)}"
+            f"'{component.label}' has only {show(overload.limit, 'key values')} for {show(overload.partitions, field)}"
         ),
         message=(
-            f"The partition key of '{component.label}' has only {show(overload.takes, 'values')} for "
-            f"{show(overload.partitions, parts)}. An even distribution needs at least {show(overload.gets, 'values')}"
+            f"The partition key of '{component.label}' has only {show(overload.limit, 'values')} for "
+            f"{show(overload.partitions, parts)}. An even distribution needs at least {show(overload.demand, 'values')}"
         ),
-        exposure=overload.exposure if overload.takes else None,
+        exposure=overload.exposure if overload.limit else None,
         evidence=(
-            Evidence("values of the key", overload.takes),
+            Evidence("values of the key", overload.limit),
             Evidence("partitions", overload.partitions),
-            Evidence("values that fill them evenly", overload.gets),
+            Evidence("values that fill them evenly", overload.demand),
         ),
         formula="4 P ln P",
         clears=() if overload.has_known_limit else clears,
@@ -393,27 +393,27 @@ def _too_few_values_finding(overload: TooFewValues, load: Load) -> Finding:
 
 def _too_few_partitions_finding(overload: TooFewPartitions, analyses: Analyses) -> Finding:
     topic = overload.component
-    gets = show(overload.gets, "B/s")
-    limit = show(overload.takes, "B/s")
+    demand = show(overload.demand, "B/s")
+    limit = show(overload.limit, "B/s")
     when = f"during a {overload.rise.name}" if overload.rise else "at peak"
-    takes = f"the recommended maximum of {limit}" if _is_recommended(overload.lane) else f"its {limit} capacity"
+    capacity = f"the recommended maximum of {limit}" if _is_recommended(overload.lane) else f"its {limit} capacity"
     comparison = f"over {NEAR:.0%} of" if overload.fits else "more than"
     return Finding(
         at=topic,
         field="partitions",
         message=(
-            f"Each partition of '{topic.label}' receives {_bound_in_words(overload)}{gets} {when}, "
-            f"which is {comparison} {takes}. The topic has {show(overload.partitions, 'partitions')}"
+            f"Each partition of '{topic.label}' receives {_bound_in_words(overload)}{demand} {when}, "
+            f"which is {comparison} {capacity}. The topic has {show(overload.partitions, 'partitions')}"
         ),
         source=_limit_citation(overload.lane),
         also_assumes=_even_keys_assumption(overload),
-        summary=f"'{topic.label}' gets {gets} per partition (limit {limit})",
+        summary=f"'{topic.label}' gets {demand} per partition (limit {limit})",
         exposure=overload.exposure,
         evidence=(
             Evidence("bytes in", overload.lane.load, "B/s"),
             Evidence("partitions", overload.partitions),
-            Evidence("bytes into one", overload.gets, "B/s"),
-            Evidence("limit of one", overload.takes, "B/s"),
+            Evidence("bytes into one", overload.demand, "B/s"),
+            Evidence("limit of one", overload.limit, "B/s"),
         ),
         formula="sum of rate x size / partitions",
         clears=_clears_of_partitions(overload, analyses),
@@ -457,8 +457,8 @@ def _flooded_shards_finding(overload: TooFewPartitions) -> Finding:
         summary=f"a burst overloads the shards of '{name}'",
         message=(
             f"'{name}' receives {_describe_load(lane, lane.load)}. Even without a hot key, each of its "
-            f"{show(overload.partitions, 'shards')} gets {show(overload.gets, lane.unit)} but can only handle "
-            f"{show(overload.takes, lane.unit)}"
+            f"{show(overload.partitions, 'shards')} gets {show(overload.demand, lane.unit)} but can only handle "
+            f"{show(overload.limit, lane.unit)}"
         ),
         exposure=overload.exposure,
         evidence=_evidence_of_lane(overload),
@@ -477,11 +477,11 @@ def _exceeded_limit_finding(overload: PassedLimit, analyses: Analyses) -> Findin
     )
     match breach.bound.limit.measure:
         case "shards_per_node":
-            summary = f"'{name}' has too many shards ({show(overload.gets)} per node)"
+            summary = f"'{name}' has too many shards ({show(overload.demand)} per node)"
             return replace(finding, summary=summary, remedy=fixes.for_too_many_shards(overload), key="count")
         case "partition_size" | "records_per_partition":
-            limit = bare_figure(breach, overload.takes)
-            summary = f"'{name}' has partitions of {figure_of(breach, overload.gets)} (limit {limit})"
+            limit = bare_figure(breach, overload.limit)
+            summary = f"'{name}' has partitions of {figure_of(breach, overload.demand)} (limit {limit})"
             return replace(finding, summary=summary, remedy=fixes.for_large_partitions(overload, analyses.load), key="")
     return _adapt_for_exceeded_rate(finding, overload, analyses)
 
@@ -489,7 +489,7 @@ def _exceeded_limit_finding(overload: PassedLimit, analyses: Analyses) -> Findin
 def _adapt_for_exceeded_rate(finding: Finding, overload: PassedLimit, analyses: Analyses) -> Finding:
     """Return the finding with the message, remedy and assumptions for an exceeded rate of a key, partition or queue."""
     breach = overload.breach
-    used = bare_figure(breach, overload.gets)
+    used = bare_figure(breach, overload.demand)
     limit = bare_figure(breach, breach.bound.amount)
     part = _describe_full_part(overload)
     summary = f"{part} exceeds its rate limit ({used} > {limit})"
@@ -518,18 +518,18 @@ def _describe_full_part(overload: PassedLimit) -> str:
 
 
 def _fewest_partitions_clear(overload: LargePartitions, field: str, severity: Severity) -> Clear:
-    fewest = math.ceil(overload.total / overload.takes)
+    fewest = math.ceil(overload.total / overload.limit)
     return Clear(field, fewest, str(fewest), severity)
 
 
 def _too_many_records_finding(overload: LargePartitions, severity: Severity, load: Load) -> Finding:
     name = overload.component.label
-    most = show(overload.takes, "values")
+    most = show(overload.limit, "values")
     return Finding(
         at=overload.component,
         field="partition_key",
         message=(
-            f"The average partition of '{name}' holds {show(overload.gets, 'records')}, each with at least one value, "
+            f"The average partition of '{name}' holds {show(overload.demand, 'records')}, each with at least one value, "
             f"but a partition can only hold {most}"
         ),
         summary=f"'{name}' has too many records per partition",
@@ -537,8 +537,8 @@ def _too_many_records_finding(overload: LargePartitions, severity: Severity, loa
         evidence=(
             Evidence("records", overload.total),
             Evidence("partition keys", overload.partitions),
-            Evidence("records per partition", overload.gets),
-            Evidence("values at most", overload.takes),
+            Evidence("records per partition", overload.demand),
+            Evidence("values at most", overload.limit),
         ),
         formula="records / partition keys",
         clears=(_fewest_partitions_clear(overload, "partition_key.cardinality", severity),),
@@ -549,19 +549,19 @@ def _too_many_records_finding(overload: LargePartitions, severity: Severity, loa
 
 def _too_many_documents_finding(overload: LargePartitions, severity: Severity) -> Finding:
     name = overload.component.label
-    most = show(overload.takes)
+    most = show(overload.limit)
     limit = f", but Lucene accepts at most {most}" if overload.is_firm else f", above the recommended {most}"
     return Finding(
         at=overload.component,
         field="shards",
-        message=f"The average shard of '{name}' holds {show(overload.gets, 'documents')}{limit}",
+        message=f"The average shard of '{name}' holds {show(overload.demand, 'documents')}{limit}",
         summary=f"'{name}' has too many documents per shard",
         exposure=overload.exposure,
         evidence=(
             Evidence("documents", overload.total),
             Evidence("shards", overload.partitions),
-            Evidence("documents of a shard", overload.gets),
-            Evidence("at most", overload.takes),
+            Evidence("documents of a shard", overload.demand),
+            Evidence("at most", overload.limit),
         ),
         formula="documents / shards",
         clears=(_fewest_partitions_clear(overload, "shards", severity),),
@@ -572,7 +572,7 @@ def _too_many_documents_finding(overload: LargePartitions, severity: Severity) -
 
 def _smaller_shards_clears(overload: LargePartitions, severity: Severity, load: Load) -> Iterator[Clear]:
     """Yield the shard count with which even the shard of the largest key fits, if there is one."""
-    count = fewest_units(overload.takes / overload.total, largest_shard(overload.component, load).of_key)
+    count = fewest_units(overload.limit / overload.total, largest_shard(overload.component, load).of_key)
     if count < math.inf:
         fewest = at_least(count)
         yield Clear("shards", fewest.value, fewest.text, severity)
@@ -580,8 +580,8 @@ def _smaller_shards_clears(overload: LargePartitions, severity: Severity, load: 
 
 def _large_shards_finding(overload: LargePartitions, severity: Severity, load: Load) -> Finding:
     name = overload.component.label
-    size = show(overload.gets, "B")
-    most = show(overload.takes, "B")
+    size = show(overload.demand, "B")
+    most = show(overload.limit, "B")
     return Finding(
         at=overload.component,
         field="shards",
@@ -593,8 +593,8 @@ def _large_shards_finding(overload: LargePartitions, severity: Severity, load: L
         evidence=(
             Evidence("data", overload.total, "B"),
             Evidence("shards", overload.partitions),
-            Evidence("size of a shard", overload.gets, "B"),
-            Evidence("recommended at most", overload.takes, "B"),
+            Evidence("size of a shard", overload.demand, "B"),
+            Evidence("recommended at most", overload.limit, "B"),
         ),
         formula="data / shards",
         clears=tuple(_smaller_shards_clears(overload, severity, load)),
@@ -606,8 +606,8 @@ def _large_shards_finding(overload: LargePartitions, severity: Severity, load: L
 def _largest_shard_finding(overload: LargePartitions) -> Finding:
     name = overload.component.label
     key = given(given(overload.shard).key)
-    size = show(overload.gets, "B")
-    most = show(overload.takes, "B")
+    size = show(overload.demand, "B")
+    most = show(overload.limit, "B")
     return Finding(
         at=overload.component,
         field=key.place,
@@ -621,8 +621,8 @@ def _largest_shard_finding(overload: LargePartitions) -> Finding:
             Evidence("data", overload.total, "B"),
             Evidence("share of the largest key", key.share, "fraction"),
             Evidence("shards", overload.partitions),
-            Evidence("size of its shard", overload.gets, "B"),
-            Evidence("recommended at most", overload.takes, "B"),
+            Evidence("size of its shard", overload.demand, "B"),
+            Evidence("recommended at most", overload.limit, "B"),
         ),
         formula="data x (largest key share + remaining share / shards)",
         assumes=key.assumes,
@@ -637,14 +637,14 @@ def _too_little_heap_finding(overload: TooLittleHeap) -> Finding:
         at=overload.component,
         field="shards",
         message=(
-            f"Each node of '{name}' holds {show(overload.gets, 'shards')} including replicas, with "
+            f"Each node of '{name}' holds {show(overload.demand, 'shards')} including replicas, with "
             f"{show(overload.heap, 'GiB')} of heap. The recommended maximum is {show(overload.per_gibibyte)} shards "
             "per GiB of heap"
         ),
-        summary=f"'{name}' has too many shards ({show(overload.gets)} per node)",
+        summary=f"'{name}' has too many shards ({show(overload.demand)} per node)",
         exposure=overload.exposure,
         evidence=(
-            Evidence("shards per node", overload.gets),
+            Evidence("shards per node", overload.demand),
             Evidence("heap in GiB", overload.heap),
             Evidence("shards per GiB", overload.per_gibibyte),
         ),
@@ -655,7 +655,7 @@ def _too_little_heap_finding(overload: TooLittleHeap) -> Finding:
 
 
 def finding_of_other_key(topic: Component, shortfall: Shortfall) -> Finding:
-    """Return the finding that nothing is known of the key that really chooses the partitions of a topic."""
+    """Return the finding that a topic's `partition_key` doesn't describe the key that its publishers use."""
     return Finding(
         at=topic,
         field="partition_key.name",

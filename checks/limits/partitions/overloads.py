@@ -1,4 +1,4 @@
-"""The causes of a full partition. Each says what the busiest partition gets and what one partition takes."""
+"""The causes of an overloaded partition. Each has the busiest partition's demand and its limit."""
 
 from __future__ import annotations
 
@@ -25,17 +25,19 @@ NEAR = 0.8
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Overload:
-    """The base of all causes of a full partition, with the facts that decide the severity.
+    """The base class for the causes of an overloaded partition, with the facts that decide the severity.
 
-    `gets` is the load of the busiest partition, and `takes` is its limit. `is_firm`: the limit is a stated capacity or
-    a hard limit, not a recommendation or default. `is_certain`: the load rests on no assumption. `rise` is the surge or
-    burst without which the load fits. `may_be_split`: a pattern spreads the key, and no figure says how far.
-    `full_lanes` are all kinds of load that don't fit, if only the worst is reported.
+    - `demand` is the load on the busiest partition, and `limit` is what it can handle.
+    - `is_firm`: the limit is a declared capacity or a hard limit, not a recommendation or default.
+    - `is_certain`: the load rests on no assumption.
+    - `rise` is the surge or burst without which the load fits.
+    - `may_be_split`: a pattern spreads the key, but the manifest doesn't say how widely.
+    - `full_lanes` lists every kind of load that doesn't fit, if only the worst is reported.
     """
 
     component: Component
-    gets: float
-    takes: float
+    demand: float
+    limit: float
     is_firm: bool = True
     is_certain: bool = True
     rise: Rise | None = None
@@ -44,15 +46,15 @@ class Overload:
 
     @property
     def exposure(self) -> float:
-        return self.gets / self.takes if self.takes else math.inf
+        return self.demand / self.limit if self.limit else math.inf
 
     @property
     def fits(self) -> bool:
-        return not exceeds(self.gets, self.takes)
+        return not exceeds(self.demand, self.limit)
 
     @property
     def is_proven(self) -> bool:
-        """Return whether the stated peak is more than a firm limit."""
+        """Return whether the declared peak certainly exceeds a firm limit."""
         return not self.fits and self.is_firm and self.is_certain and self.rise is None
 
 
@@ -74,7 +76,7 @@ class HotPartition(Overload):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HotRow(Overload):
-    """The writes to one value of the key need its lock more often than it is free, if that value is one row."""
+    """Writes to the hottest key saturate its row lock, assuming that the key is a single row."""
 
     key: HotKey
     lane: Lane
@@ -83,7 +85,7 @@ class HotRow(Overload):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StickyPartition(Overload):
-    """A `run` of messages without a key stays on one partition. `gets` and `takes` are seconds that they wait."""
+    """A `run` of keyless messages goes to one partition. `demand` and `limit` are wait times in seconds."""
 
     run: StickyRun
 
@@ -101,7 +103,7 @@ class TooFewPartitions(Overload):
 class SkewedKey(Overload):
     """No limit is known, and a key gets far more than its share of `count` partitions or consumers.
 
-    `gets` and `takes` are shares of the load.
+    `demand` and `limit` are shares of the load.
     """
 
     key: HotKey
@@ -111,7 +113,7 @@ class SkewedKey(Overload):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TooFewValues(Overload):
-    """A key that has `takes` values, but needs `gets` values to fill the partitions evenly."""
+    """A key that has `limit` values, but needs `demand` values to fill the partitions evenly."""
 
     partitions: int
     has_known_limit: bool
@@ -141,7 +143,7 @@ class LargePartitions(Overload):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TooLittleHeap(Overload):
-    """A node that holds more shards (`gets`) than its `heap`, in GiB, allows (`takes`)."""
+    """A node that holds more shards (`demand`) than its `heap`, in GiB, allows (`limit`)."""
 
     heap: float
     per_gibibyte: float
@@ -151,8 +153,8 @@ def passed_limit(breach: Breach, *same_cause: Breach, may_be_split: bool = False
     """Return the overload that stands for an exceeded limit of the catalogue."""
     return PassedLimit(
         component=breach.subject.component,
-        gets=breach.measured.value,
-        takes=breach.bound.usable,
+        demand=breach.measured.value,
+        limit=breach.bound.usable,
         is_firm=breach.bound.is_firm,
         is_certain=breach.measured.certain and not breach.measured.assumes,
         may_be_split=may_be_split and breach.measured.field == "partition_key",

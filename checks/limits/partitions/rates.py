@@ -52,8 +52,8 @@ def too_few_partitions(topic: Topic, analyses: Analyses) -> TooFewPartitions | N
     lane = _throughput_lane(topic, analyses)
     at_peak = TooFewPartitions(
         component=topic,
-        gets=lane.load / partitions,
-        takes=lane.limit,
+        demand=lane.load / partitions,
+        limit=lane.limit,
         is_firm=not isinstance(lane, DocumentedLane) or lane.bound.is_firm,
         is_certain=inflow.certain,
         lane=lane,
@@ -63,7 +63,7 @@ def too_few_partitions(topic: Topic, analyses: Analyses) -> TooFewPartitions | N
     if not at_peak.fits:
         return at_peak
     rise = analyses.surges.highest(topic)
-    in_rise = replace(at_peak, gets=at_peak.gets * rise.factor, lane=lane.in_surge(*rise), rise=rise)
+    in_rise = replace(at_peak, demand=at_peak.demand * rise.factor, lane=lane.in_surge(*rise), rise=rise)
     if not in_rise.fits:
         return in_rise
     if not isinstance(lane, DocumentedLane) and exceeds(at_peak.exposure, NEAR):  # LIM003 has the documented ones
@@ -88,7 +88,7 @@ def passed_rates(component: Component, analyses: Analyses) -> Iterator[PassedLim
     if comparison is None:
         raise NotApplicable
     if keeps_partitions(component, analyses):
-        yield from _passed_rates_of_log(component, comparison, analyses)
+        yield from _exceeded_rates_of_log(component, comparison, analyses)
         return
     compared = [breach for breach in comparison.compared if _is_rate_of_a_part(breach)]
     compared += filter(_is_of_key_or_partition, comparison.mildest)
@@ -115,7 +115,7 @@ def passed_rates(component: Component, analyses: Analyses) -> Iterator[PassedLim
         raise Unknown(*sorted(missing))
 
 
-def _passed_rates_of_log(log: Component, comparison: Comparison, analyses: Analyses) -> Iterator[PassedLimit]:
+def _exceeded_rates_of_log(log: Component, comparison: Comparison, analyses: Analyses) -> Iterator[PassedLimit]:
     """Yield the limit of a log's hottest key or reads that a surge exceeds.
 
     LIM106 covers the other limits in a surge. At peak, LIM001 and LIM004 report these.
@@ -160,26 +160,29 @@ def _cause_key(breach: Breach) -> str:
 
 
 def tightest_in_surge(overload: PassedLimit, analyses: Analyses) -> Breach:
-    """Return the limit with the overload's cause that the highest surge exceeds most; `sole` if the others fit."""
+    """Return the limit with the overload's cause that the highest surge exceeds most.
+
+    Its `sole` is false if the surge also exceeds a limit other than the reported one.
+    """
     factor = analyses.surges.highest(overload.component).factor
     comparison = given(analyses.measures.compare_rates(overload.component))
-    own = overload.breach
-    others = [
+    reported = overload.breach
+    same_cause = [
         breach._replace(measured=breach.measured.scaled(factor))
         for breach in filter(_is_rate_of_a_part, (*comparison.compared, *comparison.mildest))
-        if _cause_key(breach) == _cause_key(own) and breach.bound.limit.id != own.bound.limit.id
+        if _cause_key(breach) == _cause_key(reported) and breach.bound.limit.id != reported.bound.limit.id
     ]
-    exceeded = [breach for breach in others if exceeds(breach.exposure, 1)]
+    exceeded = [breach for breach in same_cause if exceeds(breach.exposure, 1)]
     if not overload.rise:
-        own = own._replace(measured=own.measured.scaled(factor))
-    tightest = max([own, *exceeded], key=lambda breach: breach.exposure)
-    return tightest._replace(sole=own.sole and not exceeded)
+        reported = reported._replace(measured=reported.measured.scaled(factor))
+    tightest = max([reported, *exceeded], key=lambda breach: breach.exposure)
+    return tightest._replace(sole=reported.sole and not exceeded)
 
 
-def _severity_key(passed: PassedLimit) -> tuple[bool, bool, float]:
+def _severity_key(overload: PassedLimit) -> tuple[bool, bool, float]:
     """Return a sort key that is largest for the overload that should be reported."""
-    # Batches remove too many calls, but not too many messages.
-    return passed.is_proven, passed.breach.bound.limit.measure not in OF_CALLS, passed.exposure
+    # Prefer a message limit to a call limit, because batching only helps with the latter.
+    return overload.is_proven, overload.breach.bound.limit.measure not in OF_CALLS, overload.exposure
 
 
 def _limits_exceeded_in_surge(

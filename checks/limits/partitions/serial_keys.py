@@ -17,7 +17,7 @@ LONGEST_WAIT = 300.0
 
 
 def hot_row(store: Component, analyses: Analyses) -> HotRow | None:
-    """Return the overload if the writes to the hottest row need its lock more often than it is free."""
+    """Return the overload if writes to the hottest row saturate its lock, at peak or in a surge."""
     lane = row_lane(store, analyses.load)
     key = busiest_unit(store, "row").key
     if lane is None:
@@ -28,8 +28,8 @@ def hot_row(store: Component, analyses: Analyses) -> HotRow | None:
         if key is not None and exceeds(key.share * loaded.load, lane.limit):
             return HotRow(
                 component=store,
-                gets=key.share * loaded.load,
-                takes=lane.limit,
+                demand=key.share * loaded.load,
+                limit=lane.limit,
                 is_certain=False,
                 rise=surge,
                 may_be_split=is_split_somehow(store),
@@ -43,15 +43,17 @@ def hot_row(store: Component, analyses: Analyses) -> HotRow | None:
 
 
 def sticky_partition(topic: Component, analyses: Analyses) -> StickyPartition | None:
-    """Return the run of keyless messages on one partition that waits longest beyond what it may, or None."""
+    """Return the run of keyless messages on one partition that exceeds its allowed wait the most, or None."""
+    if not isinstance(topic, Topic):
+        return None
     overloads = [
         StickyPartition(
             component=topic,
-            gets=run.wait,
-            takes=seconds_of_allowed_lag(run.consume) or LONGEST_WAIT,
+            demand=run.wait,
+            limit=seconds_of_allowed_lag(run.consume) or LONGEST_WAIT,
             is_certain=False,
             run=run,
         )
-        for run in (sticky_runs(topic, analyses.load) if isinstance(topic, Topic) else ())
+        for run in sticky_runs(topic, analyses.load)
     ]
     return max((overload for overload in overloads if not overload.fits), key=lambda late: late.exposure, default=None)

@@ -23,7 +23,7 @@ def _is_proven_unless_split(overload: Overload) -> bool:
 
 
 def _may_be_split_enough(overload: Overload) -> bool:
-    """Return whether a pattern splits the key, and no known limit is passed without it."""
+    """Return whether a pattern splits the key, and no known limit is exceeded without it."""
     if isinstance(overload, TooFewValues):
         return overload.may_be_split and not overload.has_known_limit
     return overload.may_be_split and (isinstance(overload, SkewedKey) or overload.fits)
@@ -53,7 +53,7 @@ SEVERITIES: tuple[Grade[Overload], ...] = (
         INFO,
         "the limit is unknown, and the key gets under 10% of the load",
         "there may be enough headroom",
-        lambda overload: isinstance(overload, SkewedKey) and overload.gets < LARGE,
+        lambda overload: isinstance(overload, SkewedKey) and overload.demand < LARGE,
     ),
     Grade(
         WARNING,

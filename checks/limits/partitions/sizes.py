@@ -69,8 +69,8 @@ def _oversized_partitions(
         return None
     return LargePartitions(
         component=store,
-        gets=total / partitions,
-        takes=limit,
+        demand=total / partitions,
+        limit=limit,
         is_firm=is_firm,
         what=quantity,
         total=total,
@@ -119,8 +119,8 @@ def _shard_of_largest_key(store: Datastore, shards: int, analyses: Analyses) -> 
         return None
     return LargePartitions(
         component=store,
-        gets=total * shard.share,
-        takes=limit,
+        demand=total * shard.share,
+        limit=limit,
         is_firm=False,
         what="bytes",
         total=total,
@@ -154,8 +154,8 @@ def _too_many_shards(store: Datastore, analyses: Analyses) -> Overload | None:
     if heap is not None and per_gibibyte is not None and exceeds(shards.value, per_gibibyte * heap):
         return TooLittleHeap(
             component=store,
-            gets=shards.value,
-            takes=per_gibibyte * heap,
+            demand=shards.value,
+            limit=per_gibibyte * heap,
             is_firm=False,
             heap=heap,
             per_gibibyte=per_gibibyte,
@@ -170,8 +170,10 @@ def _shards_per_gibibyte(store: Datastore) -> float | None:
     if runs_on_one_of(store, OPENSEARCH):
         return 25.0
     release = release_of(store)
-    is_old = release is not None and (*release, 0)[:2] < HEAP_OF_SHARDS_UNTIL and release != (8,)
-    return 20.0 if is_old else None
+    if release is None or release == (8,):  # a bare "8" may be before or after the change
+        return None
+    major_and_minor = (*release, 0)[:2]
+    return 20.0 if major_and_minor < HEAP_OF_SHARDS_UNTIL else None
 
 
 def _heap_in_gibibytes(store: Datastore) -> float | None:

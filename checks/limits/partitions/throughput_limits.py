@@ -123,7 +123,7 @@ def partition_rate(component: Component, analyses: Analyses) -> Iterator[Finding
             records: 80M
             partition_key: {name: order, hottest: 1%}
     """
-    # Every run imports this module, and few need what computes.
+    # Import lazily, because every run loads this module and few need the analysis.
     from archlint.checks.limits.partitions.rates import passed_rates
     from archlint.checks.limits.partitions.severities import severity_of
 

@@ -234,7 +234,7 @@ def _database_size_finding(breach: Breach, analyses: Analyses) -> Finding:
     """Return the finding of LIM002 or LIM004 for this breach, with a remedy that is specific to etcd."""
     from archlint.checks.limits.limit_findings import bare_figure, figure_of, finding_of
 
-    refuses_writes = breach.level == "quota"
+    rejects_writes = breach.level == "quota"
     finding = finding_of(breach, analyses.today)
     size = figure_of(breach, breach.measured.value)
     limit = bare_figure(breach, breach.bound.amount)
@@ -242,14 +242,14 @@ def _database_size_finding(breach: Breach, analyses: Analyses) -> Finding:
         finding,
         summary=f"'{breach.subject.component.label}' holds {size} (etcd limit {limit})",
         key="",
-        clears=finding.clears if refuses_writes else (),  # a smaller database leaves the large quota
+        clears=finding.clears if rejects_writes else (),  # a smaller database leaves the large quota
         explains=("etcd/database_size", "etcd/database_size_maximum"),
         remedy="Compact the history, then defragment one member at a time, because defragmenting blocks the member. "
         + (
             "As a temporary fix, "
             + set_settings(breach.subject.component, {QUOTA_KEY: "8GiB"})
             + ". Finally, run `etcdctl alarm disarm` to allow writes again."
-            if refuses_writes
+            if rejects_writes
             else "Move large or frequently changed data to another datastore, and update `size`."
         ),
     )
@@ -257,13 +257,13 @@ def _database_size_finding(breach: Breach, analyses: Analyses) -> Finding:
 
 def _large_quota_findings(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """Yield a warning if the configured quota is above the 8 GiB that etcd recommends."""
-    stated = analyses.measures.setting(store, QUOTA_KEY)
-    quota = None if stated is None else size(stated.value)
-    if stated is None or quota is None or not exceeds(quota, LARGEST_QUOTA):
+    setting = analyses.measures.setting(store, QUOTA_KEY)
+    quota = None if setting is None else size(setting.value)
+    if setting is None or quota is None or not exceeds(quota, LARGEST_QUOTA):
         return
     yield Finding(
         at=store,
-        field=stated.field,
+        field=setting.field,
         severity=WARNING,
         message=(
             f"'{store.label}' can grow to {show(quota, 'B')}, but etcd recommends at most {show(LARGEST_QUOTA, 'B')} "
@@ -273,7 +273,7 @@ def _large_quota_findings(store: Datastore, analyses: Analyses) -> Iterator[Find
         exposure=quota / LARGEST_QUOTA,
         evidence=(Evidence("quota", quota, "B"), Evidence("largest quota recommended", LARGEST_QUOTA, "B")),
         formula="quota / recommended maximum",
-        clears=(Clear(stated.field, LARGEST_QUOTA, "8GiB", WARNING),),
+        clears=(Clear(setting.field, LARGEST_QUOTA, "8GiB", WARNING),),
         remedy="Move the excess data to a second cluster, and " + set_settings(store, {QUOTA_KEY: "8GiB"}) + ".",
         key="quota",
     )

@@ -61,7 +61,7 @@ from archlint.plugin import (
 from archlint.records import NamedTuple, replace
 from archlint.system.naming import name_element, name_targets
 
-if TYPE_CHECKING:  # what computes is imported where a manifest names a technology
+if TYPE_CHECKING:  # at run time, these are only imported if a manifest names a technology
     from archlint.analysis.limits.stated_limits import Bound
 
 _WaitTimes = list[tuple[Known[float] | Unknown, Call]]
@@ -79,10 +79,10 @@ def _is_gateway(component: Component) -> bool:
 
 
 class _Cutoff(NamedTuple):
-    """The time in seconds `after` which a component ends unfinished work. `said` names the field that states it."""
+    """The time in seconds `after` which a component ends unfinished work, and the `field` that sets it, if any."""
 
     after: float
-    said: str
+    field: str
     basis: str = "stated"
     source: Citation | None = None
     url: str = ""
@@ -188,13 +188,15 @@ _ENFORCED_KINDS = ("hard", "quota", "default")
 
 def _earliest_cutoff(component: Component, measure: str, analyses: Analyses) -> _Cutoff | None:
     """Return the component's earliest cutoff, from its `timeout` or an enforced limit, or None."""
-    # A recommendation ends no request.
+    # A recommended limit doesn't cut requests off.
     bounds = [bound for bound in analyses.measures.limits_on(component, measure) if bound.limit.kind in _ENFORCED_KINDS]
     lowest = min(bounds, key=lambda bound: bound.amount, default=None)
     timeout = stated(component.spec, "timeout") if isinstance(component, Network | Service) else None
     if isinstance(timeout, int | float) and timeout and (lowest is None or timeout < lowest.amount):
         return _Cutoff(float(timeout), "timeout")
-    return None if lowest is None or math.isinf(lowest.amount) else _cutoff_from_limit(lowest)
+    if lowest is None or math.isinf(lowest.amount):
+        return None
+    return _cutoff_from_limit(lowest)
 
 
 def _cutoff_from_limit(bound: Bound) -> _Cutoff:
@@ -246,13 +248,16 @@ def _timeout_summary(name: str, time: str, limit: str) -> str:
 def _cutoff_findings(
     component: Component, cutoff: _Cutoff, reported: set[Element], analyses: Analyses
 ) -> Iterator[Finding | Unknown]:
-    """Yield findings, or `Unknown`, for work that can outlast the cutoff. The latency of `reported` has a finding."""
+    """Yield findings, or `Unknown`, for work that can outlast the cutoff.
+
+    `reported` holds the elements whose latency already has a finding.
+    """
     if _is_gateway(component):
         yield from _gateway_findings(component, cutoff, reported, analyses)
     if not isinstance(component, Caller):
         return
-    is_own = cutoff.said == "timeout" and not does(component, "cuts-off-runs")
-    if is_own:
+    is_request_timeout = cutoff.field == "timeout" and not does(component, "cuts-off-runs")
+    if is_request_timeout:
         yield from _slow_answer_findings(component, component, slow_answers(component), cutoff)
         yield from _late_timeout_findings(component, cutoff, analyses)
     elif not _is_gateway(component):
@@ -296,12 +301,12 @@ def _slow_answer_findings(
 
 
 def _slow_answer_finding(network: Component, target: Component, time: float, field: str, cutoff: _Cutoff) -> Finding:
-    """Return the error that the target's stated latency or service time is longer than the cutoff."""
+    """Return the error that the target's declared latency or service time is longer than the cutoff."""
     limit = show(cutoff.after, "s")
-    figure = "service time" if field.endswith("service_time") else f"{field.replace('_', '.').split('.')[-1]} latency"
+    metric = "service time" if field.endswith("service_time") else f"{field.replace('_', '.').split('.')[-1]} latency"
     finding = _cutoff_finding(
         target, time, cutoff, target,
-        f"The {figure} of '{target.label}' is {show(time, 's')}, but '{network.label}' times out after "
+        f"The {metric} of '{target.label}' is {show(time, 's')}, but '{network.label}' times out after "
         f"{limit}",
         f"Move the slow processing in '{target.label}' to a queue and respond immediately. Then update `{field}`.",
     )  # fmt: skip
@@ -358,7 +363,7 @@ _SHARE_FOR_A_CALL = 0.8
 
 
 def _advise_later_cutoff(component: Component, wait: float, analyses: Analyses) -> str:
-    """Return the alternative to a cut: the function or gateway, and its callers, allow `wait` seconds."""
+    """Return the alternative to a shorter timeout: the function or gateway and its callers allow `wait` seconds."""
     if instead := timeout_advice(analyses).beyond_hard_limit(component, wait):
         return instead
     return f"raise the timeouts of '{component.label}' and its callers above {show(wait, 's')} instead"
@@ -387,9 +392,9 @@ def _advise_shorter_wait(call: Call, cutoff: _Cutoff, if_too_short: str, analyse
 
 
 def _advise_deadline(call: Call, seconds: float) -> Remedy:
-    """Return the advice to give all tries of the call so many seconds, although its target may wait longer itself."""
-    tries = attempts(call)
-    count = tries.value if isinstance(tries, Known) and tries.value < math.inf else 1
+    """Return advice to fit all attempts of the call into `seconds`, and to pass that deadline on to its target."""
+    max_attempts = attempts(call)
+    count = max_attempts.value if isinstance(max_attempts, Known) and max_attempts.value < math.inf else 1
     timeout = edit(call.timeout_field, round_down(seconds / count, "s").text, call)
     advice = (
         f"Set `{call.timeout_field}` to "
@@ -450,10 +455,15 @@ def _slow_targets_past_cutoff(function: Caller, cutoff: _Cutoff, analyses: Analy
 
 def _waits_behind_gateway(target: Component, outer_calls: list[Call], analyses: Analyses) -> _WaitTimes:
     """Return how long the target can wait for each call that the outer calls cause. LAW064 checks those of flows."""
-    calls = target.calls if isinstance(target, Caller) else ()
-    lasting = (call for call in calls if call.follows_request and call.spec.deadline != "propagated")
-    caused = (call for call in lasting if any(may_cause(outer, call) for outer in outer_calls))
-    return [(time_held(call, analyses.retries), call) for call in caused]
+    if not isinstance(target, Caller):
+        return []
+    wait_times: _WaitTimes = []
+    for call in target.calls:
+        if not call.follows_request or call.spec.deadline == "propagated":
+            continue
+        if any(may_cause(outer, call) for outer in outer_calls):
+            wait_times.append((time_held(call, analyses.retries), call))
+    return wait_times
 
 
 def _abandoned_call_finding(
@@ -478,37 +488,49 @@ def _abandoned_function_findings(
     limit = show(cutoff.after, "s")
     gives_up = f"but '{network.label}' times out after {limit}"
     function_cutoff = _earliest_cutoff(target, EXECUTION, analyses)
-    if function_cutoff is not None and exceeds(function_cutoff.after, cutoff.after):
-        if function_cutoff.said or stated(target.spec, "timeout") == NONE:
-            answer = slowest_answer(target)
-            is_near = answer is not None and exceeds(answer[0], NEAR * cutoff.after)
-            # A field next to the setting would state the fact twice.
-            is_setting = function_cutoff.said.startswith("settings.") and not target.has_imported(function_cutoff.said)
-            field = function_cutoff.said if is_setting else "timeout"
-            shorter = NewTimeouts(
-                f"Set `{field}` on '{target.label}' to " + edit(field, limit),
-                "" if answer else healthy_calls_must_fit([name_element(target)]),
-            )
-            longer = _advise_later_cutoff(network, function_cutoff.after, analyses)
-            yield replace(
-                _cutoff_finding(target, function_cutoff.after, cutoff, target,
-                         f"'{target.label}' can run for {show(function_cutoff.after, 's')}, {gives_up}. The caller "
-                         "then gets an error while the function keeps running",
-                         either(shorter.explained(", and move longer jobs to a queue", longer))),
-                field="settings", key=network.name, cause="runs longer than its gateway waits",
-                summary=f"'{target.label}' can run past the {limit} gateway timeout",
-                severity=WARNING if is_near else INFO, mistake=True,
-                assumes=f"'{network.label}' uses its default timeout" if cutoff.basis == "default" else "",
-                traits=default_trait_if(cutoff.basis == "default"),
-            )  # fmt: skip
-    else:
+    if function_cutoff is None or not exceeds(function_cutoff.after, cutoff.after):
         yield from _unknown_waits(wait_times)
+        return
+    if not function_cutoff.field and stated(target.spec, "timeout") != NONE:
+        return  # the function's own timeout isn't declared
+    answer = slowest_answer(target)
+    is_near = answer is not None and exceeds(answer[0], NEAR * cutoff.after)
+    # Edit a hand-written setting in place, because adding `timeout` would declare the value twice.
+    is_setting = function_cutoff.field.startswith("settings.") and not target.has_imported(function_cutoff.field)
+    field = function_cutoff.field if is_setting else "timeout"
+    shorter = NewTimeouts(
+        f"Set `{field}` on '{target.label}' to " + edit(field, limit),
+        "" if answer else healthy_calls_must_fit([name_element(target)]),
+    )
+    longer = _advise_later_cutoff(network, function_cutoff.after, analyses)
+    message = (
+        f"'{target.label}' can run for {show(function_cutoff.after, 's')}, {gives_up}. The caller "
+        "then gets an error while the function keeps running"
+    )
+    remedy = either(shorter.explained(", and move longer jobs to a queue", longer))
+    yield replace(
+        _cutoff_finding(target, function_cutoff.after, cutoff, target, message, remedy),
+        field="settings",
+        key=network.name,
+        cause="runs longer than its gateway waits",
+        summary=f"'{target.label}' can run past the {limit} gateway timeout",
+        severity=WARNING if is_near else INFO,
+        mistake=True,
+        assumes=f"'{network.label}' uses its default timeout" if cutoff.basis == "default" else "",
+        traits=default_trait_if(cutoff.basis == "default"),
+    )
 
 
 def _async_only_targets(network: Component) -> set[Component]:
     """Return the targets that only `async` calls reach through the gateway, which then answers at once."""
-    uses = {(target, bool(call.spec.asynchronous)) for call in calls_at(network) for target in call.targets}
-    return {target for target, _ in uses if (target, False) not in uses}
+    async_targets: set[Component] = set()
+    sync_targets: set[Component] = set()
+    for call in calls_at(network):
+        if call.spec.asynchronous:
+            async_targets.update(call.targets)
+        else:
+            sync_targets.update(call.targets)
+    return async_targets - sync_targets
 
 
 def _targets_with_longer_wait(network: Component, cutoff: _Cutoff) -> dict[Component, list[Call]]:

@@ -153,16 +153,16 @@ def kafka_retention_over_disk(broker: Broker, analyses: Analyses) -> Iterator[Fi
         severity = ERROR if total.is_certain and exceeds(total.without_default_copies, total_disk) else WARNING
         yield _full_disk_finding(broker, total, float(size), nodes, severity, _replaced_limit_names(broker, analyses))
         return
-    for kept in total.parts:
-        partition = largest_partition(kept, analyses.measures)
+    for retained in total.parts:
+        partition = largest_partition(retained, analyses.measures)
         if partition is not None and exceeds(partition, size):
-            yield _large_partition_finding(kept, partition, float(size))
+            yield _large_partition_finding(retained, partition, float(size))
     if total.missing:
         raise Unknown(*total.missing)
 
 
 def _replaced_limit_names(broker: Broker, analyses: Analyses) -> tuple[str, ...]:
-    """Return the names of the catalogue's limits on the same figure. This check replaces only their findings."""
+    """Return the names of the catalogue's limits on the same measure. This check replaces only their findings."""
     return analyses.measures.limit_names(broker, DATA) or (DATA,)
 
 
@@ -187,7 +187,11 @@ def _full_disk_finding(
     per_node = total.bytes / nodes
     retention = largest.retention
     certain = total.is_certain
-    bound_text = "at least " if total.missing else "" if certain else "up to "
+    bound_text = ""
+    if total.missing:
+        bound_text = "at least "
+    elif not certain:
+        bound_text = "up to "
     headroom_note = (
         ""
         if exceeds(per_node, size)
@@ -230,11 +234,11 @@ def _full_disk_finding(
     )
 
 
-def _large_partition_finding(kept: Kept, partition: float, size: float) -> Finding:
+def _large_partition_finding(retained: Kept, partition: float, size: float) -> Finding:
     """Return the finding that one partition is larger than the disk of a node, although all disks together suffice."""
-    topic = kept.topic
-    retention = given(kept.retention)
-    is_certain = kept.mean and kept.sized
+    topic = retained.topic
+    retention = given(retained.retention)
+    is_certain = retained.mean and retained.sized
     by_key = hot_key(topic) is not None
     limit = quoted_edit(f"max_size: {round_down(NEAR * size / 2, 'B').text}", topic)
     return Finding(
@@ -248,7 +252,7 @@ def _large_partition_finding(kept: Kept, partition: float, size: float) -> Findi
         summary=f"a partition needs {show(partition, 'B')} but disks hold {show(size, 'B')}",
         exposure=partition / size if size else None,
         evidence=(
-            Evidence(f"bytes into {topic.name}", kept.rate, "B/s"),
+            Evidence(f"bytes into {topic.name}", retained.rate, "B/s"),
             Evidence(f"retention{retention.mark}", retention.value, "s"),
             Evidence("largest partition", partition, "B"),
             Evidence("disk", size, "B"),

@@ -38,7 +38,7 @@ def _states_throughput(topic: Topic) -> bool:
 
 
 def _replaced_limit_names(measure: str, topic: Topic, analyses: Analyses) -> tuple[str, ...]:
-    """Return the names of the catalogue's limits on the same figure. This check replaces only their findings."""
+    """Return the names of the catalogue's limits on the same measure. This check replaces only their findings."""
     return analyses.measures.limit_names(topic, measure) or (measure,)
 
 
@@ -233,7 +233,7 @@ def kafka_partition_throughput(topic: Topic, analyses: Analyses) -> Iterator[Fin
     """
     if not keeps_partitions(topic, analyses) and not _states_throughput(topic):
         raise NotApplicable
-    # Every run imports this module, and few need what computes.
+    # Import lazily, because every run loads this module and few need the analysis.
     from archlint.checks.limits.partitions.rates import too_few_partitions
 
     if overload := too_few_partitions(topic, analyses):

@@ -212,9 +212,12 @@ def kafka_min_isr_stops_writes(topic: Topic, analyses: Analyses) -> Iterator[Fin
     if min_in_sync is not None and min_in_sync.value <= 1:
         return
     if min_in_sync is None or copy_count is None:
-        raise Unknown(
-            *(["min_insync_replicas"] if min_in_sync is None else []), *([] if copy_count else ["replication_factor"])
-        )
+        missing = []
+        if min_in_sync is None:
+            missing.append("min_insync_replicas")
+        if copy_count is None:
+            missing.append("replication_factor")
+        raise Unknown(*missing)
     if min_in_sync.value < copy_count.value:
         return
     severity, effect = _consequence(topic, min_in_sync.value, copy_count.value, analyses)
@@ -224,7 +227,7 @@ def kafka_min_isr_stops_writes(topic: Topic, analyses: Analyses) -> Iterator[Fin
 def _consequence(topic: Topic, min_in_sync: int, copy_count: int, analyses: Analyses) -> tuple[Severity, str]:
     """Return the severity, and in words what happens when a broker fails.
 
-    Raise `NotApplicable` if no producer waits for all copies, and `Unknown` if that is not stated.
+    Raise `NotApplicable` if no producer waits for all copies, and `Unknown` if `acks` is unknown.
     """
     writers = [(publish, acks(publish, analyses)) for publish in topic.publishers]
     waiting = [
@@ -232,6 +235,7 @@ def _consequence(topic: Topic, min_in_sync: int, copy_count: int, analyses: Anal
         for publish, acks_setting in writers
         if acks_setting is not None and acks_setting.value == "all"
     ]
+    # Newer versions cap the in-sync minimum at the replica count. This is None if the version is unknown.
     capped = runs_version(topic, CAPPED)
     if waiting:
         is_certain = any(
