@@ -18,21 +18,21 @@ _ONE_READER = "Read the stream from a single service that forwards messages to t
 
 def repair_of_unit(breach: Breach) -> Remedy | None:
     """Return the Fix for a limit that one key or its readers exceed, or None if the limit is on something else."""
-    figure = breach.measured
+    measured = breach.measured
     component = breach.subject.component
     excess = breach.exposure / NEAR
     if not math.isfinite(excess):
         return None
-    if figure.data is not None:
-        return repair_large_key(component, breach.subject.load, figure.data, excess)
-    if figure.busiest is not None:
+    if measured.data is not None:
+        return repair_large_key(component, breach.subject.load, measured.data, excess)
+    if measured.busiest is not None:
         return repair_hot_key(hot_spot_of(breach))
-    if figure.field == "hottest_key":
+    if measured.field == "hottest_key":
         return copies_of_entry(component, excess)
-    if figure.means == "largest_entry":
+    if measured.means == "largest_entry":
         parts, statement = split_of_entry(component, excess)
         return f"Split the entry into {parts} keys, for example by hashing its members (" + statement + ")."
-    if figure.means == "partition_polls":
+    if measured.means == "partition_polls":
         return either(_dedicated_reads(breach), _ONE_READER)
     return either(_ONE_READER) if breach.bound.limit.measure == "dedicated_readers" else None
 
@@ -51,7 +51,7 @@ def hot_spot_of(breach: Breach) -> HotSpot:
 
 
 def _dedicated_reads(breach: Breach) -> Remedy:
-    """Return the advice to have messages pushed to the readers, or "" if the stream takes too few of these."""
+    """Return advice to use enhanced fan-out, or "" if nothing polls or the stream allows too few such consumers."""
     topic = as_topic(breach.subject)
     limits = [limit for limit in breach.subject.technology.limits if limit.measure == "dedicated_readers"]
     if not polling_consumes(topic) or any(count_groups(topic) > limit.amount for limit in limits):

@@ -58,9 +58,9 @@ from archlint.system.naming import name_element, name_targets
 SEVERITY = {"trapped": ERROR, "by chance": WARNING, "many tries": WARNING, None: WARNING}
 
 USUAL_TRIES = 6
-"""Tries of one layer with backoff and jitter that are common practice: five retries."""
+"""The attempts that are common practice for one layer with backoff and jitter: the first and five retries."""
 TRIES_OF_WEBHOOKS = 30
-"""Up to so many tries, a sender whose waits are not stated may be a provider that spreads them over days."""
+"""Up to this many attempts, a sender with no declared backoff may be a provider that spreads them over days."""
 
 
 def _may_multiply(call_or_flow: Call | Flow) -> bool:
@@ -196,11 +196,13 @@ def _is_endless(call: Call, analyses: Analyses) -> bool:
 
 
 def _is_reported_further_in(hit: Hit, call: Call, amplification: Amplification) -> bool:
-    """Return whether a layer nearer to the target reports the many tries, those of this layer included."""
+    """Return whether a layer closer to the target already reports the amplification, including this layer's."""
     if hit.verdict != "many tries":
         return False
-    inner_storms = (pair for pair in amplification.storms_within.get(call, ()) if not _retries_only_conflicts(pair[1]))
-    return any(judge(target, storm, amplification).verdict is not None for target, storm in inner_storms)
+    for target, storm in amplification.storms_within.get(call, ()):
+        if not _retries_only_conflicts(storm) and judge(target, storm, amplification).verdict is not None:
+            return True
+    return False
 
 
 def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses: Analyses) -> Finding:
@@ -208,11 +210,11 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
     storm = hit.storm
     overload = hit.overload if hit.verdict != "many tries" else None
     factors = amplification.factors(storm)
-    factors_text = " x ".join("unlimited" if tries == math.inf else show(tries) for tries in factors)
+    factors_text = " x ".join("unlimited" if factor == math.inf else show(factor) for factor in factors)
     layers_text = " across retry layers" if len(factors) > 1 else ""
     is_endless = _has_no_end(storm, amplification)
     multiple_text = "without limit" if is_endless else f"up to {show(storm.tries)}x"
-    tries = storm.tries if overload is None else overload.tries
+    attempt_count = storm.tries if overload is None else overload.tries
     other_layers = tuple(layer for layer in storm.layers if layer is not call and is_retried(layer))
     balancers = _retrying_balancers(storm)
     multiplying: list[Call | Component] = [*other_layers, *balancers]
@@ -237,9 +239,15 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
         remedy += f" In '{hit.target.label}', drop queued requests whose callers have timed out (`queue.timeout`)."
     assumed_count = _instance_count_assumption(storm)
     assumed_retries = _balancer_retry_assumption(balancers, overload)
+    if is_retried(call):
+        field = "retries.budget"
+    elif call.through:
+        field = "through"
+    else:
+        field = "retries"
     return Finding(
         at=subject,
-        field="retries.budget" if is_retried(call) else "through" if call.through else "retries",
+        field=field,
         severity=INFO if hit.verdict == "many tries" and _is_gentle(storm, analyses) else SEVERITY[hit.verdict],
         message=(
             f"Retries multiply the load from '{call.caller.label}' to {name_targets(call)} "
@@ -248,7 +256,7 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
         summary=f"retries multiply load on '{hit.target.label}' {multiple_text}",
         exposure=hit.exposure,
         evidence=(
-            _tries_evidence(tries, is_endless=is_endless),
+            _attempts_evidence(attempt_count, is_endless=is_endless),
             *(_overload_evidence(overload) if overload is not None else ()),
         ),
         formula=(
@@ -269,18 +277,27 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
 
 
 def _has_no_end(storm: Storm, amplification: Amplification) -> bool:
-    """Return whether any layer of the retry storm makes unlimited tries."""
+    """Return whether any layer of the retry storm makes unlimited attempts."""
     return math.inf in amplification.factors(storm)
 
 
-def _tries_evidence(tries: float, *, is_endless: bool) -> Evidence:
-    return Evidence("tries of a request", "unlimited") if is_endless else Evidence("tries of a request", tries, "x")
+def _attempts_evidence(attempt_count: float, *, is_endless: bool) -> Evidence:
+    return (
+        Evidence("tries of a request", "unlimited")
+        if is_endless
+        else Evidence("tries of a request", attempt_count, "x")
+    )
 
 
 def _retrying_balancers(storm: Storm) -> dict[Component, int]:
-    """Return the balancers of the retry storm that make more than one try, with their number of tries."""
-    tries = ((balancer_of(layer), tries_on_the_path(layer, REPORTED)) for layer in storm.layers)
-    return {balancer.network: count for balancer, count in tries if balancer is not None and count > 1}
+    """Return the load balancers in the retry storm that retry, each with its number of attempts."""
+    attempts_by_balancer = {}
+    for layer in storm.layers:
+        balancer = balancer_of(layer)
+        count = tries_on_the_path(layer, REPORTED)
+        if balancer is not None and count > 1:
+            attempts_by_balancer[balancer.network] = count
+    return attempts_by_balancer
 
 
 def _instance_count_assumption(storm: Storm) -> str:
@@ -292,21 +309,24 @@ def _instance_count_assumption(storm: Storm) -> str:
 def _balancer_retry_assumption(balancers: dict[Component, int], overload: Overload | None) -> str:
     """Return the text of an assumed retry setting of a balancer.
 
-    Return "" if nothing is assumed, or the stated retries alone overload the target.
+    Return "" if nothing is assumed, or the declared retries alone overload the target.
     """
     assumed = {
         balancer: text for balancer in balancers if (text := assumed_of(balancer, "retries.attempts", "retries.on"))
     }
-    if overload is not None and overload.demand / math.prod(map(balancers.__getitem__, assumed)) >= overload.capacity:
-        return ""
+    if overload is not None:
+        assumed_factor = math.prod(balancers[balancer] for balancer in assumed)
+        if overload.demand / assumed_factor >= overload.capacity:
+            return ""
     return next(iter(assumed.values()), "")
 
 
 @once  # each layer of the storm asks
 def _is_gentle(storm: Storm, analyses: Analyses) -> bool:
-    """Return whether a retry storm does little harm.
+    """Return whether a retry storm is mostly harmless.
 
-    That is so if the target has answered each try, a limit bounds the load, or one layer spreads its tries over time.
+    That is the case if only conflicts are retried, a limit bounds the load, or one layer spreads its attempts over
+    time.
     """
     amplification = analyses.amplification
     if _retries_only_conflicts(storm) or _is_bounded(storm, amplification):
@@ -328,7 +348,7 @@ def _is_gentle(storm: Storm, analyses: Analyses) -> bool:
 
 
 def _keeps_its_pace(call: Call) -> bool:
-    """Return whether a call on a timer waits so long between tries that it comes at most four times as often."""
+    """Return whether a timer's call backs off enough that retries at most quadruple its rate."""
     every = call.spec.every
     wait = stated(call.spec, "retries.base")
     has_waits = stated(call.spec, "retries.backoff") != "none"
@@ -336,18 +356,18 @@ def _keeps_its_pace(call: Call) -> bool:
 
 
 def _is_bounded(storm: Storm, amplification: Amplification) -> bool:
-    """Return whether a layer limits the load, the layers above it back off, and those below make only a few tries."""
-    tries_below = 1.0
+    """Return whether a layer limits the load, the layers above it back off, and those below make few attempts."""
+    attempts_below = 1.0
     for call in dict.fromkeys((storm.call, *storm.layers)):
-        if tries_below <= MUCH and (confines_retries(call) or is_shed(call)):
+        if attempts_below <= MUCH and (confines_retries(call) or is_shed(call)):
             outer = storm.layers if call is storm.call else storm.layers[storm.layers.index(call) :]
             return all(map(backs_off, outer))
-        tries_below *= amplification.own(call) if call is storm.call else amplification.relayed(call)
+        attempts_below *= amplification.own(call) if call is storm.call else amplification.relayed(call)
     return False
 
 
 def _retries_only_conflicts(storm: Storm) -> bool:
-    """Return whether the lowest layer repeats only conflicts, so that a failing target causes no tries."""
+    """Return whether the lowest layer repeats only conflicts, so that a failing target causes no retries."""
     return storm.layers[:1] == (storm.call,) and not retries_errors(storm.call)
 
 
@@ -356,8 +376,8 @@ def _consequence(hit: Hit, overload: Overload | None, *, is_endless: bool) -> st
     target = hit.target.label
     if overload is None:
         when = f"'{target}' has write conflicts" if _retries_only_conflicts(hit.storm) else f"'{target}' fails"
-        tries = "an unlimited number of calls" if is_endless else f"up to {show(hit.storm.tries, 'calls')}"
-        return f"When {when}, it receives {tries} for each original request"
+        calls_text = "an unlimited number of calls" if is_endless else f"up to {show(hit.storm.tries, 'calls')}"
+        return f"When {when}, it receives {calls_text} for each original request"
     outcome = "can't recover" if hit.verdict == "trapped" else "recovers only by chance"
     wait = "forever" if overload.longest_wait == math.inf else f"up to {show(overload.longest_wait, 's')}"
     return (
@@ -396,30 +416,32 @@ def _clears(call: Call, hit: Hit, overload: Overload | None, amplification: Ampl
 
 def _has_no_budget(sender: Call | Flow) -> bool:
     """Return whether the call is retried at run time, or the flow by its sender, without a retry budget."""
-    is_repeated = is_retried_at_run_time(sender) if isinstance(sender, Call) else _tries_of_flow(sender) > USUAL_TRIES
+    is_repeated = (
+        is_retried_at_run_time(sender) if isinstance(sender, Call) else _attempts_of_flow(sender) > USUAL_TRIES
+    )
     return is_repeated and stated(sender.spec, "retries.budget") in (None, "none")
 
 
-def _tries_of_flow(flow: Flow) -> float:
-    """Return how often the sender of the flow tries one request, with the layers below it; 1 if that is not stated."""
+def _attempts_of_flow(flow: Flow) -> float:
+    """Return how many attempts the flow's sender makes per request across its retry layers, or 1 if undeclared."""
     policy = present(flow.spec.retries)
     if policy is None or policy.attempts is None:
         return 1.0
-    tries = math.inf if policy.attempts == "unlimited" else float(policy.attempts)
-    return tries * math.prod(layer.attempts for layer in policy.layers or () if layer.budget in (None, "none"))
+    attempt_count = math.inf if policy.attempts == "unlimited" else float(policy.attempts)
+    return attempt_count * math.prod(layer.attempts for layer in policy.layers or () if layer.budget in (None, "none"))
 
 
 def _flow_findings(flow: Flow) -> Iterator[Finding]:
-    """Yield a finding if the sender of the flow makes many tries, and no stated wait spreads them."""
-    tries = _tries_of_flow(flow)
+    """Yield a finding if the flow's sender makes many attempts, and no declared backoff spreads them out."""
+    attempt_count = _attempts_of_flow(flow)
     backoff = stated(flow.spec, "retries.backoff")
     wait = max(stated(flow.spec, "retries.base") or 0.0, stated(flow.spec, "retries.max") or 0.0)
     is_quick = backoff == "none" or 0 < wait < 1
     if flow.entry is None or backoff == "exponential" or wait >= LONG_WAIT:
         return
-    if not is_quick and tries <= TRIES_OF_WEBHOOKS:
+    if not is_quick and attempt_count <= TRIES_OF_WEBHOOKS:
         return
-    times = "indefinitely" if tries == math.inf else f"up to {show(tries, 'times')}"
+    times = "indefinitely" if attempt_count == math.inf else f"up to {show(attempt_count, 'times')}"
     yield Finding(
         at=flow,
         field="retries.backoff",
@@ -429,8 +451,8 @@ def _flow_findings(flow: Flow) -> Iterator[Finding]:
             f"While '{flow.entry.label}' is failing, these attempts multiply its load"
         ),
         summary=f"'{flow.label}' clients try a request {times}",
-        exposure=None if tries == math.inf else tries / MUCH,
-        evidence=(_tries_evidence(tries, is_endless=tries == math.inf),),
+        exposure=None if attempt_count == math.inf else attempt_count / MUCH,
+        evidence=(_attempts_evidence(attempt_count, is_endless=attempt_count == math.inf),),
         remedy="Use exponential backoff in the client (" + quoted_edit("retries.backoff: exponential") + ").",
     )
 
@@ -503,10 +525,10 @@ def no_retry_budget(call: Call | Flow, analyses: Analyses) -> Iterator[Finding]:
     storms = [storm for storm in analyses.amplification.through(call) if storm.tries > MUCH]
     if not storms:
         return
-    tries = analyses.amplification.most_through(call)
+    attempt_count = analyses.amplification.most_through(call)
     is_endless = any(_has_no_end(storm, analyses.amplification) for storm in storms)
-    tries_text = "an unlimited number of attempts" if is_endless else show(tries, "attempts")
-    times_text = "indefinitely" if is_endless else f"up to {show(tries, 'times')}"
+    attempts_text = "an unlimited number of attempts" if is_endless else show(attempt_count, "attempts")
+    times_text = "indefinitely" if is_endless else f"up to {show(attempt_count, 'times')}"
     budget = stated(call.spec, "retries.budget")
     caller = call.caller.label
     target = name_targets(call)
@@ -515,12 +537,12 @@ def no_retry_budget(call: Call | Flow, analyses: Analyses) -> Iterator[Finding]:
     yield Finding(
         at=call,
         field="retries.budget",
-        message=f"'{caller}' retries calls to {target} {budget_text}, so one request can turn into {tries_text}",
+        message=f"'{caller}' retries calls to {target} {budget_text}, so one request can turn into {attempts_text}",
         summary=f"'{caller}' tries {target} {times_text}",
         severity=INFO if all(_is_gentle(storm, analyses) for storm in storms) else None,
         unstated="" if budget else "retries.budget",
-        exposure=tries / MUCH,
-        evidence=(_tries_evidence(tries, is_endless=is_endless),),
+        exposure=attempt_count / MUCH,
+        evidence=(_attempts_evidence(attempt_count, is_endless=is_endless),),
         formula="amplification = product of min(attempts, 1 + budget) over all layers",
         remedy="Add a retry budget to cap the extra load at 10% (" + quoted_edit("retries.budget: 10%") + ").",
         shares=tuple(dict.fromkeys(f"retries of {layer.label}" for layer in layers)),

@@ -95,11 +95,11 @@ def cache_memory_below_working_set(cache: Cache, analyses: Analyses) -> Iterator
     )
 
 
-def _serves_stale(cache: Cache | Call) -> bool:
+def _serves_stale(subject: Cache | Call) -> bool:
     """Return whether a cache serves stale data on errors, or a call with `max_staleness` reads through a fallback."""
-    if isinstance(cache, Call):
-        return cache.spec.max_staleness is not None and any(call.has_fallback for call in reads_for(cache))
-    return bool(cache.spec.on_error == "serve-stale")
+    if isinstance(subject, Call):
+        return subject.spec.max_staleness is not None and any(call.has_fallback for call in reads_for(subject))
+    return bool(subject.spec.on_error == "serve-stale")
 
 
 @check(
@@ -242,7 +242,9 @@ def bloom_filter_undersized(system: System, analyses: Analyses) -> Iterator[Find
         spec = bloom.spec
         holder = system.components.get(str(bloom.spec.on))
         keys = spec.keys or (holder and (stated(holder.spec, "records") or stated(holder.spec, "keys")))
-        bits = spec.bits if spec.bits is not None else None if spec.memory is None else 8 * spec.memory
+        bits = spec.bits
+        if bits is None and spec.memory is not None:
+            bits = 8 * spec.memory
         if spec.kind not in (None, "bloom") or not keys or not bits or spec.false_positives is None:
             continue
         hashes = spec.hashes or max(1, round(bits / keys * math.log(2)))

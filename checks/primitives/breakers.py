@@ -56,7 +56,7 @@ SHORT = 1.0
 
 
 def _could_use_a_breaker(call: Call) -> bool:
-    """Return whether a service makes the call for its requests, and states no circuit breaker for it."""
+    """Return whether a service makes the call for its requests, and declares no circuit breaker for it."""
     return isinstance(call.caller, Service) and call.follows_request and not is_stated(call.spec.circuit_breaker)
 
 
@@ -127,6 +127,7 @@ def no_circuit_breaker(call: Call, analyses: Analyses) -> Iterator[Finding]:
     if isinstance(call.caller, Service) and analyses.load.only_consumes(call.caller):
         raise NotApplicable
     is_needed = _needs_a_breaker(call, analyses)
+    # If no breaker is needed, only report an explicit lack of one on an otherwise unprotected hard dependency.
     if not is_needed and (spec.circuit_breaker is None or not call.is_hard or _is_limited_otherwise(call)):
         return
     caller = call.caller.label
@@ -148,7 +149,7 @@ def no_circuit_breaker(call: Call, analyses: Analyses) -> Iterator[Finding]:
         message=message,
         summary=f"no circuit breaker {'for' if spec.circuit_breaker else 'set for'} {target}",
         unstated="" if spec.circuit_breaker else "circuit_breaker",
-        question=not spec.circuit_breaker and not _holds_all_slots(call, analyses),
+        question=not spec.circuit_breaker and not _holds_all_workers(call, analyses),
         remedy=(
             f"Add a circuit breaker for {target} that trips at a 50% error rate ("
             + quoted_edit("circuit_breaker: {error_rate: 50%}")
@@ -158,13 +159,13 @@ def no_circuit_breaker(call: Call, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _shows_harm(call: Call, analyses: Analyses) -> bool:
-    """Return whether the waits hold all slots, have no end, or hit a critical service or a strict objective."""
+    """Return whether waiting ties up all workers, has no timeout, or affects a critical service or a strict SLO."""
     if _is_essential_own_call(call):
         return False
-    if _holds_all_slots(call, analyses) or not call.has_timeout or is_critical(call.caller):
+    if _holds_all_workers(call, analyses) or not call.has_timeout or is_critical(call.caller):
         return True
-    promise = _strictest_availability(call, analyses)
-    return promise is not None and not exceeds(BEYOND_ONE_PROVIDER, promise.value)
+    slo = _strictest_availability(call, analyses)
+    return slo is not None and not exceeds(BEYOND_ONE_PROVIDER, slo.value)
 
 
 def _is_essential_own_call(call: Call) -> bool:
@@ -173,11 +174,11 @@ def _is_essential_own_call(call: Call) -> bool:
 
 
 def _needs_a_breaker(call: Call, analyses: Analyses) -> bool:
-    """Return whether requests need a vendor through this call, or its waits hold all slots, and nothing limits it."""
+    """Return whether an unprotected call is a hard dependency on a vendor, or can tie up all workers."""
     if _is_limited_otherwise(call) or (isinstance(call.caller, Service) and analyses.load.only_consumes(call.caller)):
         return False
     needs_vendor = call.is_hard and any(isinstance(target, External) for target in call.targets)
-    return needs_vendor or _holds_all_slots(call, analyses)
+    return needs_vendor or _holds_all_workers(call, analyses)
 
 
 def _is_limited_otherwise(call: Call) -> bool:
@@ -186,12 +187,15 @@ def _is_limited_otherwise(call: Call) -> bool:
 
 
 def _is_cut_short(call: Call) -> bool:
-    """Return whether few calls can wait at once, and each try ends within a second."""
-    return limits_calls(call) and isinstance(limit := try_limit(call), Known) and limit.value <= SHORT
+    """Return whether few calls can wait at once, and each attempt ends within a second."""
+    if not limits_calls(call):
+        return False
+    limit = try_limit(call)
+    return isinstance(limit, Known) and limit.value <= SHORT
 
 
-def _holds_all_slots(call: Call, analyses: Analyses) -> bool:
-    """Return whether calls that wait for a failing target hold all slots of the caller; False if a figure is unknown.
+def _holds_all_workers(call: Call, analyses: Analyses) -> bool:
+    """Return whether calls waiting for a failing target tie up all of the caller's workers. False if unknown.
 
     This is the arithmetic of LAW024.
     """
@@ -199,13 +203,14 @@ def _holds_all_slots(call: Call, analyses: Analyses) -> bool:
         return False
     hold_time = time_waited(call, analyses.retries)
     rate = analyses.load.of_call(call)
-    slots = stated(call.caller.spec, "capacity.concurrency")
+    concurrency = stated(call.caller.spec, "capacity.concurrency")
     count = analyses.capacity.most_at_peak(call.caller)
-    if isinstance(hold_time, Unknown) or isinstance(rate, Unknown) or isinstance(count, Unknown) or slots is None:
+    if isinstance(hold_time, Unknown) or isinstance(rate, Unknown) or isinstance(count, Unknown) or concurrency is None:
         return False
     if hold_time.value == math.inf or stated(call.spec, "pool.size") is not None:
         return False
-    return exceeds(rate.value / max(1.0, call.spec.per_request) * hold_time.value, slots * count.value)
+    waiting = rate.value / max(1.0, call.spec.per_request) * hold_time.value
+    return exceeds(waiting, concurrency * count.value)
 
 
 def _has_a_breaker(call: Call) -> bool:
@@ -366,13 +371,12 @@ def _open_breaker_fails_all(call: Call) -> bool:
 
 def _strictest_availability(call: Call, analyses: Analyses) -> Promise | None:
     """Return the strictest availability objective of the flows that make the call, or None."""
-    promise = analyses.objectives.availability(call.caller)
-    if (
-        promise is None
-        or (is_made := request_makes(call, promise.flow))
-        or (is_made is None and not causes_of(call).flows)
-    ):
-        return promise
+    slo = analyses.objectives.availability(call.caller)
+    if slo is None:
+        return None
+    is_made = request_makes(call, slo.flow)  # None if unknown
+    if is_made or (is_made is None and not causes_of(call).flows):
+        return slo
     flows = causes_of(call).flows or flows_making(call)
     goals = ((stated(analyses.promises.objective(flow), "availability"), flow) for flow in flows)
     return max(
@@ -432,14 +436,14 @@ def breaker_without_fallback(call: Call, analyses: Analyses) -> Iterator[Finding
         flows: {buy: {entry: checkout, slo: {availability: 99.99%, window: 30d}}}
     """
     objective = _strictest_availability(call, analyses)
-    promise = objective or (None if restriction_of(call) else analyses.objectives.contract(call.caller))
-    window = None if promise is None else window_of(promise.flow)
-    if promise is None or window is None:
+    slo_or_sla = objective or (None if restriction_of(call) else analyses.objectives.contract(call.caller))
+    window = None if slo_or_sla is None else window_of(slo_or_sla.flow)
+    if slo_or_sla is None or window is None:
         raise NotApplicable
     open_time = float(need(call, "circuit_breaker.half_open_after"))
-    flow = promise.flow
-    allowed = (1 - promise.value) * float(window)
-    share = promise.share * float(call.spec.share)
+    flow = slo_or_sla.flow
+    allowed = (1 - slo_or_sla.value) * float(window)
+    share = slo_or_sla.share * float(call.spec.share)
     downtime = open_time * share
     if not exceeds(downtime, allowed):
         return

@@ -118,7 +118,11 @@ def cache_without_invalidation_or_ttl(cache: Cache, analyses: Analyses) -> Itera
     source_changes = cache.backed_by is not None and bool(
         writes_to(cache.backed_by) or stated(cache.backed_by.spec, "load.writes")
     )
-    unstated = "ttl" if spec.ttl is None else "invalidation" if spec.invalidation is None else ""
+    unstated = ""
+    if spec.ttl is None:
+        unstated = "ttl"
+    elif spec.invalidation is None:
+        unstated = "invalidation"
     problem = (
         "declares no TTL or invalidation, so entries may stay cached after the source data changes"
         if unstated
@@ -211,9 +215,10 @@ def cold_cache_overloads_store(cache: Cache, analyses: Analyses) -> Iterator[Fin
     store = serving_misses(cache, arriving, analyses.capacity)
     if store is None:
         raise NotApplicable
-    yield from (pools := list(full_pools(cache, analyses)))
+    pool_findings = list(full_pools(cache, analyses))
+    yield from pool_findings
     bound = read_limit(store, analyses.capacity)
-    if pools and not isinstance(bound, Known):
+    if pool_findings and not isinstance(bound, Known):
         return
     if bound is None:
         raise NotApplicable
@@ -315,10 +320,16 @@ def _overload_finding(
     warming = max(keys * loss.share / capacity if keys and capacity else 0.0, cache.spec.warmup or 0.0)
     refill = f". Warming the cache takes at least {show(warming, 's')}" if warming else ""
     is_brief = cache.spec.warmup is not None and _is_brief_overload(reads, capacity, warming)
+    if is_brief:
+        severity = INFO
+    elif loss.is_usual and not is_throttled:
+        severity = ERROR
+    else:
+        severity = WARNING
     return Finding(
         at=store,
         field=field,
-        severity=INFO if is_brief else ERROR if loss.is_usual and not is_throttled else WARNING,
+        severity=severity,
         message=(
             f"'{store.label}' can serve reads at {show(capacity, '/s')}{next_to_writes}, but {loss.event} of "
             f"'{cache.label}' raises reads to {show(reads, '/s')} ({entries} lost){refill}"

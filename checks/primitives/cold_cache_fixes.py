@@ -20,7 +20,7 @@ from archlint.plugin import Cache, Component, External, Known, Remedy, Service, 
 from archlint.system.naming import name_element
 
 _USUAL_READ_TIME = 0.01
-"""The seconds that a read is assumed to take, if the store states no latency."""
+"""The seconds that a read is assumed to take, if the store declares no latency."""
 _MAX_NAMED = 3
 
 
@@ -62,11 +62,11 @@ def _edit_capacity(store: Component, capacity: float, needed: float) -> Remedy:
 
 
 def _bulkhead(readers: Sequence[Component], store: Component, capacity: float, analyses: Analyses) -> str:
-    """Return the field with which all instances of the readers can use the store's capacity, and little more."""
+    """Return a `bulkhead` field sized so that all reader instances together use about the store's capacity."""
     counts = (analyses.capacity.most_at_peak(reader) for reader in dict.fromkeys(readers))
     instances = sum(max(1, count.value) if isinstance(count, Known) else 1 for count in counts)
     busy = capacity / instances * (usual_time(store) or _USUAL_READ_TIME)
-    slots = min(stated(reader.spec, "capacity.concurrency") or math.inf for reader in readers)
-    # A bulkhead that is as large as the slots limits nothing.
-    places = max(1, min(places_for_bursts(busy), FEW * slots))
-    return f"bulkhead: {{max_concurrent: {int(places)}}}"
+    workers = min(stated(reader.spec, "capacity.concurrency") or math.inf for reader in readers)
+    # A bulkhead that is as large as the worker count limits nothing.
+    size = max(1, min(places_for_bursts(busy), FEW * workers))
+    return f"bulkhead: {{max_concurrent: {int(size)}}}"

@@ -18,7 +18,9 @@ def full_pools(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     seen: set[Call] = set()
     is_throttled = readers_hold_back(cache, given(cache.backed_by))
     losses = sorted(entry_losses(cache), key=lambda loss: (loss.certain, loss.event != FLUSH, loss.share), reverse=True)
-    for loss in (loss for loss in losses if not (is_throttled and loss.event == FLUSH)):
+    for loss in losses:
+        if is_throttled and loss.event == FLUSH:
+            continue
         for pool in pools_of_misses(cache, loss.share, analyses.capacity):
             if pool.call not in seen:
                 seen.add(pool.call)

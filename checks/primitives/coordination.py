@@ -50,13 +50,20 @@ MIN_ROUND_TRIPS = 10
 
 
 def _election_timeout(store: Component, analyses: Analyses) -> float | None:
-    """Return the election timeout in seconds: as stated, by the settings of ZooKeeper or etcd, or etcd's default."""
+    """Return the election timeout in seconds, from its field, ZooKeeper or etcd settings, or etcd's default."""
     timeout = stated(store.spec, "consensus.election_timeout")
-    if timeout is None and runs(store, "zookeeper"):
-        tick, ticks = (analyses.measures.setting(store, key, name) for key, name in _TICKS)
-        return (time(tick.value, 1e-3) or 0) * (time(ticks.value) or 0) or None if tick and ticks else None
-    if timeout is not None or not runs(store, "etcd"):
-        return timeout if timeout is None else float(timeout)
+    if timeout is not None:
+        return float(timeout)
+    if runs(store, "zookeeper"):
+        tick = analyses.measures.setting(store, "tickTime", "ZOO_TICK_TIME")
+        sync_limit = analyses.measures.setting(store, "syncLimit", "ZOO_SYNC_LIMIT")
+        if not tick or not sync_limit:
+            return None
+        tick_seconds = time(tick.value, 1e-3) or 0
+        tick_count = time(sync_limit.value) or 0
+        return tick_seconds * tick_count or None
+    if not runs(store, "etcd"):
+        return None
     configured = analyses.measures.setting(store, _ELECTION)
     etcd_default = default(store, _ELECTION, analyses)
     if configured is not None:
@@ -65,7 +72,6 @@ def _election_timeout(store: Component, analyses: Analyses) -> float | None:
 
 
 _ELECTION = "election-timeout"
-_TICKS = (("tickTime", "ZOO_TICK_TIME"), ("syncLimit", "ZOO_SYNC_LIMIT"))
 
 
 def _voting_regions(store: Component, geography: Geography) -> set[str]:
@@ -256,14 +262,21 @@ def lock_without_timeout_or_fencing(lock: Lock, analyses: Analyses) -> Iterator[
 
 
 def _writes_under(lock: Lock) -> list[Call]:
-    """Return the calls by which holders of the lock may write, without those that only write the lock itself."""
-    holders = [lock.system.components.get(name) for name in lock.spec.holders or ()]
-    calls = (call for holder in holders for call in getattr(holder, "calls", ()))
-    return [call for call in calls if call.may_write and (call.name != lock.spec.store or _fills_a_cache(call))]
+    """Return the calls that the lock's holders may write with, except those that only write the lock itself."""
+    writes = []
+    for name in lock.spec.holders or ():
+        holder = lock.system.components.get(name)
+        for call in getattr(holder, "calls", ()):
+            if not call.may_write:
+                continue
+            only_writes_lock = call.name == lock.spec.store and not _fills_a_cache(call)
+            if not only_writes_lock:
+                writes.append(call)
+    return writes
 
 
 def _only_saves_work(lock: Lock) -> bool:
-    """Return whether two holders of the lock do slight harm: a second notice, or a write of best-effort data."""
+    """Return whether two lock holders are mostly harmless, causing a duplicate notification or best-effort write."""
     writes = _writes_under(lock)
     return bool(writes) and all(harm_of_call(call).is_slight for call in writes)
 

@@ -208,7 +208,7 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
     is_conditional = "compare-and-set" in (call.spec.idempotency, writes[-1].spec.idempotency)
     are_derived = all(behaves(reached_by(write)[0], "holds-derived-data") for write in (call, *others))
     is_mild = is_conditional or (are_derived and not must_be_kept(call.caller))
-    # A write with a key of its own needs no record of keys before it.
+    # The earlier writes may just record an idempotency key, unless this write has its own key and needs no such record.
     follows_claim = call.spec.idempotency in (None, NONE) and all(map(may_keep_only_keys, others))
     claim = f"only idempotency keys are stored in {listed_names(other_stores)}. If records are too, set `backup` there"
     assumed_harm = () if is_mild else assume_data_matters(reached_by(call)[0])
@@ -241,7 +241,7 @@ def _dual_write_summary(targets: str) -> str:
 
 
 def _assumed_apart(writes: list[Call]) -> tuple[str, ...]:
-    """Return how to state one transaction, if the stores of the writes can have one."""
+    """Return the assumption that the writes commit separately, if their stores could share a transaction."""
     if not can_commit_together([reached_by(write)[0] for write in writes]):
         return ()
     return ("the writes commit separately. If not, list them as `steps` under `transactions`, with `protocol: local`",)
@@ -252,20 +252,26 @@ def _only_refreshes(topic: Topic | None) -> bool:
     consumes = [] if topic is None else topic.consumers
     if not all(calls_of_message(consume) and not publishes_of_message(consume) for consume in consumes):
         return False
-    calls = (call for consume in consumes for call in calls_of_message(consume))
-    written = [target for call in calls if not call.reads for target in call.targets]
-    all_expire = all(
-        isinstance(cache, Cache) and cache.backed_by and isinstance(ttl := cache.spec.ttl, float) and ttl <= LONGEST_TTL
-        for cache in written
-    )
-    return bool(written) and all_expire
+    written: list[Component] = []
+    for consume in consumes:
+        for call in calls_of_message(consume):
+            if not call.reads:
+                written += call.targets
+    return bool(written) and all(map(_is_expiring_cache, written))
+
+
+def _is_expiring_cache(component: Component) -> bool:
+    if not isinstance(component, Cache) or not component.backed_by:
+        return False
+    ttl = component.spec.ttl
+    return isinstance(ttl, float) and ttl <= LONGEST_TTL
 
 
 def _is_replayed(write: Call, publish: Publish) -> bool:
-    """Return whether a crash brings back the message that caused the write and the publish, and both are redone.
+    """Return whether a crash redelivers the triggering message, so both the write and the publish are redone.
 
-    A consumer that saves a key with its write skips that message. If the same key is passed to the next consumers, they
-    may be the ones that skip. That is enough unless a loss does lasting harm.
+    A consumer that stores a dedupe key with its write would skip the redelivery. But if downstream consumers use the
+    same key, they may be the ones that deduplicate. That is good enough unless a lost message causes lasting harm.
     """
     consumes = [consume.spec for consume in write.caller.consumes]
     if not is_caused_by_messages(write) or write.spec.idempotency == NONE:
@@ -302,7 +308,7 @@ def _indirect_write_findings(publish: Publish) -> Iterator[Finding]:
     )
 
 
-def _is_promised(publish: Publish) -> bool:
+def _needs_guarantee(publish: Publish) -> bool:
     """Return whether the system, or a flow that makes this publish, requires a guarantee or is `transactional`."""
     flows = (flow for flow in publish.system.flows.values() if flow.spec.requires or flow.spec.transactional)
     publishing_flows = (flow for flow in flows if request_makes(publish, flow) is not False)
@@ -316,7 +322,7 @@ def _publish_remedy(publish: Publish, stores: list[Component], severity: Severit
     label = stores[0].label
     reconcile = f"Run a reconciliation job that finds unpublished records in '{label}' and publishes them"
     return either(
-        # A reconciliation makes the finding information, and does not end it.
+        # Reconciliation only lowers the finding to info, so it is no fix for an info finding.
         "" if severity == INFO else reconcile + " (" + quoted_edit("reconciliation: {every: 1h}") + ")",
         manual_step(f"Only publish the message, and move the '{label}' write to a consumer of '{publish.name}'"),
     )
@@ -345,8 +351,8 @@ def _write_and_publish_findings(publish: Publish, analyses: Analyses) -> Iterato
         if not pairs:
             yield from _indirect_write_findings(publish)
         return
-    unnoticed = [(call, together) for call, together in writes if not is_reconciled(publish, reached_by(call)[0])]
-    certain = any(together and not is_caused_by_messages(call) for call, together in unnoticed)
+    unreconciled = [(call, together) for call, together in writes if not is_reconciled(publish, reached_by(call)[0])]
+    certain = any(together and not is_caused_by_messages(call) for call, together in unreconciled)
     stores = list(dict.fromkeys(reached_by(call)[0].label for call, _ in writes))
     service = publish.publisher.label
     topic = publish.name
@@ -368,7 +374,7 @@ def _write_and_publish_findings(publish: Publish, analyses: Analyses) -> Iterato
         message += ". Redelivery completes both steps, unless the message is skipped as a duplicate"
     may_be_lost = is_disposable(publish.topic, publish.publisher) or is_of_best_effort_flows(publish)
     broker = topic if publish.topic is None else publish.topic.broker.label
-    is_mild = may_be_lost or is_replayed or not unnoticed
+    is_mild = may_be_lost or is_replayed or not unreconciled
     severity, assumptions = (INFO, ()) if is_mild else _grade_lost_message(publish, analyses, is_certain=certain)
     yield Finding(
         at=publish,
@@ -386,8 +392,9 @@ def _write_and_publish_findings(publish: Publish, analyses: Analyses) -> Iterato
 
 def _grade_lost_message(publish: Publish, analyses: Analyses, *, is_certain: bool) -> tuple[Severity, tuple[str, ...]]:
     """Return the severity of a lost message that nothing repairs, and what is assumed of its harm."""
-    if _is_promised(publish):
-        return ERROR if is_certain and not _only_refreshes(publish.topic) else WARNING, ()
+    if _needs_guarantee(publish):
+        severity = ERROR if is_certain and not _only_refreshes(publish.topic) else WARNING
+        return severity, ()
     if starts_only_side_work(publish, analyses.objectives):
         assumption = (
             "a missed notification, file or update is mostly harmless. If not, set `tier: critical` on the consumer"
@@ -397,13 +404,13 @@ def _grade_lost_message(publish: Publish, analyses: Analyses, *, is_certain: boo
 
 
 def _early_commit_by_default(consume: Consume) -> LibraryDefault | None:
-    """Return the default by which a job library commits before the work, unless something stated replaces it."""
-    # To state what the library does anyway changes nothing.
+    """Return the job library's default of committing before the work, unless the manifest overrides it."""
+    # `commit: before-work` only repeats the default, so it doesn't count as an override.
     if consume.spec.commit == "after-work" or consume.topic is None or consume.topic.spec.delivery is not None:
         return None
     layers = consume.system.document.layers
     if layers is not None and not layers.is_written:
-        return None  # one task can differ from its worker, in a line that no reader sees
+        return None  # a task can override its worker's default in code that no importer reads
     early = worker_default(consume.consumer, "commit")
     if early is None or early.default.value != "before-work":
         return None

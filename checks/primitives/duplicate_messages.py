@@ -124,7 +124,7 @@ def _traits_of_harm(duplicate: Duplicate) -> tuple[Trait, ...]:
     if duplicate.harm is Harm.HARMFUL:
         return (Trait.IRREVERSIBLE,)
     writes = duplicate.writes if isinstance(duplicate, RepeatedMessage) else (duplicate.at,)
-    # No write is stated, or all go to providers of which nothing says what a second one does.
+    # Either no write is declared, or all writes go to providers where the effect of a duplicate is unknown.
     is_assumed = duplicate.harm is Harm.UNKNOWN and all(map(_may_do_no_harm, writes))
     return (Trait.ASSUMED_HARM,) if is_assumed else ()
 
@@ -134,7 +134,7 @@ def _may_do_no_harm(write: Call) -> bool:
 
 
 def _assumed_cause_of_write(duplicate: Duplicate) -> tuple[str, ...]:
-    """Return that the call is taken to cause an unsafe write of a service, which its messages alone may cause."""
+    """Return the assumption that the call triggers its target's unsafe write, if that might be for messages only."""
     write = unsafe_write_behind(duplicate.at) if isinstance(duplicate, RepeatedCall) else None
     if write is None or restriction_of(write) or not write.caller.consumes or not write.caller.incoming_calls:
         return ()
@@ -161,7 +161,7 @@ def _assumptions(duplicate: Duplicate) -> tuple[str, ...]:
 
 
 def _unstated_protections(duplicate: Duplicate) -> tuple[str, ...]:
-    """Return how to state the guard or the transaction that another write of the same work may be."""
+    """Return the assumption that a nearby keyed write doesn't protect this one, and how to declare that it does."""
     writes = duplicate.writes if isinstance(duplicate, RepeatedMessage) else (duplicate.at,)
     if not writes or duplicate.coverage is Coverage.INSUFFICIENT:
         return ()
@@ -182,7 +182,7 @@ def _unstated_protections(duplicate: Duplicate) -> tuple[str, ...]:
 
 
 def _shared_fix(call: Call) -> str:
-    """Return the name under which all duplicates at one target are one finding."""
+    """Return the key that merges all duplicates at one target into one finding."""
     return f"idempotency of {call.called}"
 
 
@@ -232,7 +232,7 @@ def _repeated_call_message(
 
 
 def _fix_of_shortfall(call: Call, shortfall: Shortfall | None) -> Remedy:
-    """Return the Fix for a protection that a key on this call would not mend, or ""."""
+    """Return the fix for a gap that an idempotency key on this call wouldn't close, or ""."""
     gap = None if shortfall is None else shortfall.gap
     if gap is gaps.SEVERAL_LEADERS:
         return either(
@@ -307,7 +307,7 @@ def _key_or_else(call: Call, when: str, name: str, other_way: Remedy, *, has_sen
     use_key = _use_a_key(call, when, name)
     note = f" {ID_FROM_SENDER}." if has_sender else ""
     if _may_ignore_keys(call):
-        # One alternative: whether a key helps is not a choice.
+        # Offer a single alternative, because the provider, not the user, decides whether keys work.
         return use_key + note + " If keys aren't supported, " + other_way + "."
     return with_alternative(use_key + note, other_way)
 
@@ -643,7 +643,7 @@ def _repeated_message_finding(duplicate: RepeatedMessage) -> Finding:
 
 
 def _unstated_field(duplicate: RepeatedMessage) -> str:
-    """Return the field that would state the protection against the duplicate, or "" if the protection is stated."""
+    """Return the field that would declare protection against the duplicate, or "" if it is already declared."""
     if duplicate.coverage is not Coverage.NOT_STATED:
         return ""
     return "dedupe" if duplicate.at.spec.dedupe is None else "calls.*.idempotency"

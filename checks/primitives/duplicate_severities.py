@@ -34,8 +34,8 @@ def _only_reads(duplicate: Duplicate) -> bool:
     return isinstance(duplicate, RepeatedMessage) and only_reads(duplicate.at)
 
 
-def _is_unpromised_work(duplicate: Duplicate) -> bool:
-    """Return whether the duplicate is a repeated message for which no write, protection or objective is stated."""
+def _shows_no_sign_of_harm(duplicate: Duplicate) -> bool:
+    """Return whether the duplicate is a repeated message with no declared write, protection or SLO."""
     if not isinstance(duplicate, RepeatedMessage) or duplicate.is_promised:
         return False
     return states_no_write(duplicate) and duplicate.coverage is Coverage.NOT_STATED
@@ -142,7 +142,7 @@ SEVERITIES: tuple[Grade[Duplicate], ...] = (
         INFO,
         "no write, `dedupe` or SLO is declared",
         "there is no sign of harm",
-        _is_unpromised_work,
+        _shows_no_sign_of_harm,
         strict=ERROR,
     ),
     Grade(WARNING, "all declared calls are reads", "the consumer may have other side effects", _only_reads),

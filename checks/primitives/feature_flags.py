@@ -115,7 +115,7 @@ def no_kill_switch(system: System, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _share_reached_first(change: Change) -> float | None:
-    """Return the share of users that a bad change reaches before it is noticed; None if it is small and unstated."""
+    """Return the share of users that a bad change reaches before it is noticed, or None if small but unknown."""
     spec = change.spec
     if spec.bake in ("none", 0):
         return 1.0
@@ -127,14 +127,13 @@ def _share_reached_first(change: Change) -> float | None:
 
 
 def _services_with_sla(system: System) -> list[Component]:
-    """Return the services that promise an availability by contract."""
     return [
         service for service in system.services.values() if isinstance(stated(service.spec, "sla.availability"), float)
     ]
 
 
 def _budgets(change: Change, analyses: Analyses) -> Iterator[tuple[float, Element]]:
-    """Yield the allowed downtime in seconds of each flow, service or system that the change can stop, with it."""
+    """Yield (allowed downtime in seconds, owner) for each flow, service or system that the change can take down."""
     system = change.system
     changed = [system.components[name] for name in change.spec.consumers or () if name in system.components]
     harmed = analyses.requests.stopped_by(changed)

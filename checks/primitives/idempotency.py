@@ -137,7 +137,7 @@ def retry_without_idempotency(call: Call, analyses: Analyses) -> Iterator[Findin
           bank: {}
     """
     findings = sorted(map(_graded_finding, duplicates_of_call(call, analyses)), key=_weight, reverse=True)
-    # Several causes can stand at one field, with one fingerprint: the worst of them is reported.
+    # Several causes can share a field and a fingerprint, so report only the worst.
     worst_by_key: dict[str, Finding] = {}
     for finding in findings:
         worst_by_key.setdefault(finding.key, finding)
@@ -235,7 +235,7 @@ def duplicate_delivery_unhandled(consume: Consume, analyses: Analyses) -> Iterat
 
 
 def _finding_of_relay(relay: Duplicate, behind: WritesBehind) -> Finding:
-    """Return the finding of a consumer that only publishes, as a part of the worst finding behind it."""
+    """Return the finding for a consumer that only republishes, attributed to the worst duplicate downstream."""
     worst = max(behind.duplicates, key=_severity_of)
     finding = replace(_graded_finding(relay), caused_by=Related(worst.at, "writes the forwarded messages", "dedupe"))
     if behind.is_complete and _severity_of(worst) < _severity_of(relay):

@@ -131,6 +131,7 @@ def _is_relied_on(publish: Publish) -> bool:
 
 
 def _writes_by_own_keys(consume: Consume) -> bool:
+    """Return whether the consumer's effects are safe to repeat, without relying on IDs that the broker assigns."""
     keys = (stated(call.spec, "idempotency.key") or "" for call in calls_of_message(consume))
     return has_only_safe_effects(consume) and not any(map(is_given_by_broker, keys))
 
@@ -139,7 +140,7 @@ def _may_outlast(edge: Call | Consume | Publish, window: KeyWindow) -> bool:
     """Return whether repeats of unknown duration may outlast the key."""
     if math.isinf(window.seconds):
         return False
-    # Only messages wait as long as a provider keeps a key.
+    # Only a redelivered message can come late enough to outlast a provider's key.
     return window.limit is None or not isinstance(edge, Call) or bool(consumes_causing(edge))
 
 
@@ -247,7 +248,7 @@ def _end_repeats_sooner(
 
 
 def _end_deliveries_sooner(consume: Consume, seconds: float) -> Remedy:
-    """Return the fix that ends the deliveries of a message while its key is still kept, for so many `seconds`."""
+    """Return the fix that stops redelivering a message within `seconds`, before its key expires."""
     queue = consume.topic.short_label if consume.topic else consume.name
     steps: list[Remedy] = []
     if not consume.spec.redrive or deliveries_of(consume) == math.inf:

@@ -227,9 +227,9 @@ def _hot_row_finding(overload: HotRow, load: Load) -> Finding:
         field="partition_key.hottest",
         summary=f"a hot row in '{name}' gets {_describe_load(lane, overload.demand)}",
         message=(
-            f"The hottest row in '{name}' receives {_describe_load(lane, overload.demand)} ({show(share, 'fraction')} of "
-            f"{show(lane.load, '/s')}), but can only handle {show(lane.limit, '/s')}. Each write holds "
-            "the row lock until it commits, so the others have to wait"
+            f"The hottest row in '{name}' receives {_describe_load(lane, overload.demand)} "
+            f"({show(share, 'fraction')} of {show(lane.load, '/s')}), but can only handle {show(lane.limit, '/s')}. "
+            "Each write holds the row lock until it commits, so the others have to wait"
         ),
         exposure=None if overload.may_have_many_rows else overload.exposure,
         evidence=(
@@ -529,8 +529,8 @@ def _too_many_records_finding(overload: LargePartitions, severity: Severity, loa
         at=overload.component,
         field="partition_key",
         message=(
-            f"The average partition of '{name}' holds {show(overload.demand, 'records')}, each with at least one value, "
-            f"but a partition can only hold {most}"
+            f"The average partition of '{name}' holds {show(overload.demand, 'records')}, "
+            f"each with at least one value, but a partition can only hold {most}"
         ),
         summary=f"'{name}' has too many records per partition",
         exposure=overload.exposure,

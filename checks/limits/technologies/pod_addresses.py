@@ -113,11 +113,13 @@ def pod_addresses_run_out(cluster: Service, analyses: Analyses) -> Iterator[Find
 
 
 def _addresses_of_a_node(cluster: Service) -> int:
+    """Return how many pod addresses each node reserves."""
     if behaves(cluster, "gives-pods-subnet-addresses"):
         return int(need(cluster, "pods.per_node"))
     pods: int | None = stated(cluster.spec, "pods.per_node")
     if pods is None:
         return BLOCK
     if behaves(cluster, "sizes-address-blocks"):
+        # Twice the pod count, rounded up to a power of two.
         return 1 << (2 * pods - 1).bit_length()
     return max(BLOCK, 1 << (pods - 1).bit_length())

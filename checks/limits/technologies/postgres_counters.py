@@ -111,8 +111,8 @@ def postgres_xid_or_sequence(store: Datastore, analyses: Analyses, options: Vacu
     for index, counter in enumerate(given(store.spec.counters)):
         if not is_postgresql(store) and not returns_by_vacuum(store, counter):
             continue
-        judge = _transaction_id_findings if returns_by_vacuum(store, counter) else _sequence_findings
-        for outcome in judge(store, index, counter, analyses, options):
+        check_counter = _transaction_id_findings if returns_by_vacuum(store, counter) else _sequence_findings
+        for outcome in check_counter(store, index, counter, analyses, options):
             if isinstance(outcome, Unknown):
                 missing.update(outcome.fields)
             else:

@@ -88,46 +88,51 @@ def postgres_slots(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
           orders: {technology: postgresql@16, settings: {max_slot_wal_keep_size: 100GB}}
     """
     subject = analyses.measures.subject(store)
-    slots = next(iter(analyses.measures.of(store, "replication_slots")), None)
-    if subject is None or slots is None or isinstance(slots, Unknown) or not (slots.value or slots.missing):
+    slot_count = next(iter(analyses.measures.of(store, "replication_slots")), None)
+    if (
+        subject is None
+        or slot_count is None
+        or isinstance(slot_count, Unknown)
+        or not (slot_count.value or slot_count.missing)
+    ):
         raise NotApplicable
-    if not slots.value:
-        raise Unknown(*slots.missing)
+    if not slot_count.value:
+        raise Unknown(*slot_count.missing)
     idle_setting = analyses.measures.setting(store, FORGOTTEN)
     if idle_setting is not None and (time(idle_setting.value, MINUTE) or 0) > 0:
         return
     keep_setting = analyses.measures.setting(store, KEPT)
-    bound = None if keep_setting is None else size(keep_setting.value, MEBIBYTE)
-    if keep_setting is not None and bound is None:
+    wal_limit = None if keep_setting is None else size(keep_setting.value, MEBIBYTE)
+    if keep_setting is not None and wal_limit is None:
         raise Unknown(keep_setting.field)
     free = free_disk_bytes(store)
-    if bound is not None and bound >= 0 and not (free is not None and exceeds(bound, free)):
+    # A negative limit means unlimited.
+    if wal_limit is not None and wal_limit >= 0 and (free is None or not exceeds(wal_limit, free)):
         return
     readers = change_readers(subject)
-    if store.spec.size is None and (bound is None or bound < 0):
-        free = None  # the whole disk decides a limit, and is no figure to show
+    if store.spec.size is None and (wal_limit is None or wal_limit < 0):
+        free = None  # without `size`, this is the whole disk, which mustn't be shown as free space
     certain_readers = [name for name in readers if name not in store.system.manifest.projections]
     names = certain_readers or readers
     slot = f"the replication slot used by {listed_names(names)}" if names else "its standbys' replication slots"
-    if keep_setting is None and len(readers) >= slots.value and not certain_readers:
+    if keep_setting is None and len(readers) >= slot_count.value and not certain_readers:
         condition = f"If {listed_names(readers, 'or')} reads from a replication slot"
-        finding = _slot_finding(store, int(slots.value), "that slot", bound, free)
+        finding = _slot_finding(store, int(slot_count.value), "that slot", wal_limit, free)
         yield replace(finding, severity=INFO, message=f"{condition}, {finding.message}")
     else:
-        yield _slot_finding(store, int(slots.value), slot, bound, free)
+        yield _slot_finding(store, int(slot_count.value), slot, wal_limit, free)
 
 
-def _slot_finding(store: Datastore, slots: int, slot: str, bound: float | None, free: float | None) -> Finding:
+def _slot_finding(store: Datastore, slot_count: int, slot: str, wal_limit: float | None, free: float | None) -> Finding:
     is_old_release = is_too_old_for_limit(store)
-    is_bounded = bound is not None and bound >= 0
-    rows = [Evidence("slots", slots)]
+    is_bounded = wal_limit is not None and wal_limit >= 0
+    rows = [Evidence("slots", slot_count)]
     if free is not None:
         rows.append(Evidence("free on disk", free, "B"))
     if is_bounded:
-        rows.append(Evidence("a slot may keep", bound or 0.0, "B"))
-    if is_bounded:
+        rows.append(Evidence("a slot may keep", wal_limit or 0.0, "B"))
         kept_text = (
-            f"up to {show(bound or 0.0, 'B')} of WAL for {slot}, but only {show(free or 0.0, 'B')} of disk is free"
+            f"up to {show(wal_limit or 0.0, 'B')} of WAL for {slot}, but only {show(free or 0.0, 'B')} of disk is free"
         )
     else:
         space = f", and {show(free, 'B')} of disk is free" if free is not None else ""
@@ -142,12 +147,12 @@ def _slot_finding(store: Datastore, slots: int, slot: str, bound: float | None, 
         message=f"'{store.label}' retains {kept_text}. If a slot's reader stops, "
         + ("storage and costs keep growing" if storage_grows else "the disk fills up"),
         summary=f"a stalled replication slot can {'bloat' if storage_grows else 'fill up'} '{store.label}'",
-        exposure=bound / free if is_bounded and bound and free else None,
+        exposure=wal_limit / free if is_bounded and wal_limit and free else None,
         evidence=tuple(rows),
         formula="max WAL per slot > free disk space" if is_bounded else "",
         clears=(Clear(field, safe.value, str(int(safe.value / MEBIBYTE)) + "MB", WARNING),) if safe else (),
         remedy=_slot_remedy(store, free, is_old_release=is_old_release),
-        unstated="" if bound is not None or is_old_release else field,
+        unstated="" if wal_limit is not None or is_old_release else field,
     )
 
 

@@ -78,7 +78,8 @@ def idle_in_transaction(store: Datastore, analyses: Analyses) -> Iterator[Findin
         limit = None if configured is None else time(configured.value, MILLISECOND)
         if limit is not None and limit > 0:
             return
-        disabled_setting = configured if configured is not None and key == IDLE else disabled_setting
+        if configured is not None and key == IDLE:
+            disabled_setting = configured
     calls = [call for call in calls_to(store) if not _ends_idle_transactions(store, call, analyses)]
     if not calls and (disabled_setting is None or any(calls_to(store))):
         raise NotApplicable

@@ -161,8 +161,6 @@ def _mirrored_queue_finding(broker: Broker, component: Broker | Topic, policy: o
 def _quorum_queue_remedy(component: Broker | Topic, *, has_policy: bool) -> Remedy:
     key = GENERAL_TYPE if isinstance(component, Broker) else TYPE
     advice = "Move the messages to new quorum queues: " + set_settings(component, {key: "quorum"})
-    return (
-        advice + f", and remove `{MIRROR}`." + implied_edit(setting_field(MIRROR), "", component)
-        if has_policy
-        else advice + "."
-    )
+    if not has_policy:
+        return advice + "."
+    return advice + f", and remove `{MIRROR}`." + implied_edit(setting_field(MIRROR), "", component)

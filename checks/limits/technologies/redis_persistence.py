@@ -133,7 +133,8 @@ def redis_persistence_against_rpo(component: Component, analyses: Analyses) -> I
         raise Unknown(f"rpo.{scopes[0]}")
     scope = min(allowed, key=lambda name: allowed[name])
     backup_interval = stated(component.spec, "backup.every")
-    if exceeds(min(loss.most, backup_interval) if isinstance(backup_interval, float) else loss.most, allowed[scope]):
+    worst_loss = min(loss.most, backup_interval) if isinstance(backup_interval, float) else loss.most
+    if exceeds(worst_loss, allowed[scope]):
         yield _crash_loss_finding(component, loss, allowed[scope], scope, analyses)
 
 
@@ -210,9 +211,9 @@ def _crash_loss_finding(
     name = component.label
     rpo = show(allowed, "s")
     cause = _describe_persistence(loss)
-    figures = (Evidence("lost at least", loss.least, "s"), Evidence("lost at most", loss.most, "s"))
-    figure = "all its data" if loss.is_total else f"up to {show(loss.most, 's')} of writes"
-    short_figure = "all data" if loss.is_total else f"{show(loss.most, 's')} of writes"
+    loss_bounds = (Evidence("lost at least", loss.least, "s"), Evidence("lost at most", loss.most, "s"))
+    amount = "all its data" if loss.is_total else f"up to {show(loss.most, 's')} of writes"
+    short_amount = "all data" if loss.is_total else f"{show(loss.most, 's')} of writes"
     failure = f"{'an' if scope == 'instance' else 'a'} {scope} fails"
     return Finding(
         at=component,
@@ -220,11 +221,11 @@ def _crash_loss_finding(
         severity=ERROR if is_certain else WARNING,
         assumes="" if loss.said or loss.key == IN_MEMORY else f"the default `{loss.key}` setting",
         traits=default_trait_if(not loss.said and loss.key != IN_MEMORY),
-        message=f"'{name}' has an RPO of {rpo} but loses {figure} if {failure}, because {cause}",
-        summary=f"'{name}' can lose {short_figure} in a crash (RPO {rpo})",
+        message=f"'{name}' has an RPO of {rpo} but loses {amount} if {failure}, because {cause}",
+        summary=f"'{name}' can lose {short_amount} in a crash (RPO {rpo})",
         exposure=lost / allowed if allowed and not loss.is_total else None,
         evidence=(
-            *(() if loss.is_total else figures),
+            *(() if loss.is_total else loss_bounds),
             Evidence("RPO", allowed, "s"),
             Evidence("persistence", cause),
         ),

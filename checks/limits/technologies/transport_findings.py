@@ -1,4 +1,4 @@
-"""Writes the finding about a message that is too large, with all limits that refuse it, the smallest first."""
+"""Writes the finding about a message that is too large, with all limits that reject it, the smallest first."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ def _limit_evidence(breaches: Sequence[Breach]) -> Iterator[Evidence]:
 
 
 def _replaced_limit_names(breaches: Sequence[Breach]) -> tuple[str, ...]:
-    """Return the names of all limits on the same figure, exceeded or not."""
+    """Return the names of all limits on the same measure, exceeded or not."""
     # The general checks may have reported any of them.
     breach = breaches[0]
     measure = breach.bound.limit.measure
@@ -96,7 +96,7 @@ def _message_size_remedy(breaches: Sequence[Breach]) -> Remedy:
 
 
 def _advise_higher_limits(breaches: Sequence[Breach]) -> Remedy:
-    """Return the advice to raise all limits that refuse the message, or "" if one of them cannot be raised."""
+    """Return the advice to raise all limits that reject the message, or "" if one of them cannot be raised."""
     limit = breaches[0].bound.limit
     if len(breaches) == 1 and limit.lifted_by is not None:
         return ("stream the response, and " if limit.key == "stream" else "") + how_to_raise(breaches[0])

@@ -19,14 +19,14 @@ from archlint.plugin import (
     check,
 )
 
-if TYPE_CHECKING:  # what computes is imported where a manifest names a technology
+if TYPE_CHECKING:  # at run time, these are only imported if a manifest names a technology
     from archlint.analysis.limits.comparison import Breach, Comparison
 
 SIZES = ("message_size", "request_size", "response_size", "async_request_size")
 """Measures of what is sent in one piece."""
 
 REFUSE = frozenset({"hard", "quota", "default"})
-"""Kinds of limit that refuse a message. LIM004 reports what is only advised."""
+"""Kinds of limit that reject a message. LIM004 reports what is only advised."""
 
 
 def _may_limit_message_size(component: Component) -> bool:
@@ -108,7 +108,7 @@ def message_over_transport_limit(component: Component, analyses: Analyses) -> It
 
 
 def _enforced_size_limits(comparison: Comparison) -> Iterator[Breach]:
-    """Yield the comparisons of a size with a limit that refuses larger messages.
+    """Yield the comparisons of a size with a limit that rejects larger messages.
 
     These are the limits that certainly apply, and the mildest limit where one of several applies.
     """
