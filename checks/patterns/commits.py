@@ -128,24 +128,22 @@ def _cross_region_findings(
     geography = analyses.geography
     if not geography.spans_regions(transaction.system):
         raise NotApplicable
-    participants = [
-        store if geography.regions(store := _committing_store(participant)) else participant
-        for participant in participants
-    ]
-    leaders = {participant: geography.region(stated(participant.spec, "primary")) for participant in participants}
-    regions = [
-        (region, participant)
-        for participant, home in leaders.items()
-        for region in ([home] if home else geography.regions(participant))
-    ]
-    trips = [
-        (trip, first_region, second_region, participant, other)
-        for first_region, participant in regions
-        for second_region, other in regions
-        if first_region < second_region
-        and participant is not other
-        and (trip := geography.rtt(first_region, second_region))
-    ]
+    located = []
+    for participant in participants:
+        store = _committing_store(participant)
+        located.append(store if geography.regions(store) else participant)
+    regions = []
+    for participant in dict.fromkeys(located):
+        leader_region = geography.region(stated(participant.spec, "primary"))
+        homes = [leader_region] if leader_region else geography.regions(participant)
+        regions += [(region, participant) for region in homes]
+    trips = []
+    for first_region, participant in regions:
+        for second_region, other in regions:
+            if first_region < second_region and participant is not other:
+                rtt = geography.rtt(first_region, second_region)
+                if rtt:
+                    trips.append((rtt, first_region, second_region, participant, other))
     if not trips:
         yield from _cross_region_findings_without_rtt(transaction, regions)
         return
@@ -170,7 +168,7 @@ def _cross_region_findings(
 def _cross_region_findings_without_rtt(
     transaction: Transaction, regions: list[tuple[str, Component]]
 ) -> Iterator[Finding]:
-    """Yield a finding if two participants share no region, where no round trip is stated."""
+    """Yield a finding if two participants share no region, and no round-trip time is known."""
     homes = {participant: {region for region, other in regions if other is participant} for _, participant in regions}
     pair = next(
         (

@@ -90,8 +90,8 @@ def leader_without_fencing(store: Datastore | Cache, analyses: Analyses) -> Iter
         return  # an old leader finds no majority for its writes
     quorum = stated(store.spec, "replication.write_quorum")
     copies = replication_of(store).most_copies
-    if isinstance(quorum, int) and 2 * quorum > (copies or 2 * quorum):
-        return
+    if isinstance(quorum, int) and copies and 2 * quorum > copies:
+        return  # writes need a majority here too
     replicates_late = stated(store.spec, "replication.mode") == "async" and isinstance(lag_of(store), Known)
     if replicates_late and stated(store.spec, "failover.time") is not None and store.spec.rpo is not None:
         raise NotApplicable  # LAW013 says what such a failover loses
@@ -122,7 +122,7 @@ def _keeps_originals(cache: Cache) -> bool:
 
 
 def _stops_when_alone(store: Component) -> bool:
-    """Return whether Redis is set to refuse writes when it has lost its replicas."""
+    """Return whether Redis is set to reject writes when it has lost its replicas."""
     needed = named_setting(store, "min-replicas-to-write", "min-slaves-to-write")
     return needed is not None and str(needed.value) != "0"
 

@@ -116,7 +116,7 @@ def events_without_schema_versions(topic: Topic, analyses: Analyses) -> Iterator
 
 
 def _is_rebuilt(projection: Projection, topic: Topic) -> bool:
-    """Return whether the projection has the topic as its source, and is stated or implied to be rebuildable."""
+    """Return whether the projection has the topic as its source, and is declared or implied to be rebuildable."""
     spec = projection.spec
     implied = spec.rebuild_time or "event-sourcing" in patterns_of(topic.system)
     return spec.source == topic.name and bool(implied if spec.rebuildable is None else spec.rebuildable)

@@ -190,7 +190,7 @@ def hedge_over_budget(call: Call, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _median_latency(target: Component) -> Any:
-    """Return the stated median latency of the target, or else that of its fastest operation if each states one."""
+    """Return the target's declared median latency, or else its fastest operation's if all of them declare one."""
     median = stated(target.spec, "latency.p50")
     by_operation = [
         stated(operation, "latency.p50") for operation in (getattr(target.spec, "operations", None) or {}).values()

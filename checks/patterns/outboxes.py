@@ -114,7 +114,7 @@ def _lossy_relay_finding(publish: Publish, field: str, value: str, problem: str,
 
 
 def _delivers_at_most_once(topic: Topic, analyses: Analyses) -> bool:
-    """Return whether the topic delivers at most once, by `delivery`, by its technology, or by a stated setting."""
+    """Return whether the topic delivers at most once, by `delivery`, by its technology, or by a declared setting."""
     if topic.spec.delivery is not None:
         return bool(topic.spec.delivery == "at-most-once")
     gap = missing(

@@ -107,7 +107,7 @@ class _AdvisedLease(NamedTuple):
     reason: str = ""
 
 
-class _Work(NamedTuple):
+class _ProcessingTime(NamedTuple):
     """How long a consumer may hold messages. `certain` is False for a longest time that may never be reached.
 
     `per_message` is the mean time of one message, where the work is a batch.
@@ -229,8 +229,10 @@ def _consumer_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding
     work = list(_work_times(consume, lease, analyses))
     if worst := _worst_beyond(lease, work):
         yield _redelivery_finding(consume, lease, worst, analyses)
-    elif (initial := _lease_without_renewal(consume, lease, analyses)) and (worst := _worst_beyond(initial, work)):
-        finding = _redelivery_finding(consume, initial, worst, analyses)
+        return
+    unrenewed = _lease_without_renewal(consume, lease, analyses)
+    if unrenewed and (worst := _worst_beyond(unrenewed, work)):
+        finding = _redelivery_finding(consume, unrenewed, worst, analyses)
         assumes = f"'{consume.consumer.label}' doesn't extend the lease. If it does, set `{lease.key}`"
         yield replace(finding, assumes=assumes, traits=())
     elif not work and _time_limit_of_task(consume, analyses) == "none":
@@ -263,8 +265,8 @@ def _is_renewed_by_client(consume: Consume) -> bool:
     return layers is not None and consume.path in layers.renewed_leases
 
 
-def _worst_beyond(lease: _Lease, work: Iterable[_Work]) -> _Work | None:
-    """Return the longest work that outlasts the lease, a certain one first; None if all of it fits."""
+def _worst_beyond(lease: _Lease, work: Iterable[_ProcessingTime]) -> _ProcessingTime | None:
+    """Return the longest work that outlasts the lease, preferring certain work. None if all of it fits."""
     too_long = (candidate for candidate in work if exceeds(candidate.time, lease.time))
     return max(too_long, key=lambda candidate: (candidate.certain, candidate.time), default=None)
 
@@ -352,18 +354,19 @@ def _lease_while_held(consume: Consume, topic: Topic, analyses: Analyses) -> _Le
 def _lease(consume: Consume, topic: Topic | None, analyses: Analyses) -> _Lease:
     """Return the shortest lease that applies to the consumer's messages.
 
-    Raises NotApplicable for a broker that takes no message back, and Unknown if its technology is not stated.
+    Raises NotApplicable for a broker that never redelivers, and Unknown if its technology isn't set.
     """
     has_technology = topic is not None and technology_of(topic) is not None
     leases = [] if topic is None or not has_technology else list(_documented_leases(consume, topic, analyses))
     stated_lease = stated(consume.spec, "lease")
-    if not leases and stated_lease is not None:
+    if leases:
+        return min(leases, key=lambda lease: lease.time)
+    if stated_lease is not None:
         return _Lease(float(stated_lease))
-    if not leases and topic is not None and (emulated := _celery_lease(consume, topic)) is not None:
-        return emulated
-    if not leases:
+    emulated = None if topic is None else _celery_lease(consume, topic)
+    if emulated is None:
         raise NotApplicable if has_technology else Unknown("lease")
-    return min(leases, key=lambda lease: lease.time)
+    return emulated
 
 
 def _celery_lease(consume: Consume, topic: Topic) -> _Lease | None:
@@ -376,8 +379,10 @@ def _celery_visibility(worker: Component, topic: Topic) -> _Lease | None:
     """Return the visibility timeout of a Celery worker on Redis (default: an hour); None for other technologies."""
     if not (runs(worker, "celery") and runs(topic, "redis", "valkey")):
         return None
-    setting = next(
-        filter(None, (named_setting(component, *_VISIBILITY) for component in (worker, topic, topic.broker))), None
+    setting = (
+        named_setting(worker, *_VISIBILITY)
+        or named_setting(topic, *_VISIBILITY)
+        or named_setting(topic.broker, *_VISIBILITY)
     )
     seconds = default_visibility_timeout() if setting is None else time(setting.value)
     return None if seconds is None else _Lease(seconds, of_batch=False, by_default=setting is None)
@@ -385,13 +390,18 @@ def _celery_visibility(worker: Component, topic: Topic) -> _Lease | None:
 
 def _is_late_worker_on_redis(worker: Service) -> bool:
     """Return whether a Celery worker acknowledges late, and its only broker is a Redis listed as a cache or store."""
-    topics = filter(None, (consume.topic for consume in _consumes_without_job_queues(worker)))
-    has_task_queue = any(runs(topic, "redis", "valkey", "celery") or topic.broker.outgoing for topic in topics)
-    late = None if has_task_queue or not worker.spec.settings else named_setting(worker, *ACKS_LATE)
-    needed = [target for edge in worker.outgoing for target in edge.targets] if late and flag(late.value) else []
-    return any(runs(dependency, "redis", "valkey") for dependency in needed) and not any(
-        runs(dependency, "rabbitmq", "sqs") for dependency in needed
-    )
+    for consume in _consumes_without_job_queues(worker):
+        topic = consume.topic
+        if topic and (runs(topic, "redis", "valkey", "celery") or topic.broker.outgoing):
+            return False  # its task queue is declared, so the `consumes` entry is checked instead
+    if not worker.spec.settings:
+        return False
+    acks_late = named_setting(worker, *ACKS_LATE)
+    if not acks_late or not flag(acks_late.value):
+        return False
+    dependencies = [target for edge in worker.outgoing for target in edge.targets]
+    uses_redis = any(runs(dependency, "redis", "valkey") for dependency in dependencies)
+    return uses_redis and not any(runs(dependency, "rabbitmq", "sqs") for dependency in dependencies)
 
 
 def _worker_findings(worker: Service) -> Iterator[Finding]:
@@ -440,7 +450,7 @@ def _documented_leases(consume: Consume, topic: Topic, analyses: Analyses) -> It
         return
     subject = analyses.measures.subject(topic)
     fields = subject.fields if subject is not None else {}
-    polled_for = any(True for _ in analyses.measures.limits_on(consume.consumer, EXECUTION))
+    runs_as_function = any(True for _ in analyses.measures.limits_on(consume.consumer, EXECUTION))
     for measure in (BATCH, MESSAGE):
         for bound in analyses.measures.limits_on(topic, measure, consume.owner, consume):
             limit = bound.limit
@@ -448,8 +458,8 @@ def _documented_leases(consume: Consume, topic: Topic, analyses: Analyses) -> It
             is_declared_renewal = bool(bound.said) and limit.key == _renewal_key(consume, analyses)
             # 0 or -1 can switch the renewal off.
             extends_lease = is_declared_renewal and (consume.spec.lease or 0) < bound.amount < math.inf
-            if polled_for and not (settable or extends_lease or _is_renewed_by_client(consume)):
-                continue  # the platform of a function keeps its place while that works
+            if runs_as_function and not (settable or extends_lease or _is_renewed_by_client(consume)):
+                continue  # the platform polls for the function, and holds the message while it runs
             yield _Lease(
                 bound.amount,
                 of_batch=measure == BATCH,
@@ -465,7 +475,7 @@ def _documented_leases(consume: Consume, topic: Topic, analyses: Analyses) -> It
             )
 
 
-def _work_times(consume: Consume, lease: _Lease, analyses: Analyses) -> Iterator[_Work]:
+def _work_times(consume: Consume, lease: _Lease, analyses: Analyses) -> Iterator[_ProcessingTime]:
     """Yield estimates of how long the consumer may hold messages: for one message, a batch, or until its timeout."""
     times = consume.spec.processing
     mean = stated(consume.spec, "processing.mean")
@@ -479,17 +489,21 @@ def _work_times(consume: Consume, lease: _Lease, analyses: Analyses) -> Iterator
         words = "takes {} to process a message" if share is None else f"takes {{}} on the slowest {share} of messages"
         is_certain = consume.spec.processing is not None or _is_only_source(consume)
         evidence = Evidence("time of one message", one_message, "s")
-        yield _Work(one_message, words, is_certain, (evidence,), statistic=statistic if one_message == slow else "mean")
+        yield _ProcessingTime(
+            one_message, words, is_certain, (evidence,), statistic=statistic if one_message == slow else "mean"
+        )
     elif _only_consumes(consume, analyses):
         yield from filter(None, map(_slow_answer, calls_of_message(consume)))
         if waited := time_in_calls(consume.consumer):
             evidence = Evidence("time in the calls of one message", waited, "s")
             words = "spends {} on downstream calls for each message"
-            yield _Work(waited, words, False, (evidence,), "sum of latency x per_request / parallel", statistic="mean")
+            yield _ProcessingTime(
+                waited, words, False, (evidence,), "sum of latency x per_request / parallel", statistic="mean"
+            )
     size = _batch_size(consume, analyses)
     if mean is not None and size is not None and size > 1 and lease.of_batch:
         terms = (Evidence("time of one message", float(mean), "s"), Evidence("messages in a batch", size))
-        yield _Work(
+        yield _ProcessingTime(
             mean * size,
             f"takes up to {{}} to process a batch of {show(size, 'messages')}",
             False,
@@ -497,22 +511,24 @@ def _work_times(consume: Consume, lease: _Lease, analyses: Analyses) -> Iterator
             "processing.mean x batch",
             per_message=mean,
         )
-    is_lambda = runs(consume.consumer, "lambda")  # which takes no queue that waits for less than its own timeout
+    is_lambda = runs(consume.consumer, "lambda")  # Lambda rejects a queue whose lease is below its timeout
     timeout = (
         _stated_function_timeout(consume.consumer, analyses)
         if lease.settable and (one_message is None or is_lambda)
         else None
     )
     if timeout is not None:
-        yield _Work(
+        yield _ProcessingTime(
             timeout, "may spend {} processing messages", False, (Evidence("timeout of the function", timeout, "s"),)
         )
     elif one_message is None and isinstance(limit := _time_limit_of_task(consume, analyses), float):
-        yield _Work(limit, "may spend {} processing a message", False, (Evidence("time limit of a task", limit, "s"),))
+        yield _ProcessingTime(
+            limit, "may spend {} processing a message", False, (Evidence("time limit of a task", limit, "s"),)
+        )
 
 
 def _time_limit_of_task(consume: Consume, analyses: Analyses) -> float | str | None:
-    """Return the `timeout` of a worker that only consumes, unless the time of its messages is stated; else None."""
+    """Return the `timeout` of a worker that only consumes, or None if its `processing` time is declared."""
     worker = consume.consumer
     if consume.spec.processing is not None or is_function(worker) or not _only_consumes(consume, analyses):
         return None
@@ -520,8 +536,8 @@ def _time_limit_of_task(consume: Consume, analyses: Analyses) -> float | str | N
     return limit
 
 
-def _slow_answer(call: Call) -> _Work | None:
-    """Return the time that a message may wait for a call that is always made, or None if no latency is stated."""
+def _slow_answer(call: Call) -> _ProcessingTime | None:
+    """Return the time that a message may wait for a call that is always made, or None if no latency is set."""
     spec = call.spec
     target = call.target
     is_always_made = call.follows_request and spec.share == 1 and spec.per_request >= 1 and not call.operation
@@ -531,9 +547,10 @@ def _slow_answer(call: Call) -> _Work | None:
     if slowest is None:
         return None
     limit = try_limit(call)
-    waited = min(slowest[1], limit.value if isinstance(limit, Known) else math.inf)
+    _, latency = slowest
+    waited = min(latency, limit.value if isinstance(limit, Known) else math.inf)
     words = f"may wait {{}} for '{target.label}' while processing a message"
-    return _Work(waited, words, certain=False, terms=(Evidence("time of one call", waited, "s"),))
+    return _ProcessingTime(waited, words, certain=False, terms=(Evidence("time of one call", waited, "s"),))
 
 
 def _consumes_without_job_queues(worker: Caller) -> list[Consume]:
@@ -553,7 +570,7 @@ def _only_consumes(consume: Consume, analyses: Analyses) -> bool:
 
 
 def _batch_size(consume: Consume, analyses: Analyses) -> int | None:
-    """Return the number of messages that the consumer takes at once: as stated, or the default of the technology."""
+    """Return how many messages the consumer fetches at once: the declared batch size, or the technology's default."""
     subject = None if consume.topic is None else analyses.measures.subject(consume.topic)
     return stated_batch(consume) if subject is None else batch_of(subject, consume)[0]
 
@@ -571,7 +588,7 @@ def _stated_function_timeout(consumer: Component, analyses: Analyses) -> float |
 
 
 def _is_known_by_timeout(consume: Consume) -> bool:
-    """Return whether the consumer is a Lambda function of which only the timeout says how long it works."""
+    """Return whether the consumer is a Lambda function whose timeout is the only hint at its processing time."""
     return runs(consume.consumer, "lambda") and consume.spec.processing is None
 
 
@@ -589,7 +606,7 @@ def _renewal_key(consume: Consume, analyses: Analyses) -> str | None:
     return next((bound.limit.key for bound in bounds if bound.limit.key), None)
 
 
-def _redelivery_finding(consume: Consume, lease: _Lease, work: _Work, analyses: Analyses) -> Finding:
+def _redelivery_finding(consume: Consume, lease: _Lease, work: _ProcessingTime, analyses: Analyses) -> Finding:
     """Return the finding for work that outlasts the lease of its message."""
     needed = at_least(work.time, "s")
     # LIM003 reports a batch that nearly uses a documented limit.
@@ -598,9 +615,15 @@ def _redelivery_finding(consume: Consume, lease: _Lease, work: _Work, analyses: 
     limit = show(lease.time, "s")
     duration = show(work.time, "s")
     needs_margin = _is_known_by_timeout(consume)
+    if lease.settable:
+        field = "lease"
+    elif lease.of_batch:
+        field = "batch"
+    else:
+        field = "processing"
     return Finding(
         at=consume,
-        field="lease" if lease.settable else "batch" if lease.of_batch else "processing",
+        field=field,
         severity=_severity(consume, work),
         message=f"'{consumer}' {work.words.format(duration)} from '{consume.name}', but {_expiry_text(lease)}",
         source=lease.source,
@@ -617,7 +640,7 @@ def _redelivery_finding(consume: Consume, lease: _Lease, work: _Work, analyses: 
     )
 
 
-def _advised_lease(work: _Work, longest_lease: float, *, is_function: bool) -> _AdvisedLease | None:
+def _advised_lease(work: _ProcessingTime, longest_lease: float, *, is_function: bool) -> _AdvisedLease | None:
     """Return a lease with a margin, or None if the broker allows no such lease."""
     if is_function:
         return _AdvisedLease(work.time * MARGIN, f" ({MARGIN} times the function timeout)")
@@ -627,7 +650,7 @@ def _advised_lease(work: _Work, longest_lease: float, *, is_function: bool) -> _
     return next((lease for lease in candidates if round_up(lease.seconds, "s").value < longest_lease * NEAR), None)
 
 
-def _remedy(consume: Consume, lease: _Lease, work: _Work, analyses: Analyses) -> Remedy:
+def _remedy(consume: Consume, lease: _Lease, work: _ProcessingTime, analyses: Analyses) -> Remedy:
     """Return the Fix for work that outlasts its lease."""
     advised = _advised_lease(work, _longest_lease(consume, analyses), is_function=_is_known_by_timeout(consume))
     if key := _renewal_key(consume, analyses):
@@ -672,10 +695,11 @@ def _setting_of_lease(consume: Consume, lease: _Lease) -> tuple[Component, str]:
     for owner in (topic, topic.broker, consume.consumer):
         if setting := named_setting(owner, lease.stated_as.removeprefix("settings.")):
             return owner, setting.key
-    return consume.consumer if lease.is_set_by_client else topic.broker, given(lease.key)
+    default_owner = consume.consumer if lease.is_set_by_client else topic.broker
+    return default_owner, given(lease.key)
 
 
-def _advise_renewal(consume: Consume, key: str, work: _Work) -> Remedy:
+def _advise_renewal(consume: Consume, key: str, work: _ProcessingTime) -> Remedy:
     """Return the instruction to extend the lease during the work, with no final period."""
     duration = round_up(work.time * TAIL_MARGIN, "s").text
     # A consumer that has messages pushed to it can't extend their lease.
@@ -703,9 +727,9 @@ def _set_lease(consume: Consume, seconds: float) -> Remedy:
 
 def _has_no_margin(consume: Consume, lease: _Lease, analyses: Analyses) -> bool:
     """Return whether a Lambda function may run exactly as long as its lease, and nothing says that it needs less."""
-    is_open = lease.settable and consume.spec.processing is None and consume.spec.dedupe in (None, "none")
+    is_at_risk = lease.settable and consume.spec.processing is None and consume.spec.dedupe in (None, "none")
     return (
-        is_open
+        is_at_risk
         and runs(consume.consumer, "lambda")
         and _stated_function_timeout(consume.consumer, analyses) == lease.time
     )
@@ -735,7 +759,7 @@ def _no_margin_finding(consume: Consume, lease: _Lease, severity: Severity) -> F
     )
 
 
-def _severity(consume: Consume, work: _Work) -> Severity:
+def _severity(consume: Consume, work: _ProcessingTime) -> Severity:
     """Return ERROR if the work certainly takes that long and the consumer has no `dedupe`, or else WARNING."""
     return ERROR if work.certain and consume.spec.dedupe in (None, "none") else WARNING
 
@@ -750,7 +774,7 @@ def _job_findings(job: Job) -> Iterator[Finding]:
         return
     shortfalls = [shortfall_between_runs(lock, job) for lock in _locks_that_last(job, longest)]
     if None in shortfalls:
-        return
+        return  # a lock without a shortfall prevents the overlap
     reasons = "".join(
         f". Locking doesn't prevent this, because {shortfall.reason}" for shortfall in shortfalls[:1] if shortfall
     )

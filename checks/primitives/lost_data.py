@@ -104,9 +104,9 @@ def replication_below_objective(store: Datastore | Cache | Broker, analyses: Ana
     uncovered_scopes = () if copied else scopes_without_copy(store)
     scopes = () if isinstance(uncovered_scopes, Unknown) else _scopes_without_standby(store, uncovered_scopes)
     if "instance" not in scopes and isinstance(store.spec.rpo, int | float):
-        scopes = ()  # who writes one figure for a store in one zone thinks of its nodes
-    promised = {kind: rpo for kind in (*scopes, "corruption") if (rpo := rpo_of(store, kind)) is not None}
-    missed = {kind: rpo for kind, rpo in promised.items() if exceeds(lost_seconds, rpo)}
+        scopes = ()  # a single RPO on a single-zone store is meant for node failures
+    rpos = {kind: rpo for kind in (*scopes, "corruption") if (rpo := rpo_of(store, kind)) is not None}
+    missed = {kind: rpo for kind, rpo in rpos.items() if exceeds(lost_seconds, rpo)}
     if not missed:
         if isinstance(uncovered_scopes, Unknown) and rpo_of(store, "instance") is not None:
             raise uncovered_scopes
@@ -116,10 +116,10 @@ def replication_below_objective(store: Datastore | Cache | Broker, analyses: Ana
 
 
 def _is_copied_by_its_provider(store: Datastore | Cache | Broker) -> bool:
-    """Return whether the provider keeps copies of the store's data without any stated replication."""
+    """Return whether the provider keeps copies of the store's data without any declared replication."""
     if spreads_itself(store) or does(store, "shares-its-storage"):
         return True
-    # A provider fails over only to a standby that was ordered.
+    # Managed failover needs a provisioned standby, so assume one only if the replicas are unknown.
     return provider_fails_over(store) and isinstance(scopes_without_copy(store), Unknown)
 
 
@@ -272,12 +272,9 @@ def _write_back_findings(cache: Cache, writers: tuple[Related, ...]) -> Iterator
     """Yield a finding if a write-back cache with one copy holds acknowledged writes of a store whose RPO is 0."""
     store = cache.backed_by
     uncovered_scopes = scopes_without_copy(cache)
-    if (
-        not isinstance(store, Datastore)
-        or isinstance(uncovered_scopes, Unknown)
-        or not uncovered_scopes
-        or rpo_of(store, uncovered_scopes[0]) != 0
-    ):
+    if not isinstance(store, Datastore) or isinstance(uncovered_scopes, Unknown):
+        return
+    if not uncovered_scopes or rpo_of(store, uncovered_scopes[0]) != 0:
         return
     yield Finding(
         at=cache,

@@ -1,4 +1,4 @@
-"""Messages that a flow has accepted, and that a stated setting loses."""
+"""Messages that a flow has accepted, but that a declared setting can lose."""
 
 from __future__ import annotations
 
@@ -118,7 +118,10 @@ def accepted_messages_are_lost(part: Publish | Consume | Broker, analyses: Analy
 
 
 def _needed_by(finding: Finding, cause: Element) -> Finding:
-    """Return the finding with what needs the messages. If that requires a guarantee, the Fix accepts no loss."""
+    """Add the element that needs the messages to the finding.
+
+    If that element or its system requires a guarantee, drop the alternative fix that accepts the loss.
+    """
     remedy = finding.remedy
     if stated(cause.spec, "requires") or cause.system.spec.requires:
         remedy = Fix(as_fix(remedy).alternatives[:1])
@@ -167,17 +170,17 @@ def _early_end_finding(consume: Consume, topic: Topic, deadline: Deadline) -> Fi
     if deadline.limit == "age":
         return _short_retention_finding(consume, topic, given(deadline.after))
     consumer = consume.consumer.label
-    tries = "one attempt" if deadline.amount == 1 else f"{show(deadline.amount or 0)} attempts"
+    attempts = "one attempt" if deadline.amount == 1 else f"{show(deadline.amount or 0)} attempts"
     outage = f"any outage longer than {show(deadline.after, 's')}" if deadline.after else "any outage"
     is_untimed = deadline.after is None
     return Finding(
         at=consume,
         field="dead_letter",
         message=(
-            f"'{consumer}' discards a message from '{topic.label}' after {tries} and has no dead-letter queue, "
+            f"'{consumer}' discards a message from '{topic.label}' after {attempts} and has no dead-letter queue, "
             f"so {outage} loses messages"
         ),
-        summary=f"'{consumer}' drops messages after {tries}",
+        summary=f"'{consumer}' drops messages after {attempts}",
         assumes="there is no delay between attempts. If there is, set `retry_delay`" if is_untimed else "",
         remedy=either(
             manual_step(
@@ -217,7 +220,9 @@ def _short_retention_finding(consume: Consume, topic: Topic, seconds: float) -> 
 
 
 def _queue_in_memory(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
-    causes = (cause_that_needs(topic, analyses) for topic in broker.topics.values()) if is_in_memory(broker) else ()
+    if not is_in_memory(broker):
+        raise NotApplicable
+    causes = (cause_that_needs(topic, analyses) for topic in broker.topics.values())
     cause = next(filter(None, causes), None)
     if cause is None:
         raise NotApplicable

@@ -79,7 +79,6 @@ def gossip_convergence(service: Service, analyses: Analyses) -> Iterator[Finding
     drain = stated(service.spec, "deploy.drain")
     every = stated(service.spec, "peers.gossip.every")
     fan_out = stated(service.spec, "peers.gossip.fan_out")
-    count = None
     if drain is None or every is None or fan_out is None:
         raise NotApplicable
     count = in_cell(service, need(service, greatest(service)))
@@ -209,7 +208,7 @@ def polling_for_changes(call: Call, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _accepted_ages(call: Call, every: float) -> Iterator[tuple[float, str, Related]]:
-    """Yield each limit on the age of polled data: its seconds, a phrase for who sets it, and where it is stated.
+    """Yield each limit on the age of polled data: its seconds, a phrase for who sets it, and its location.
 
     The limit of the poll itself counts, or else those of the projections and readers of what the poller writes.
     """
@@ -218,10 +217,13 @@ def _accepted_ages(call: Call, every: float) -> Iterator[tuple[float, str, Relat
         return
     system = call.system
     written = _filled_only_by(call, every)
-    read = {call.name, *(store.name for target in call.targets for store in (target, primary_of(target)) if store)}
-    names = {target.name for target in written}
+    polled_names = {
+        call.name,
+        *(store.name for target in call.targets for store in (target, primary_of(target)) if store),
+    }
+    written_names = {target.name for target in written}
     for name, declared in system.manifest.projections.items():
-        if declared.max_lag is not None and str(declared.source) in read and str(declared.to) in names:
+        if declared.max_lag is not None and str(declared.source) in polled_names and str(declared.to) in written_names:
             projection = Element(system, name, ("projections", name), declared)
             yield (
                 float(declared.max_lag),
@@ -231,26 +233,31 @@ def _accepted_ages(call: Call, every: float) -> Iterator[tuple[float, str, Relat
     if not isinstance(call.caller, Job):
         return
     for target in written:
-        fed = any(edge.kind in ("projection", "backed_by") for edge in target.outgoing)
-        others = [other for other in calls_to(target) if other.caller is not call.caller]
-        only_read = all(other.reads or other.spec.max_staleness is not None for other in others)
-        if target.name not in read and only_read and not fed:
-            yield from (_accepted_by(other) for other in others if other.spec.max_staleness is not None)
+        has_other_source = any(edge.kind in ("projection", "backed_by") for edge in target.outgoing)
+        other_calls = [other for other in calls_to(target) if other.caller is not call.caller]
+        only_read = all(other.reads or other.spec.max_staleness is not None for other in other_calls)
+        if target.name not in polled_names and only_read and not has_other_source:
+            yield from (_accepted_by(other) for other in other_calls if other.spec.max_staleness is not None)
 
 
 def _accepted_by(call: Call) -> tuple[float, str, Related]:
-    """Return the `max_staleness` of the call, a phrase for who accepts it, and where it is stated."""
+    """Return the `max_staleness` of the call, a phrase for who accepts it, and its location."""
     where = Related(call, "sets the staleness limit", "max_staleness")
     return given(call.spec.max_staleness), f"'{call.caller.label}' needs data", where
 
 
 def _is_notified(call: Call) -> bool:
     """Return whether the caller also consumes the events of its target, or of the target's writers."""
-    topics = (consume.topic for consume in call.caller.consumes if consume.topic is not None)
-    senders = {publish.publisher for topic in topics for publish in topic.publishers}
-    return bool(senders) and any(
-        target in senders or any(write.caller in senders for write in writes_to(target)) for target in call.targets
-    )
+    senders = set()
+    for consume in call.caller.consumes:
+        if consume.topic is not None:
+            senders |= {publish.publisher for publish in consume.topic.publishers}
+    if not senders:
+        return False
+    for target in call.targets:
+        if target in senders or any(write.caller in senders for write in writes_to(target)):
+            return True
+    return False
 
 
 def _filled_only_by(call: Call, every: float) -> list[Component]:

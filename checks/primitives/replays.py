@@ -35,7 +35,7 @@ from archlint.plugin import (
 from archlint.time_units import DAY, MONTH
 
 HORIZON = 6.0
-"""Months. This is as far ahead as the disks of stores are judged."""
+"""How many months ahead to check, the same as for the disks of datastores."""
 
 
 def _has_rebuilds(system: System) -> bool:
@@ -147,17 +147,19 @@ def _history_of(topic: Topic, analyses: Analyses) -> SettingValue | None:
 
 def _is_saved(system: System, targets: set[str], within: float) -> bool:
     """Return whether a snapshot or backup of one of the targets is taken at least every `within` seconds."""
-    snapshots = [snapshot for snapshot in system.manifest.snapshots.values() if snapshot.of in targets]
-    # A snapshot by the number of events is assumed to be recent enough.
-    if within and any(snapshot.every is None and snapshot.every_events for snapshot in snapshots):
-        return True
-    intervals = [snapshot.every for snapshot in snapshots]
+    intervals = []
+    for snapshot in system.manifest.snapshots.values():
+        if snapshot.of not in targets:
+            continue
+        if within and snapshot.every is None and snapshot.every_events:
+            return True  # a snapshot every N events is assumed to be recent enough
+        intervals.append(snapshot.every)
     intervals += [stated(system.datastores[name].spec, "backup.every") for name in targets if name in system.datastores]
     return any(isinstance(every, int | float) and every <= within for every in intervals)
 
 
 def _may_keep_all(topic: Topic) -> bool:
-    """Return whether the retention is unlimited, or is not stated while settings may make it so."""
+    """Return whether the retention is unlimited, or is unset while settings may make it so."""
     configured = topic.spec.settings or topic.broker.spec.settings
     return bool(topic.spec.retention == "unlimited" or (topic.spec.retention is None and configured))
 

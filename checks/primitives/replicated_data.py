@@ -65,7 +65,7 @@ def _application_fills_copy(call: Call, copy: Component, source: Component) -> b
 
 
 def _ships_a_copy(call: Call, copy: Component, source: Component) -> bool:
-    """Return whether a job sends all the data, or the files of an index, to a copy that states no replication."""
+    """Return whether a job sends all the data, or an index's files, to a replica with no declared replication."""
     if not isinstance(call.caller, Job) or stated(copy.spec, "replication.mode") not in (None, "none"):
         return False
     size = stated(copy.spec, "size") or stated(source.spec, "size")
@@ -123,12 +123,14 @@ def writes_to_replicas(call: Call, analyses: Analyses) -> Iterator[Finding]:
 def _replica_write_finding(call: Call, target: Component, primary: str) -> Finding:
     direct_targets = reached_by(call)
     if target in direct_targets:
+        field = "to" if direct_targets == [target] else "any_of"
         remedy = "Send this write to the primary (" + to_primary(call, target) + ")."
     else:
+        field = "fallback"
         remedy = "Fail this write instead of falling back to the replica (" + quoted_edit("fallback: none") + ")."
     return Finding(
         at=call,
-        field="to" if direct_targets == [target] else "any_of" if target in direct_targets else "fallback",
+        field=field,
         message=(
             f"'{call.caller.label}' writes to '{target.label}', a replica of '{primary}', "
             "so the write is rejected or lost"
@@ -196,12 +198,9 @@ def lag_above_staleness(call: Call, analyses: Analyses) -> Iterator[Finding]:
 
     limit = given(call.spec.max_staleness)
     for stale in old_reads(last_read(call), analyses):
-        if (
-            not isinstance(stale, OldRead)
-            or stale.kind not in ("replicas", "copy")
-            or stale.age is None
-            or stale.age <= limit
-        ):
+        if not isinstance(stale, OldRead) or stale.kind not in ("replicas", "copy"):
+            continue
+        if stale.age is None or stale.age <= limit:
             continue
         read_primary = f"Read from the primary when the lag is above {show(limit, 's')} (" + from_primary(stale) + ")."
         yield Finding(
@@ -356,9 +355,8 @@ def conflict_resolution_undeclared(store: Datastore, analyses: Analyses) -> Iter
     is_multi_leader = stated(store.spec, "replication.mode") == "multi-leader"
     writers = [call for node in (store, *copies) for call in node.incoming_calls if call.may_write]
     field = "replication.mode" if is_multi_leader else "on_partition"
-    if not (is_multi_leader or store.spec.on_partition == "serve") or not (
-        writers or stated(store.spec, "load.writes")
-    ):
+    may_conflict = is_multi_leader or store.spec.on_partition == "serve"
+    if not may_conflict or not (writers or stated(store.spec, "load.writes")):
         raise NotApplicable
     if agrees_on_each_write(store) or (is_multi_leader and _is_written_in_one_region(store, writers, analyses)):
         return
@@ -500,7 +498,7 @@ def _acknowledgement(store: Datastore, analyses: Analyses) -> tuple[str | None, 
 
 
 def _sync_interval(store: Datastore) -> float:
-    """Return the seconds between two syncs to disk of a store that acknowledges early, or 0 if not stated."""
+    """Return the seconds between two syncs to disk of a store that acknowledges early, or 0 if unknown."""
     setting = named_setting(store, "index.translog.sync_interval", "innodb_flush_log_at_timeout")
     return float(stated(store.spec, "durability.fsync_every") or (setting and time(setting.value)) or 0.0)
 
@@ -508,7 +506,7 @@ def _sync_interval(store: Datastore) -> float:
 def _early_ack_setting_findings(store: Datastore, allowed: float, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding for each declared setting that acknowledges writes early, beyond the RPO `allowed`."""
     gap = missing(store, "DurableWrite", "writes", analyses)
-    if gap is None or gap.said is None or runs(store, "redis", "valkey"):  # of these, LIM131 knows more
+    if gap is None or gap.said is None or runs(store, "redis", "valkey"):  # LIM131 covers Redis and Valkey
         raise NotApplicable
     yield from (_early_ack_finding(store, setting, allowed) for setting in gap.declared)
 

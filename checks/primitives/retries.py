@@ -64,7 +64,7 @@ from archlint.plugin import (
 from archlint.system.naming import name_targets
 
 PAUSE = 1.0
-"""Seconds between tries at which a consumer adds no load, because it takes no new message meanwhile."""
+"""Seconds between attempts at which a consumer adds no load, because it takes no new message meanwhile."""
 
 HERD = 10
 """This many callers at once are no problem for any server."""
@@ -73,7 +73,7 @@ HERD_BUDGET = 0.2
 """With a retry budget up to this share, a burst of retries adds little to the usual load."""
 
 TAKES_A_WHOLE_TRY = frozenset({"any", "timeout", "connect"})
-"""Failures that the caller sees only when the time of a try is over."""
+"""Failures that the caller sees only when an attempt times out."""
 
 
 @check(
@@ -135,11 +135,11 @@ def retry_without_backoff(call: Call, analyses: Analyses) -> Iterator[Finding]:
         yield _no_backoff_finding(call, "retries.backoff", problem, unstated="retries.backoff")
     elif policy.backoff == "none":
         yield _no_backoff_finding(
-            call, "retries.backoff", f"'{caller}' {_tries_phrase(call)} with no backoff between attempts"
+            call, "retries.backoff", f"'{caller}' {_attempts_phrase(call)} with no backoff between attempts"
         )
     elif policy.base == 0:
         yield _no_backoff_finding(
-            call, "retries.base", f"'{caller}' {_tries_phrase(call)} with an initial backoff of 0"
+            call, "retries.base", f"'{caller}' {_attempts_phrase(call)} with an initial backoff of 0"
         )
 
 
@@ -151,7 +151,7 @@ def _only_fails_over(call: Call) -> bool:
     )
 
 
-def _tries_phrase(call: Call) -> str:
+def _attempts_phrase(call: Call) -> str:
     """Return a phrase such as "tries 'db' 3 times" or "retries 'db' forever"."""
     count = attempts(call)
     if isinstance(count, Unknown):
@@ -269,7 +269,7 @@ def _retries_stay_few(call: Call) -> bool:
     """Return whether the retries of all callers together stay few, by a budget, by jitter or by few instances."""
     if _has_a_small_budget(call):
         return True
-    if call.spec.jitter not in (None, "none", 0):  # the first tries are spread, and so are those that follow
+    if call.spec.jitter not in (None, "none", 0):  # the first attempts are spread, and so are those that follow
         return True
     one_at_a_time = isinstance(call.caller, Job) or call.spec.phase == "startup" or call.spec.every is not None
     callers = _caller_instances(call)
@@ -283,9 +283,11 @@ def _are_few_workers(call: Call, analyses: Analyses) -> bool:
         return False
     # A consumer that retries takes no new message meanwhile.
     counts = [count.value if isinstance(count, Known) else math.inf for count in map(consumers, caller.consumes)]
-    slots = stated(caller.spec, "capacity.concurrency")
-    # Several consumers count as few only if their slots are stated.
-    return bool(sum(counts) * (slots or 1) * call.spec.parallel <= (1 if slots is None else HERD))
+    concurrency = stated(caller.spec, "capacity.concurrency")
+    # Several consumers count as few only if their concurrency is set.
+    in_flight = sum(counts) * (concurrency or 1) * call.spec.parallel
+    threshold = 1 if concurrency is None else HERD
+    return bool(in_flight <= threshold)
 
 
 def _few_fail_together(call: Call, analyses: Analyses) -> bool:
@@ -295,7 +297,9 @@ def _few_fail_together(call: Call, analyses: Analyses) -> bool:
     limit = try_limit(call)
     if not isinstance(call.caller, Service) or call.trigger != "request" or isinstance(rate, Unknown):
         return False
-    return rate.value / rounds(call) * max(1.0, limit.value if isinstance(limit, Known) else 0.0) <= HERD
+    timeout = limit.value if isinstance(limit, Known) else 0.0
+    waiting = rate.value / rounds(call) * max(1.0, timeout)
+    return waiting <= HERD
 
 
 def _caller_instances(call: Call) -> float | None:
@@ -384,9 +388,9 @@ def unbounded_retry(call: Call, analyses: Analyses) -> Iterator[Finding]:
         clients:
           browser: {calls: [{to: web, rate: 10/s, timeout: 10s}]}
     """
-    tries = need(call, attempts(call))
-    if tries < math.inf:
-        yield from _outlasting_retry_findings(call, tries, analyses)
+    attempt_count = need(call, attempts(call))
+    if attempt_count < math.inf:
+        yield from _outlasting_retry_findings(call, attempt_count, analyses)
     elif not may_retry_forever(call, analyses) and need(call, analyses.retries.cap(call)) == math.inf:
         yield _unlimited_retries_finding(call, analyses)
 
@@ -412,18 +416,18 @@ def _can_wait(call: Call, analyses: Analyses) -> bool:
 
 
 def _holds_a_request(call: Call, analyses: Analyses) -> bool:
-    """Return whether a service keeps a request open for the call. Clients and workers use no slot that others need."""
+    """Return whether a service keeps a request open during the call, unlike a client or a background worker."""
     if not isinstance(call.caller, Service):
         return False
     answers_first = does(call.caller, "answers-before-its-work")
-    # Where the kind of workflow is not stated, waits of that length show one that no request waits for.
+    # If the workflow type is unknown, such long backoffs imply that no request is waiting.
     if answers_first or (answers_first is None and gets_rare(call)):
         return False
     return call.follows_request and not is_worker(call.caller, analyses)
 
 
 def is_patient(call: Call, analyses: Analyses) -> bool:
-    """Return whether the call is background work whose tries get rare, or back off and are buffered or shed."""
+    """Return whether the call is background work whose retries become rare, or back off and are buffered or shed."""
     is_bounded = backs_off(call) and (stores_and_forwards(call) or is_shed(call))
     return not _holds_a_request(call, analyses) and (gets_rare(call) or is_bounded)
 
@@ -431,12 +435,16 @@ def is_patient(call: Call, analyses: Analyses) -> bool:
 def severity_of_unlimited(call: Call, analyses: Analyses) -> Severity:
     """Return the severity of a call whose retries never end."""
     policy = given(call.spec.retries)
-    pauses = is_worker(call.caller, analyses) and (policy.base or 0) >= PAUSE
-    if is_patient(call, analyses) or confines_retries(call) or pauses:
+    is_pausing_worker = is_worker(call.caller, analyses) and (policy.base or 0) >= PAUSE
+    if is_patient(call, analyses) or confines_retries(call) or is_pausing_worker:
         return INFO
-    if policy.budget not in (None, "none") or (backs_off(call) and is_shed(call)):
+    has_budget = policy.budget not in (None, "none")
+    if has_budget or (backs_off(call) and is_shed(call)):
         return WARNING
-    return ERROR if _holds_a_request(call, analyses) or policy.backoff == "none" or policy.base == 0 else WARNING
+    retries_immediately = policy.backoff == "none" or policy.base == 0
+    if _holds_a_request(call, analyses) or retries_immediately:
+        return ERROR
+    return WARNING
 
 
 def stores_and_forwards(call: Call) -> bool:
@@ -454,9 +462,8 @@ def _deadline(call: Call, analyses: Analyses) -> Known[float] | Unknown:
     flows = [flow for flow in caller.entered_by if request_makes(call, flow) is not False]
     if flows and all(isinstance(outer.caller, Client) for outer in calls_to(caller) if may_cause(outer, call)):
         network_limit = max(min(map(longest_wait, flow.through), default=math.inf) for flow in flows)
-        if network_limit < (deadline.value if isinstance(deadline, Known) else math.inf) and not getattr(
-            caller, "consumes", ()
-        ):
+        caller_limit = deadline.value if isinstance(deadline, Known) else math.inf
+        if network_limit < caller_limit and not getattr(caller, "consumes", ()):
             return Known(float(network_limit))
     return deadline
 
@@ -500,29 +507,30 @@ def _remedy_for_unlimited(call: Call, analyses: Analyses) -> Remedy:
     )
 
 
-def _outlasting_retry_findings(call: Call, tries: float, analyses: Analyses) -> Iterator[Finding]:
-    """Yield a finding if all tries of the call together take longer than its callers wait."""
+def _outlasting_retry_findings(call: Call, attempt_count: float, analyses: Analyses) -> Iterator[Finding]:
+    """Yield a finding if all attempts of the call together take longer than its callers wait."""
     if not call.follows_request or _is_cancelled(first_with_same_causes(call)):
         raise NotApplicable
     limit = need(call, _deadline(call, analyses))
     if limit == math.inf:
         raise NotApplicable
-    one_try = need(call, try_limit(call))
-    all_tries = analyses.retries.horizon(call)
+    attempt_timeout = need(call, try_limit(call))
+    total_time = analyses.retries.horizon(call)
     waiting = waits(call)
     pauses = waiting.value if isinstance(waiting, Known) else 0.0
-    if one_try == math.inf or has_deadline(call) or not (_fails_slowly(call) or pauses > limit):
+    if attempt_timeout == math.inf or has_deadline(call) or not (_fails_slowly(call) or pauses > limit):
         return
-    horizon = all_tries.value if isinstance(all_tries, Known) else tries * one_try
+    horizon = total_time.value if isinstance(total_time, Known) else attempt_count * attempt_timeout
     if horizon <= limit:
-        need(call, all_tries)
+        need(call, total_time)
         return
     pause_text = f" + {show(pauses, 's')} backoff" if pauses else ""
-    duration_text = f"up to {show(horizon, 's')} ({show(tries, 'attempts')} x {show(one_try, 's')}{pause_text})"
-    fewer_attempts = _attempts_that_fit(call, tries, one_try, limit)
+    calculation = f"{show(attempt_count, 'attempts')} x {show(attempt_timeout, 's')}{pause_text}"
+    duration_text = f"up to {show(horizon, 's')} ({calculation})"
+    fewer_attempts = _attempts_that_fit(call, attempt_count, attempt_timeout, limit)
     caller = call.caller.label
     target = name_targets(call)
-    is_narrow = horizon - one_try < limit and horizon <= NARROW * limit
+    is_narrow = horizon - attempt_timeout < limit and horizon <= NARROW * limit
     mostly_fails_fast = AMBIGUOUS.isdisjoint(retried_on(call)) and pauses <= limit  # a refused connection takes no time
     is_mild = is_narrow or mostly_fails_fast or confines_retries(call)
     yield Finding(
@@ -536,22 +544,22 @@ def _outlasting_retry_findings(call: Call, tries: float, analyses: Analyses) -> 
         summary=f"'{caller}' retries {target} after callers time out",
         exposure=horizon / limit if limit else None,
         evidence=(
-            Evidence("attempts", tries),
-            Evidence("time limit of a try", one_try, "s"),
+            Evidence("attempts", attempt_count),
+            Evidence("time limit of a try", attempt_timeout, "s"),
             Evidence("longest waits", pauses, "s"),
             Evidence("all tries", horizon, "s"),
             Evidence("callers give up after", limit, "s"),
         ),
         formula="total time = attempts x timeout per attempt + maximum backoff",
-        clears=(fewer_attempts,) if one_try <= limit else (),
-        remedy=_remedy_for_outlasting(call, fewer_attempts, one_try, limit, analyses),
+        clears=(fewer_attempts,) if attempt_timeout <= limit else (),
+        remedy=_remedy_for_outlasting(call, fewer_attempts, attempt_timeout, limit, analyses),
     )
 
 
 def _remedy_for_outlasting(
-    call: Call, fewer_attempts: Clear, one_try: float, limit: float, analyses: Analyses
+    call: Call, fewer_attempts: Clear, attempt_timeout: float, limit: float, analyses: Analyses
 ) -> Remedy:
-    """Return the advice that fits all tries into `limit` seconds. It keeps a retry if no layer above has one."""
+    """Return advice that fits all attempts into `limit` seconds. It keeps a retry if no layer above has one."""
     propagate = (
         "Propagate the caller's deadline and stop retrying when it expires ("
         + quoted_edit("deadline: propagated")
@@ -560,7 +568,7 @@ def _remedy_for_outlasting(
     reason = f"so all attempts fit within {show(limit, 's')}"
     outer_calls = calls_that_wait_for(call)
     keeps_a_retry = fewer_attempts.text != "1" or _is_retried_above(first_with_same_causes(call))
-    if one_try <= limit and keeps_a_retry:
+    if attempt_timeout <= limit and keeps_a_retry:
         return either(
             "Set `retries.attempts` to " + edit("retries.attempts", fewer_attempts.text) + f", {reason}", propagate
         )
@@ -580,17 +588,19 @@ def _is_retried_above(call: Call) -> bool:
     return any(map(is_retried, calls_that_wait_for(call)))
 
 
-def _attempts_that_fit(call: Call, tries: float, one_try: float, limit: float) -> Clear:
+def _attempts_that_fit(call: Call, attempt_count: float, attempt_timeout: float, limit: float) -> Clear:
     """Return the change to the most attempts that fit into `limit` seconds."""
     policy = call.spec.retries
-    fewer = range(1, int(tries))
+    fewer = range(1, int(attempt_count))
     # One attempt is no retry, however long it takes.
-    count = max(1, bisect_right(fewer, limit, key=lambda n: longest_duration(n, one_try, total_wait(policy, n))))
+    count = max(
+        1, bisect_right(fewer, limit, key=lambda n: longest_duration(n, attempt_timeout, total_wait(policy, n)))
+    )
     return Clear("retries.attempts", count, str(count), INFO)
 
 
 def _fails_slowly(call: Call) -> bool:
-    """Return whether the call retries a failure that takes a whole try to show, such as a timeout."""
+    """Return whether the call retries a failure that takes a whole attempt to show, such as a timeout."""
     return not TAKES_A_WHOLE_TRY.isdisjoint(retried_on(call))
 
 

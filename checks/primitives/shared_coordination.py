@@ -78,8 +78,10 @@ def global_lock(lock: Lock, analyses: Analyses) -> Iterator[Finding]:
     for holder in sorted(analyses.requests.dependants(holders), key=lambda component: component.label):
         name = holder.name
         cells = present(stated(holder.spec, "cells.count")) if isinstance(holder, Service) else None
-        if not _has_cells(holder) or (name not in given(lock.spec.holders) and any(map(_has_cells, holders))):
+        if not _has_cells(holder):
             continue
+        if name not in given(lock.spec.holders) and any(map(_has_cells, holders)):
+            continue  # report a dependant only if no holder has cells itself
         ttl = lock.spec.ttl
         duration_text = f" for up to {show(ttl, 's')}" if isinstance(ttl, int | float) else ""
         all_cells = f"All {show(cells, 'cells')}" if cells else "All cells"
@@ -162,7 +164,7 @@ def consensus_on_the_data_path(store: Datastore, analyses: Analyses) -> Iterator
     lock_rate = 0.0 if stated(store.spec, "load.writes") is not None else sum(lock.spec.rate or 0.0 for lock in locks)
     writes = Known(max(analyses.load.access_at_least(store, "writes"), lock_rate))
     if not tested or not writes.value or stated(store.spec, "capacity.writes") is not None:
-        raise NotApplicable  # a stated capacity is judged by utilisation
+        raise NotApplicable  # LAW130 checks a declared capacity
     highest_tested = max(tested, key=lambda limit: limit.value)
     if not exceeds(writes.value, highest_tested.value):
         return

@@ -160,7 +160,7 @@ def side_effect_before_durable_write(call: Call, analyses: Analyses) -> Iterator
 
 
 def _severity(harm: Harm) -> Severity:
-    """Return the severity that a second call has in PRM070 too."""
+    """Return the severity, matching what PRM070 gives a duplicate of the same call."""
     if harm is Harm.CRITICAL_NOTICE:
         return WARNING
     return INFO if harm.is_slight else ERROR
@@ -175,18 +175,21 @@ def _reorder(call: Call, record: Call) -> str:
 
 def _is_a_recorded_step(call: Call) -> bool:
     """Return whether a transaction of the caller has saved its progress before it comes to this target."""
-    specs = (
-        transaction.spec
-        for transaction in call.system.transactions.values()
-        if transaction.spec.orchestrator == call.caller.name
-    )
-    return any(
-        step.on == call.name for spec in specs if spec.state not in (None, NONE) for step in (spec.steps or ())[1:]
-    )
+    for transaction in call.system.transactions.values():
+        spec = transaction.spec
+        if spec.orchestrator != call.caller.name or spec.state in (None, NONE):
+            continue
+        later_steps = (spec.steps or ())[1:]
+        if any(step.on == call.name for step in later_steps):
+            return True
+    return False
 
 
 def _late_record(call: Call) -> LateRecord | None:
-    """Return the first write of a store after the call in one request; None without one, or after an earlier record."""
+    """Return the first datastore write that follows the call in the same request.
+
+    Return None if there is none, or if an earlier write already records the side effect.
+    """
     for calls, writes in _requests_with_records(call.caller):
         later = [write for write in writes if ends_before(call, write)] if call in calls else []
         if not later:

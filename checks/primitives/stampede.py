@@ -100,16 +100,16 @@ def stampede_unprotected(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
         time = usual_time(cache.backed_by)
     if rate is None and time is not None and _is_seldom_read(cache, time, analyses):
         return
-    has_figures = rate is not None and time is not None
-    if has_figures and not exceeds(rate * time, 1.0):
+    is_quantified = rate is not None and time is not None
+    if is_quantified and not exceeds(rate * time, 1.0):
         return
-    if not has_figures and rate == 0:
+    if not is_quantified and rate == 0:
         return
-    if not has_figures and protection is None and (rate is not None or time is not None):
+    if not is_quantified and protection is None and (rate is not None or time is not None):
         raise Unknown(*(name for name, value in (("hottest_key", rate), ("regeneration", time)) if value is None))
     summary = f"cache stampede risk on '{cache.label}'"
     event = f"When the hottest entry in '{cache.label}' expires,"
-    if has_figures:
+    if is_quantified:
         count = show(rate * time, "requests")
         message = (
             f"{event} {count} rebuild it at once ({show(rate, '/s')} x {show(time, 's')}), causing a cache stampede"
@@ -122,20 +122,20 @@ def stampede_unprotected(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
         field="stampede_protection",
         message=message,
         summary=summary,
-        unstated="" if protection or has_figures else "stampede_protection",
-        question=not protection and not has_figures,
-        exposure=rate * time if has_figures else None,
+        unstated="" if protection or is_quantified else "stampede_protection",
+        question=not protection and not is_quantified,
+        exposure=rate * time if is_quantified else None,
         evidence=(
             (
                 Evidence("reads of the hottest key", rate, "/s"),
                 Evidence("time to rebuild an entry", time, "s"),
                 Evidence("rebuilds at once", rate * time),
             )
-            if has_figures
+            if is_quantified
             else ()
         ),
-        formula="concurrent rebuilds = read rate of the hottest key x rebuild time" if has_figures else "",
-        clears=tuple(_clears(rate, time)) if has_figures else (),
+        formula="concurrent rebuilds = read rate of the hottest key x rebuild time" if is_quantified else "",
+        clears=tuple(_clears(rate, time)) if is_quantified else (),
         remedy=either(
             "Coalesce requests so only one rebuilds the entry (" + quoted_edit("stampede_protection: coalescing") + ")",
             "Refresh the entry before it expires (" + quoted_edit("stampede_protection: early-refresh") + ")",

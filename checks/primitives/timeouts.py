@@ -66,7 +66,7 @@ _LONGEST_REQUEST = 300.0
 
 def _needs_a_timeout(call: Call | Publish) -> bool:
     """Return whether a call is synchronous, at run time and no stream, or an awaited publish has `timeout: none`."""
-    if isinstance(call, Publish):  # producers have timeouts by default: only a stated lack counts
+    if isinstance(call, Publish):  # producers have timeouts by default, so only a disabled one counts
         return call.is_awaited and call.spec.timeout in (NONE, 0)
     return not call.spec.asynchronous and call.spec.phase == "runtime" and not stays_open(call)
 
@@ -183,7 +183,7 @@ def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _client_timeout(call: Call, analyses: Analyses) -> Bound | None:
-    """Return the time after which the SDK of the call's provider ends a try, or None if that is not known."""
+    """Return the time after which the SDK of the call's provider ends an attempt, or None if unknown."""
     if not isinstance(call.target, External) or technology_of(call.target) is None:
         return None
     return next(analyses.measures.limits_on(call.target, "answer_time", call.caller), None)
@@ -195,16 +195,17 @@ def _wait_summary(caller: str, wait: str, target: str) -> str:
 
 
 def _client_timeout_finding(call: Call, client: Bound, analyses: Analyses) -> Finding:
-    """Return the finding for a call that only its SDK ends. It is a question where the caller may have that long."""
+    """Return the finding for a call with only its SDK's timeout. It is a question if the caller can wait that long."""
     retries = client_retries(call)
-    tries = retries.default.value if retries is not None and retries.setting is None else 1.0
-    total = client.amount * float(tries)
+    attempts = retries.default.value if retries is not None and retries.setting is None else 1.0
+    total = client.amount * float(attempts)
     limit = run_limit(call.caller, analyses.measures)
     allowed = math.inf if limit is None else limit.seconds
     caller = call.caller.label
     target = name_targets(call)
-    each_try = f" on each of {show(float(tries))} attempts" if tries != 1 else ""
-    message = f"'{caller}' doesn't set a timeout for {target}, so the SDK waits {show(client.amount, 's')}{each_try}"
+    per_attempt = f" on each of {show(float(attempts))} attempts" if attempts != 1 else ""
+    sdk_timeout = show(client.amount, "s")
+    message = f"'{caller}' doesn't set a timeout for {target}, so the SDK waits {sdk_timeout}{per_attempt}"
     if total > allowed:
         message += f". '{caller}' hits its own {show(allowed, 's')} time limit first"
     else:
@@ -249,7 +250,7 @@ def _severity(caller: Component, analyses: Analyses, *, spreads: bool) -> Severi
 
 
 def _hang_spreads(call: Call, analyses: Analyses) -> bool:
-    """Return whether callers retry while the first try still waits, or the wait takes the slots of other requests."""
+    """Return whether callers retry while the first attempt still hangs, or the wait starves other requests."""
     return _can_starve_others(call, analyses) or _is_retried_while_it_waits(first_with_same_causes(call))
 
 
@@ -261,14 +262,14 @@ def _is_retried_while_it_waits(call: Call) -> bool:
 
 
 def _can_starve_others(call: Call, analyses: Analyses) -> bool:
-    """Return whether requests that wait for the call can take the slots of requests that do not need it."""
-    has_slots = stated(call.caller.spec, "capacity.concurrency") is not None and holds_a_slot(call)
-    shares_slots = has_slots and not (call.is_hard and is_always_made(call))
-    return shares_slots and not is_held_apart(call, analyses.capacity, analyses.retries)
+    """Return whether requests waiting for the call can tie up workers that unrelated requests need."""
+    holds_a_worker = stated(call.caller.spec, "capacity.concurrency") is not None and holds_a_slot(call)
+    shares_workers = holds_a_worker and not (call.is_hard and is_always_made(call))
+    return shares_workers and not is_held_apart(call, analyses.capacity, analyses.retries)
 
 
 def _publish_can_starve_others(publish: Publish, analyses: Analyses) -> bool:
-    """Return whether requests that wait for the broker can take the slots of requests that publish nothing."""
+    """Return whether requests waiting for the broker can tie up workers needed by requests that don't publish."""
     messages = analyses.load.of_publish(publish)
     if stated(publish.publisher.spec, "capacity.concurrency") is None or not isinstance(messages, Known):
         return False
@@ -277,12 +278,12 @@ def _publish_can_starve_others(publish: Publish, analyses: Analyses) -> bool:
 
 
 def _remedy(call: Call, analyses: Analyses) -> Remedy:
-    """Return the timeout to set, and a bulkhead if even that wait may take the slots of other requests."""
+    """Return the timeout to set, plus a bulkhead if even that wait may starve other requests of workers."""
     timeout = timeout_advice(analyses).first_timeout(call)
     if not _can_starve_others(call, analyses):
         return either(timeout)
-    slots = stated(call.caller.spec, "capacity.concurrency")
-    bulkhead = limit_waiting(call, int(FEW * slots), analyses)
+    concurrency = stated(call.caller.spec, "capacity.concurrency")
+    bulkhead = limit_waiting(call, int(FEW * concurrency), analyses)
     return either(joined(". ", filter(None, (timeout, bulkhead))))
 
 
@@ -336,7 +337,7 @@ def _publish_timeout_finding(publish: Publish, analyses: Analyses) -> Finding:
 
 
 def _ends_by_a_network(call: Call, analyses: Analyses) -> bool:
-    """Return whether a network on the way ends the call, by a stated timeout or by a default of its technology."""
+    """Return whether a network on the way ends the call, by a declared timeout or its technology's default."""
     for network in call.through:
         limit = getattr(network.spec, "timeout", None)
         if limit is None and (subject := analyses.measures.subject(network)) is not None:

@@ -111,7 +111,7 @@ def postgres_slots(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
         return
     readers = change_readers(subject)
     if store.spec.size is None and (wal_limit is None or wal_limit < 0):
-        free = None  # without `size`, this is the whole disk, which mustn't be shown as free space
+        free = None  # with an unknown data size, this is the whole disk, so don't show it as free space
     certain_readers = [name for name in readers if name not in store.system.manifest.projections]
     names = certain_readers or readers
     slot = f"the replication slot used by {listed_names(names)}" if names else "its standbys' replication slots"
