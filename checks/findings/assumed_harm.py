@@ -18,7 +18,7 @@ def traits_for(assumed_harm: tuple[str, ...]) -> tuple[Trait, ...]:
 
 
 def assume_data_matters(store: Component) -> tuple[str, ...]:
-    """Return that the data of a store, or the messages of a broker, must not be lost."""
+    """Return the assumption that a store's data, or a broker's messages, must not be lost."""
     if stated(store.spec, "tier") is not None or must_be_kept(store):
         return ()
     denial = _BEST_EFFORT
@@ -42,5 +42,5 @@ def assume_outage_matters(component: Component, analyses: Analyses) -> tuple[str
 
 
 def assume_duplicate_matters(targets: str) -> tuple[str, ...]:
-    """Return that duplicate writes are harmful. The names in `targets` are already quoted."""
+    """Return the assumption that duplicate writes are harmful. The names in `targets` are already quoted."""
     return (f"duplicate writes to {targets} are harmful. If not, set `duplicates: harmless` on the call",)

@@ -1,4 +1,4 @@
-"""The harm of findings whose harm depends on their figures. The scale is that of `archlint.plugin.check`."""
+"""Harm ratings that depend on a finding's numbers. They use the scale of `archlint.plugin.check`."""
 
 from __future__ import annotations
 
@@ -10,8 +10,12 @@ NARROW = 1.25
 
 
 def overload_harm(utilization: float) -> int:
-    """Return the harm (2, 4 or 5) of a utilization, which is demand divided by capacity at the stated peak.
+    """Return the harm (2, 4 or 5) of a utilization, which is demand divided by capacity at the declared peak.
 
     Below 1, requests only wait. From 1 on, each peak fails until the system is changed. From 2 on, most requests do.
     """
-    return OUTAGE if utilization >= 2 else 4 if utilization >= 1 else 2
+    if utilization >= 2:
+        return OUTAGE
+    if utilization >= 1:
+        return 4
+    return 2

@@ -15,8 +15,8 @@ Case = TypeVar("Case")
 class Grade(Generic[Case]):
     """A row of a table of severities.
 
-    `condition` says in words what `applies` tests. A row about a control that is not stated can have `strict`: its
-    severity in the profile strict.
+    `condition` says in words what `applies` tests. A row about an undeclared control can set `strict`, which is its
+    severity in the strict profile.
     """
 
     severity: Severity

@@ -36,7 +36,8 @@ def accept_risk(code: str) -> str:
 
 def listed_changes(changes: Sequence[Remedy]) -> Fix:
     """Return `a, b and c` with the edits of all."""
-    return joined(" and ", filter(None, (joined(", ", changes[:-1]), *changes[-1:])))
+    all_but_last = joined(", ", changes[:-1])
+    return joined(" and ", filter(None, (all_but_last, *changes[-1:])))
 
 
 def quoted_on_each(statement: str, elements: Iterable[Element], *, replaces: bool = False) -> Fix:
@@ -47,7 +48,7 @@ def quoted_on_each(statement: str, elements: Iterable[Element], *, replaces: boo
 @once  # each caller of a service asks for the same calls
 def passed_deadline(calls: tuple[Element, ...]) -> Remedy:
     """Return `deadline: propagated` with its edits, or "" if none of the calls is written as one."""
-    # The step of a fallback and the way in of a flow have no such field.
+    # Calls that stand for a fallback step or for a flow's entry have no such field.
     written = [call for call in calls if call.path[-2] == "calls"]
     return quoted_on_each("deadline: propagated", written) if written else ""
 

@@ -14,8 +14,12 @@ def answer_is_needed(call: Call) -> bool:
     if call.reads or harm_of_call(call) is Harm.HARMFUL:
         return True
     flows = [flow for flow in call.caller.entered_by if request_makes(call, flow) is not False]
-    return any(flow.spec.transactional or _OF_WRITES.intersection(flow.spec.requires or ()) for flow in flows)
+    for flow in flows:
+        write_guarantees = _WRITE_GUARANTEES.intersection(flow.spec.requires or ())
+        if flow.spec.transactional or write_guarantees:
+            return True
+    return False
 
 
-_OF_WRITES = frozenset({"DurableWrite", "LinearizableWrite", "ReadYourWrites", "SerializableTransaction"})
+_WRITE_GUARANTEES = frozenset({"DurableWrite", "LinearizableWrite", "ReadYourWrites", "SerializableTransaction"})
 """Guarantees that hold only if the answer comes after the write."""

@@ -15,20 +15,20 @@ from archlint.system.naming import name_targets
 
 
 def places_for_bursts(busy: float) -> int:
-    """Return the places of a bulkhead that almost never rejects a call while `busy` calls run on average."""
+    """Return the size of a bulkhead that almost never rejects a call while `busy` calls run on average."""
     # The square-root rule for Poisson arrivals; the constant covers a small mean.
     return math.ceil(busy + 4 * math.sqrt(busy)) + 3
 
 
 def limit_waiting(call: Call, most: int, analyses: Analyses) -> Remedy:
-    """Return the instruction to give the call half of its caller's slots, or what it needs, without a period.
+    """Return advice, without a period, to cap the call at half its caller's workers, or at what it needs if more.
 
-    Return "" if the call needs more than `most` slots of an instance.
+    Return "" if the call needs more than `most` workers per instance.
     """
-    slots = int(stated(call.caller.spec, "capacity.concurrency"))
+    workers = int(stated(call.caller.spec, "capacity.concurrency"))
     processes = of_processes(call.caller)
     needed = max(1, math.ceil(2 * _busy_in_one_instance(call, analyses)))
-    size = max(min(int(FEW * slots), most), needed)
+    size = max(min(int(FEW * workers), most), needed)
     if size > most:
         return ""
     # The bulkhead of a library counts inside one process.
@@ -42,13 +42,13 @@ def limit_waiting(call: Call, most: int, analyses: Analyses) -> Remedy:
         )
     counter = ", counted across all its processes," if processes > 1 else ""
     return (
-        f"Add a bulkhead that caps calls to {name_targets(call)} at {size} of each instance's {slots} workers"
+        f"Add a bulkhead that caps calls to {name_targets(call)} at {size} of each instance's {workers} workers"
         f"{counter} and rejects further calls (" + quoted_edit(f"bulkhead: {{max_concurrent: {size}}}", call) + ")"
     )
 
 
 def fewest_at_peak(service: Component, analyses: Analyses) -> int:
-    """Return the instances that run at peak, or 1. Without a stated target, autoscaling is assumed to run few."""
+    """Return the instances that run at peak, or 1. Autoscaling with no target is assumed to run few."""
     exact = analyses.capacity.instances_at_peak(service)
     if isinstance(exact, Known):
         return max(1, exact.value)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from itertools import chain, count
+from itertools import count
 
 from archlint.analysis.technology import dead_letters_at, runs
 from archlint.fix import manual_step
@@ -94,5 +94,8 @@ def _free_name(source: Topic) -> str:
     # In SQS, the dead letters of a FIFO queue go to a FIFO queue, whose name ends like this.
     ending = ".fifo" if name.endswith(".fifo") else ""
     stem = f"{name.removesuffix(ending)}-dead"
-    numbered = (f"{stem}-{number}{ending}" for number in count(2))
-    return next(free for free in chain([stem + ending], numbered) if free not in taken)
+    candidate = stem + ending
+    numbers = count(2)
+    while candidate in taken:
+        candidate = f"{stem}-{next(numbers)}{ending}"
+    return candidate

@@ -45,7 +45,7 @@ MAX_NAMED = 4
 _MAX_RESIZED = 8
 """The most pools that one fix changes."""
 USUAL_SIZE = 5
-"""Where neither threads nor load are stated, no smaller pool is advised."""
+"""The smallest pool to advise if neither threads nor load are declared."""
 POOLER_NODES = 2
 """A single pooler would be a single point of failure."""
 
@@ -85,7 +85,7 @@ def _share_connections(pools: Sequence[Pool], room: int, load: Load) -> list[Cle
 
 
 def _is_adjustable(pool: Pool) -> bool:
-    """Return whether the pool opens connections, belongs to the caller itself, and has a stated size."""
+    """Return whether the pool opens connections, belongs to the caller itself, and has a declared size."""
     has_size = present(stated(pool.call.spec, "pool.size")) is not None
     return pool.deploying > 0 and pool.holder is pool.call.caller and has_size
 
@@ -93,8 +93,8 @@ def _is_adjustable(pool: Pool) -> bool:
 def least_size(pool: Pool, load: Load) -> int:
     """Return the smallest size that works: a connection for each thread of a process, and enough for the peak."""
     call = pool.call
-    slots = present(stated(call.caller.spec, "capacity.concurrency")) or 0
-    threads = math.ceil(min(slots, limit_in_flight(call)) / of_processes(call.caller))
+    concurrency = present(stated(call.caller.spec, "capacity.concurrency")) or 0
+    threads = math.ceil(min(concurrency, limit_in_flight(call)) / of_processes(call.caller))
     if pool.size < threads:  # the threads already share connections
         threads = min(pool.size, USUAL_SIZE)
     in_use = [connections_in_use(sharer, load) for sharer in sharing_pool(call) if sharer.spec.pool != NONE]
@@ -126,6 +126,7 @@ def fewer_connections(
     room_for_largest = room - spare - sum(pool.deploying for pool in pools) + largest.deploying
     if sizes := smaller_pools(pools, room - spare, load):
         yield lower_pools(sizes)
+    # The largest pool belongs to a pooler, not to the caller.
     if largest.holder is not largest.call.caller:
         if room_for_largest >= largest.processes > 0:
             yield _limit_pooler(largest.holder, room_for_largest // largest.processes)

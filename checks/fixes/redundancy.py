@@ -207,12 +207,12 @@ def _count_for(component: Component, setup: Setup) -> int:
         return max(setup.count, 2 * today)  # the second zone needs the same capacity
     count = max(setup.count, today)
     if zones(component) and topology_of(component) is Topology.ERASURE_CODED:
-        return count + -count % _ZONES_OF_A_QUORUM
+        return count + -count % _ZONES_OF_A_QUORUM  # round up to a multiple of the zone count
     return count
 
 
 def _counts_to_raise(component: Component, field: str, count: int) -> Iterator[str]:
-    """Yield the other stated counts that would keep the component below `count` instances or copies."""
+    """Yield the other declared counts that would keep the component below `count` instances or copies."""
     bounds = (f"{count_field(component)}.max",) if field.endswith(".min") else ()
     for other in (*bounds, "voters", "replication.voters"):
         value = stated(component.spec, other)
@@ -289,6 +289,9 @@ def in_zones(component: Component, count: int) -> Remedy:
     fields = zones_to_state(component, count)
     placement = in_brackets(fields, component) if fields else in_new_zones(component, count)
     nodes = stated(component.spec, "nodes")
-    if placement and nodes and (balanced := possible_node_count(component, nodes, min_zones=count)) != nodes:
-        return placement + ", with " + edit("nodes", balanced, component) + " nodes (a multiple of the zone count)"
-    return placement
+    if not placement or not nodes:
+        return placement
+    balanced = possible_node_count(component, nodes, min_zones=count)
+    if balanced == nodes:
+        return placement
+    return placement + ", with " + edit("nodes", balanced, component) + " nodes (a multiple of the zone count)"

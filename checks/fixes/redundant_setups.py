@@ -130,5 +130,5 @@ def _is_own_entrance(component: Component) -> bool:
     """Return whether the component is a self-hosted proxy that requests of a flow reach first."""
     if not isinstance(component, Network) or component.is_imported or not runs_itself(component):
         return False
-    entrances = ((*flow.through, flow.entry)[0] for flow in component.system.flows.values())
+    entrances = (flow.through[0] if flow.through else flow.entry for flow in component.system.flows.values())
     return component in entrances

@@ -48,7 +48,7 @@ def scale_to(service: Component, count: int) -> Remedy:
 
 
 def edit_instances(component: Component, field: str, count: int, noun: str = "") -> Fix:
-    """Return a phrase such as `6 replicas`, with its edits. Stated counts of zones grow in proportion."""
+    """Return a phrase such as `6 replicas`, with its edits. Per-zone counts grow in proportion."""
     by_zone = placement(component, count) if isinstance(stated(component.spec, "zones"), dict) else {}
     in_zones = [implied_edit(f'zones["{zone}"]', str(number), component) for zone, number in by_zone.items()]
     return edit_count(field, sum(by_zone.values()) or count, noun, component) + joined("", in_zones)

@@ -1,4 +1,4 @@
-"""Advice on partition keys, and the reasons why what is stated about a key does not protect its partition."""
+"""Advice on partition keys, and the reasons why a key's declared protections aren't enough."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _NO_SPLIT = "the key isn't split"
 
 
 def unless_split(finding: Finding, component: Component) -> Finding:
-    """Return the finding with why the key does not spread; at most a warning if a pattern splits it somehow."""
+    """Add why the key doesn't spread load. If a pattern splits the key, also cap the severity at a warning."""
     finding = with_shortfalls(finding, shortfalls_of_key(component, hot_key(component)))
     if not is_split_somehow(component):
         return finding
@@ -44,9 +44,9 @@ def unless_split(finding: Finding, component: Component) -> Finding:
 
 def with_shortfalls(finding: Finding, shortfalls: Iterable[Shortfall | None]) -> Finding:
     """Return the finding with the reason of each protection that falls short at the end of its message."""
-    found = [shortfall for shortfall in shortfalls if shortfall is not None]
-    reasons = dict.fromkeys(upper_first(shortfall.reason) for shortfall in found)
-    assumptions = (*finding.also_assumes, *assumed_by(*found))
+    known = [shortfall for shortfall in shortfalls if shortfall is not None]
+    reasons = dict.fromkeys(upper_first(shortfall.reason) for shortfall in known)
+    assumptions = (*finding.also_assumes, *assumed_by(*known))
     return replace(finding, message=". ".join((finding.message, *reasons)), also_assumes=assumptions)
 
 
@@ -70,15 +70,18 @@ def quoted_name(name: str) -> str:
     return name if re.fullmatch(r"[A-Za-z_][\w +-]*", name) else json.dumps(name)
 
 
-def replace_key(component: Component, figure: str, *, name: str = "NEW_KEY", key: Key | None = None) -> Remedy:
-    """Return the instruction to state a new key with this figure. The figures of the old key are not true of it."""
+def replace_key(component: Component, fields: str, *, name: str = "NEW_KEY", key: Key | None = None) -> Remedy:
+    """Return the instruction to declare a new key with these `fields`, such as `hottest: 5%`.
+
+    It replaces the whole entry, because the old key's values don't apply to the new one.
+    """
     written = quoted_name(name)
     if key is not None and key.is_of_index:
         sparse = "" if key.share_of_writes is None else f", share: {show(key.share_of_writes, 'fraction')}"
-        entry = f"{{name: {written}, {figure}{sparse}}}"
+        entry = f"{{name: {written}, {fields}{sparse}}}"
         change = Fix((Alternative(f"`{entry}`", (FieldEdit(key.field, entry, component, replaces=True),)),))
         return "Replace the index's entry in `indexes.keys` with " + change
-    statement = quoted_edit(f"partition_key: {{name: {written}, {figure}}}", component, replaces=True)
+    statement = quoted_edit(f"partition_key: {{name: {written}, {fields}}}", component, replaces=True)
     advice = "Replace the old key with " + statement
     senders = (component, *component.publishers) if isinstance(component, Topic) else ()
     with_key = [sender for sender in senders if stated(sender.spec, "key") not in (None, NONE)]

@@ -33,25 +33,25 @@ UPSTREAM = "upstream_wait"
 """The measures of how long a function may run, and of how long a gateway waits."""
 
 _USUAL_TIMEOUT = 0.25
-"""The shortest timeout to advise for a target whose latency is not stated, in seconds."""
+"""The shortest timeout to advise for a target with no declared latency, in seconds."""
 _AMPLE_TIMEOUT = 1.0
 """The timeout that such a target keeps where the callers must wait longer anyway."""
 _P99_PER_MEAN = -math.log(0.01)
-"""Where only a mean is stated, the latency is assumed to be exponential."""
+"""If only a mean is declared, the latency is assumed to be exponential."""
 _MARGIN = 1.5
 """A timeout at the p99 cuts off 1% of good answers. With an exponential tail, the p99.9 is 1.5 times the p99."""
 _FIRST_TIMEOUT = 5.0
 """The timeout to advise for a call that has none, if nothing says how long its target takes."""
 _SHORTEST_OF_MODEL = 10.0
-"""The shortest timeout to advise for a language model whose latency is not stated."""
+"""The shortest timeout to advise for a language model with no declared latency."""
 _FIRST_PAUSE = 0.05
 _LONGEST_PAUSE = 1.0
 BACKOFF = "retries: {backoff: exponential, base: 50ms, max: 1s, jitter: full}"
-"""What a call that does not wait between tries is advised to state. Advised timeouts leave time for these pauses."""
+"""The advised policy for a call that retries without backoff. Advised timeouts leave time for these pauses."""
 _SHARE_FOR_CALLS = 0.9
 """The rest of a caller's timeout is for the service's own work and for its answer."""
-_FEWEST_TRIES = 2
-_MOST_TRIES = 10
+_MIN_ATTEMPTS = 2
+_MAX_ATTEMPTS = 10
 _MOST_NAMED = 6
 _MOST_LAYERS = 6
 """How many layers of calls below a call count. It also ends cycles."""
@@ -60,7 +60,7 @@ _MOST_RAISED_WITH_CYCLE = 100
 
 
 @dataclass(frozen=True, slots=True)
-class _Changes:
+class _TimeoutChanges:
     """Distinct changes for one sentence: the `first`, which it may name, and the `later` ones joined as one Fix.
 
     All findings of a service share them, so none of them has to walk through the changes of all its calls.
@@ -71,18 +71,18 @@ class _Changes:
     count: int
 
     @classmethod
-    def of(cls, changes: Iterable[Fix]) -> _Changes:
+    def of(cls, changes: Iterable[Fix]) -> _TimeoutChanges:
         distinct = tuple(dict.fromkeys(changes))
         first = distinct[: _MOST_NAMED + 1]
         return cls(first, with_edits_of("", distinct[len(first) :]), len(distinct))
 
 
 @dataclass(frozen=True, slots=True)
-class _Plan:
-    """The timeout of each call of a request in seconds, and the most tries that a call keeps."""
+class _TimeoutPlan:
+    """The timeout of each call of a request in seconds, and the most attempts that a call keeps."""
 
     timeouts: Mapping[Call, float]
-    most_tries: int
+    max_attempts: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,9 +122,9 @@ class TimeoutAdvice:
         """Return the shortest timeout that is unlikely to cut off good answers, also of a target without a latency."""
         return max(self.shortest(call), _USUAL_TIMEOUT if self._latency(call) else _AMPLE_TIMEOUT)
 
-    @once  # all callers of one service ask the same
+    @once  # every caller of a service needs the same result
     def shorten(self, calls: tuple[Call, ...], limit: float) -> NewTimeouts | None:
-        """Return the changes with which all tries of the calls end within the limit; None if the targets need more."""
+        """Return the changes that fit all attempts of the calls into the limit, or None if the targets need more."""
         plan = self._plan_within(calls, limit)
         if plan is None:
             return None
@@ -136,7 +136,7 @@ class TimeoutAdvice:
         return healthy_calls_must_fit([name_targets(call) for call in shortened if not self._has_latency(call)])
 
     def raise_outer(self, outer_calls: Sequence[Call], callee: Caller, wait: float) -> str:
-        """Return the alternative to a cut: all callers up the chain wait for a callee that needs `wait` seconds."""
+        """Return the alternative to shorter timeouts: all callers up the chain give the callee `wait` seconds."""
         if math.isinf(wait):
             return ""
         timeouts = _longer_timeouts(tuple(outer_calls), callee, _with_own_work(wait))
@@ -168,7 +168,7 @@ class TimeoutAdvice:
 
     @once
     def planned(self, call: Call, layers: int = _MOST_LAYERS) -> float:
-        """Return how long a try of the call may take once the Fixes of the layers above it are followed."""
+        """Return how long one attempt may take once the fixes for the layers above the call are applied."""
         stated_limit = try_limit(call)
         seconds = stated_limit.value if isinstance(stated_limit, Known) else math.inf
         limit = self._time_left(call, layers)
@@ -185,7 +185,7 @@ class TimeoutAdvice:
         wanted = max(latency, self._longest_work(call)) or (MODEL_TIMEOUT if asks_a_model(call) else _FIRST_TIMEOUT)
         durations = round_durations(wanted, down_to=self.shortest(call) or _USUAL_TIMEOUT)
         room = _SHARE_FOR_CALLS * self._time_left(call)
-        fitting = (seconds for seconds in durations if not exceeds(_total_time({call: seconds}, _MOST_TRIES), room))
+        fitting = (seconds for seconds in durations if not exceeds(_total_time({call: seconds}, _MAX_ATTEMPTS), room))
         seconds = next(fitting, self.shortest(call) or _USUAL_TIMEOUT)
         advice = "Set `timeout` to " + edit("timeout", at_least(seconds, "s").text, call)
         if not latency:
@@ -210,9 +210,9 @@ class TimeoutAdvice:
         """Return the changes that let callers wait for the call with this timeout, or "" if they already do."""
         if not call.follows_request:
             return ""
-        return self._wait_for(first_with_same_causes(call), _total_time({call: timeout}, _FEWEST_TRIES))
+        return self._wait_for(first_with_same_causes(call), _total_time({call: timeout}, _MIN_ATTEMPTS))
 
-    @once  # all calls of one service ask the same
+    @once  # every call of a service needs the same result
     def _wait_for(self, call: Call, total: float) -> Remedy:
         """Return the changes that let callers wait so long for the call, or "" if they already do."""
         outer_calls = [outer for outer in calls_that_wait_for(call) if exceeds(total, _timeout_of(outer))]
@@ -222,49 +222,49 @@ class TimeoutAdvice:
         return _set_sentence(_longer_waits(tuple(outer_calls), call.caller, needed))
 
     @once
-    def _plan_within(self, calls: tuple[Call, ...], limit: float) -> _Plan | None:
+    def _plan_within(self, calls: tuple[Call, ...], limit: float) -> _TimeoutPlan | None:
         """Return the longest timeouts with which the calls end within the limit, or None if the targets need more."""
         room = _SHARE_FOR_CALLS * limit
         shortest = {call: self.shortest(call) for call in calls}
-        if exceeds(_total_time(shortest, _FEWEST_TRIES), room):
+        if exceeds(_total_time(shortest, _MIN_ATTEMPTS), room):
             return None
-        # Give up tries before a timeout gets so short that it may cut off good answers.
-        for most_tries, least in ((_MOST_TRIES, _AMPLE_TIMEOUT), (_FEWEST_TRIES, min(_USUAL_TIMEOUT, limit / 10))):
+        # Drop retries before a timeout gets so short that it may cut off good answers.
+        for max_attempts, least in ((_MAX_ATTEMPTS, _AMPLE_TIMEOUT), (_MIN_ATTEMPTS, min(_USUAL_TIMEOUT, limit / 10))):
             for longest in round_durations(limit, down_to=least):
                 timeouts = {call: max(shortest[call], min(_timeout_of(call), longest)) for call in calls}
-                if not exceeds(_total_time(timeouts, most_tries), room):
-                    return _Plan(timeouts, most_tries)
+                if not exceeds(_total_time(timeouts, max_attempts), room):
+                    return _TimeoutPlan(timeouts, max_attempts)
         return None
 
     @once
-    def _tightest_plan(self, calls: tuple[Call, ...]) -> _Plan:
+    def _tightest_plan(self, calls: tuple[Call, ...]) -> _TimeoutPlan:
         """Return the timeouts that give the calls only the time that they need."""
         timeouts = {call: self.shortest(call) or min(_AMPLE_TIMEOUT, _timeout_of(call)) for call in calls}
-        return _Plan(timeouts, _FEWEST_TRIES)
+        return _TimeoutPlan(timeouts, _MIN_ATTEMPTS)
 
     @once
-    def _tightest(self, calls: tuple[Call, ...]) -> tuple[float, _Changes, str]:
+    def _tightest(self, calls: tuple[Call, ...]) -> tuple[float, _TimeoutChanges, str]:
         """Return the least time that a caller must wait for the calls, the changes this takes, and their caveat."""
         plan = self._tightest_plan(calls)
         changes, caveat = self._changes_down_the_chain(plan)
-        return _with_own_work(_total_time(plan.timeouts, plan.most_tries)), changes, caveat
+        return _with_own_work(_total_time(plan.timeouts, plan.max_attempts)), changes, caveat
 
-    def _changes_down_the_chain(self, first: _Plan) -> tuple[_Changes, str]:
+    def _changes_down_the_chain(self, first: _TimeoutPlan) -> tuple[_TimeoutChanges, str]:
         """Return the changes of a plan and of all timeouts below it that would no longer fit, and their caveat."""
         timeouts: dict[Call, float] = {}
-        tries: dict[Call, int] = {}
+        attempts: dict[Call, int] = {}
         pending = deque([(first, _MOST_LAYERS)])
         while pending:
             plan, layers = pending.popleft()
             for call, seconds in plan.timeouts.items():
-                tries[call] = min(plan.most_tries, tries.get(call, _MOST_TRIES))
+                attempts[call] = min(plan.max_attempts, attempts.get(call, _MAX_ATTEMPTS))
                 if exceeds(timeouts.get(call, _timeout_of(call)), seconds):
                     timeouts[call] = seconds
                     if layers:
                         pending.extend((inner, layers - 1) for inner in self._inner_plans(call, seconds))
-        return _Changes.of([*_shorter_timeouts(timeouts), *_fewer_tries(tries)]), self.caveat(timeouts)
+        return _TimeoutChanges.of([*_shorter_timeouts(timeouts), *_fewer_attempts(attempts)]), self.caveat(timeouts)
 
-    def _inner_plans(self, call: Call, timeout: float) -> Iterator[_Plan]:
+    def _inner_plans(self, call: Call, timeout: float) -> Iterator[_TimeoutPlan]:
         """Yield a plan for each kind of work of the call's targets that would outlast this timeout."""
         if call.spec.cancellation is True:
             return
@@ -297,19 +297,19 @@ class TimeoutAdvice:
         return self._times_left[kind]
 
     def _latency(self, call: Call) -> float:
-        """Return the timeout that the stated latency of the call's targets needs, or 0 if they state none."""
+        """Return the timeout needed for the declared latency of the call's targets, or 0 if they declare none."""
         times = [0.0]
         for target in call.targets:
             latency = self._analyses.latencies.quantiles(target)
             slowest = max([latency.mean, *(seconds for _, seconds in latency.points)])
             has_tail = latency.least(0.99) > latency.least(0.5)
             ample = with_margin(slowest if has_tail else _P99_PER_MEAN * slowest)
-            # A timeout that covers all stated figures need not grow.
+            # A timeout that covers all declared latencies need not grow.
             times.append(ample if exceeds(slowest, _timeout_of(call)) else min(ample, _timeout_of(call)))
         return max(times)
 
     def _longest_work(self, call: Call) -> float:
-        """Return the timeout that covers the calls of the call's targets as they are stated, or 0."""
+        """Return the timeout that covers the targets' own calls with their current settings, or 0."""
         longest = max((step.seconds for work in self._inner_work(call) for step in work.steps), default=0.0)
         return _with_own_work(longest)
 
@@ -322,10 +322,10 @@ class TimeoutAdvice:
         return _with_own_work(max(totals)) if totals else 0.0
 
     def _shortest_total(self, calls: tuple[Call, ...], layers: int) -> float:
-        """Return the time of all tries of the calls, if each has its shortest timeout."""
+        """Return the time of all attempts of the calls, if each has its shortest timeout."""
         if (calls, layers) not in self._totals:
             timeouts = {call: self._shortest_or_usual(call, layers) for call in calls}
-            self._totals[calls, layers] = _total_time(timeouts, _FEWEST_TRIES)
+            self._totals[calls, layers] = _total_time(timeouts, _MIN_ATTEMPTS)
         return self._totals[calls, layers]
 
     def _shortest_or_usual(self, call: Call, layers: int) -> float:
@@ -378,43 +378,46 @@ def _timeout_of(call: Call) -> float:
 
 
 def _least_for_model(call: Call) -> float:
-    """Return the time that a call to a language model keeps in any advice; 0 for other calls."""
+    """Return the shortest timeout to advise for a call to a language model, or 0 for other calls."""
     return min(_SHORTEST_OF_MODEL, _timeout_of(call)) if asks_a_model(call) else 0.0
 
 
-def _tries_of(call: Call) -> float:
-    tries = tries_of_slow(call)
-    return tries.value if isinstance(tries, Known) else 1.0
+def _attempts_of(call: Call) -> float:
+    attempts = tries_of_slow(call)
+    return attempts.value if isinstance(attempts, Known) else 1.0
 
 
-def _total_time(timeouts: Mapping[Call, float], most_tries: int) -> float:
-    """Return how long a request waits if every try of every call times out."""
+def _total_time(timeouts: Mapping[Call, float], max_attempts: int) -> float:
+    """Return how long a request waits if every attempt of every call times out."""
     times = {}
     for call, timeout in timeouts.items():
-        tries = int(min(_tries_of(call), most_tries))
-        times[call] = rounds(call) * (tries * timeout + _pauses(call, tries))
+        attempts = int(min(_attempts_of(call), max_attempts))
+        times[call] = rounds(call) * (attempts * timeout + _pauses(call, attempts))
     return in_sequence(times)
 
 
-def _pauses(call: Call, tries: int) -> float:
-    """Return the time between all tries: as stated, or with the advised backoff."""
-    if tries <= 1:
+def _pauses(call: Call, attempts: int) -> float:
+    """Return the total backoff between the attempts: the declared one, or else the advised one."""
+    if attempts <= 1:
         return 0.0
-    advised = (min(_LONGEST_PAUSE, _FIRST_PAUSE * 2**retry) for retry in range(tries - 1))
-    return total_wait(call.spec.retries, tries) or sum(advised)
+    advised = (min(_LONGEST_PAUSE, _FIRST_PAUSE * 2**retry) for retry in range(attempts - 1))
+    return total_wait(call.spec.retries, attempts) or sum(advised)
 
 
 @once
-def _longer_waits(outer_calls: tuple[Call, ...], callee: Caller, seconds: float) -> _Changes:
+def _longer_waits(outer_calls: tuple[Call, ...], callee: Caller, seconds: float) -> _TimeoutChanges:
     """Return the changes with which the outer calls, and all that wait for them, give the callee this long."""
     timeouts = _longer_timeouts(outer_calls, callee, seconds)
-    return _Changes.of(_timeout_change(waiter, at_least(timeout, "s").text) for waiter, timeout in timeouts.items())
+    return _TimeoutChanges.of(
+        _timeout_change(waiter, at_least(timeout, "s").text) for waiter, timeout in timeouts.items()
+    )
 
 
 @once
 def _longer_timeouts(outer_calls: tuple[Call, ...], callee: Caller, seconds: float) -> dict[Call | Component, float]:
     """Return the new timeout of each call, network and service up the chain that gives up on the callee too soon."""
     timeouts: dict[Call | Component, float] = {}
+    # Each entry has the calls to examine, the services below them (nearest first), and the time that those need.
     pending: deque[tuple[Sequence[Call], tuple[Caller, ...], float]] = deque([(outer_calls, (callee,), seconds)])
     has_cycle = False
     while pending:
@@ -427,10 +430,12 @@ def _longer_timeouts(outer_calls: tuple[Call, ...], callee: Caller, seconds: flo
             if outer.caller in chain:  # no timeouts nest in a cycle
                 has_cycle = True
                 continue
-            early = [waiter for waiter, limit in _limits_on_path(outer) if exceeds(wait, timeouts.get(waiter, limit))]
-            timeouts.update(dict.fromkeys(early, timeout))
-            if early and outer.follows_request and not has_deadline(outer) and len(chain) < _MOST_LAYERS:
-                total = _total_time({outer: timeout}, _MOST_TRIES)
+            too_short = [
+                waiter for waiter, limit in _limits_on_path(outer) if exceeds(wait, timeouts.get(waiter, limit))
+            ]
+            timeouts.update(dict.fromkeys(too_short, timeout))
+            if too_short and outer.follows_request and not has_deadline(outer) and len(chain) < _MOST_LAYERS:
+                total = _total_time({outer: timeout}, _MAX_ATTEMPTS)
                 pending.append((waits_above(outer), (outer.caller, *chain), total))
         if exceeds(wait, timeouts.get(chain[0], request_limit(chain[0]))):
             timeouts[chain[0]] = timeout
@@ -462,19 +467,23 @@ def _shorter_timeouts(timeouts: Mapping[Call, float]) -> list[Fix]:
     return [_timeout_change(call, at_most(seconds, "s").text) for call, seconds in timeouts.items()]
 
 
-def _fewer_tries(most_tries: Mapping[Call, int]) -> list[Fix]:
+def _fewer_attempts(max_attempts: Mapping[Call, int]) -> list[Fix]:
     return [
-        "`retries.attempts` to " + edit("retries.attempts", tries, call) + f" for {_short_name(call)}"
-        for call, tries in most_tries.items()
-        if _tries_of(call) > tries
+        "`retries.attempts` to " + edit("retries.attempts", attempts, call) + f" for {_short_name(call)}"
+        for call, attempts in max_attempts.items()
+        if _attempts_of(call) > attempts
     ]
 
 
-def _set_sentence(*groups: _Changes, verb: str = "Set") -> Remedy:
-    """Return the instruction to make the changes of the groups, no two of which have the same change."""
+def _set_sentence(*groups: _TimeoutChanges, verb: str = "Set") -> Remedy:
+    """Return one instruction for all changes of the disjoint groups. It names the first few and counts the rest."""
     count = sum(group.count for group in groups)
+    if not count:
+        return ""
     if count <= _MOST_NAMED + 1:
-        return f"{verb} " + listed_changes([change for group in groups for change in group.first]) if count else ""
-    changes = [change for group in groups for change in (*group.first, group.later) if change.alternatives[0].edits]
+        return f"{verb} " + listed_changes([change for group in groups for change in group.first])
+    changes = []
+    for group in groups:
+        changes += [change for change in (*group.first, group.later) if change.alternatives[0].edits]
     more = with_edits_of(f"{count - _MOST_NAMED:,} more", changes[_MOST_NAMED:])
     return f"{verb} " + joined(", ", changes[:_MOST_NAMED]) + ", and change " + more + " in the same way"

@@ -17,23 +17,26 @@ USUAL_KEPT = "50GB"
 
 
 def free_disk_bytes(store: Datastore) -> float | None:
-    """Return an upper bound of the free bytes on one node's disk, or None if the disk size is not stated."""
+    """Return an upper bound of the free bytes on one node's disk, or None if the disk size isn't set."""
     disk = stated(store.spec, "disk.size")
     data = stated(store.spec, "size")
     return None if disk is None else max(0.0, disk - (data or 0.0) * share_of_a_node(store))
 
 
 def is_too_old_for_limit(store: Component) -> bool:
-    return (release_of(store) or (KEPT_SINCE,))[0] < KEPT_SINCE
+    release = release_of(store)
+    if not release:
+        return False
+    return release[0] < KEPT_SINCE
 
 
 def set_wal_limit(store: Component, free: float | None) -> Fix:
-    """Return the instruction to keep at most half of the `free` bytes for a slot, without a period."""
+    """Return the instruction to cap a replication slot at half of the `free` bytes, without a period."""
     return set_settings(store, {KEPT: round_down(free / 2, "B").text if free else USUAL_KEPT})
 
 
 def limit_new_slot(store: Component) -> Remedy:
-    """Return the clause that limits the slot of a new reader of the log, or "" if the store needs or has no limit."""
+    """Return the clause that caps a new replication slot, or "" if a cap is unsupported or already set."""
     if not isinstance(store, Datastore) or not is_postgresql(store):
         return ""
     if is_too_old_for_limit(store) or named_setting(store, KEPT):

@@ -23,7 +23,8 @@ def names_in_brackets(names: list[str]) -> str:
 def zones_to_state(component: Component, count: int) -> tuple[str, ...]:
     """Return the field that places the component in `count` zones of its region, such as `zones: [a, b]`.
 
-    Return nothing if the component states no zones or enough, places each member, or its region has too few.
+    Return nothing if the component sets no zones or already has enough, places each member individually, or is in a
+    region with too few zones.
     """
     own_zones = zones(component)
     if not 0 < len(own_zones) < count or isinstance(stated(component.spec, "replication.members"), list):

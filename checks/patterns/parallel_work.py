@@ -99,15 +99,15 @@ def scatter_gather_all_or_nothing(call: Call, analyses: Analyses) -> Iterator[Fi
         return
     if availability_bound(target) is not None and not has_too_few_requests(target):
         raise NotApplicable
-    stated_figures = (stated(target.spec, f"{source}.availability") for source in ("own", "sla", "slo"))
-    figures = (measured_availability(target), *stated_figures)
-    availability = next((figure for figure in figures if isinstance(figure, float)), None)
-    promise = analyses.objectives.availability(call.caller)
-    if promise is None or not isinstance(availability, int | float):
+    declared = (stated(target.spec, f"{source}.availability") for source in ("own", "sla", "slo"))
+    candidates = (measured_availability(target), *declared)
+    availability = next((value for value in candidates if isinstance(value, float)), None)
+    slo = analyses.objectives.availability(call.caller)
+    if slo is None or not isinstance(availability, int | float):
         raise NotApplicable
-    objective = promise.value
-    flow = promise.flow
-    combined = 1 - min(1.0, promise.share * float(call.spec.share)) * (1 - availability**count)
+    objective = slo.value
+    flow = slo.flow
+    combined = 1 - min(1.0, slo.share * float(call.spec.share)) * (1 - availability**count)
     if combined >= objective:
         return
     yield Finding(
@@ -177,22 +177,22 @@ def bulkhead_not_isolated(call: Call, analyses: Analyses) -> Iterator[Finding]:
         externals: {bank: {}}
     """
     max_calls = stated(call.spec, "bulkhead.max_concurrent")
-    slots = stated(call.caller.spec, "capacity.concurrency")
+    workers = stated(call.caller.spec, "capacity.concurrency")
     others = [other for other in call.caller.calls if other.targets != call.targets and not other.spec.asynchronous]
     is_absent = call.spec.bulkhead == NONE
-    if (max_calls is None and not is_absent) or slots is None or not others or call.spec.asynchronous:
+    if (max_calls is None and not is_absent) or workers is None or not others or call.spec.asynchronous:
         raise NotApplicable
     max_calls = limit_in_flight(call)
     queued = stated(call.spec, "bulkhead.max_waiting") or 0
-    if min(max_calls, limit_at_pool(call, fewest(call.caller), analyses.load)) < slots:
+    if min(max_calls, limit_at_pool(call, fewest(call.caller), analyses.load)) < workers:
         return
-    fills = _fills_slots(call, slots, analyses)
+    ties_up_all = _ties_up_all_workers(call, workers, analyses)
     if is_absent:
-        if fills is None:  # else LAW024 judges it
-            yield _no_bulkhead_finding(call, others[0], slots)
+        if ties_up_all is None:  # otherwise LAW024 checks it
+            yield _no_bulkhead_finding(call, others[0], workers)
         return
-    severity = INFO if fills is False else WARNING
-    largest_bulkhead = slots - queued - 1
+    severity = INFO if ties_up_all is False else WARNING
+    largest_bulkhead = workers - queued - 1
     queue_text = f" (including {show(queued)} queued)" if queued else ""
     yield Finding(
         at=call,
@@ -200,12 +200,12 @@ def bulkhead_not_isolated(call: Call, analyses: Analyses) -> Iterator[Finding]:
         severity=severity,
         message=(
             f"The bulkhead for {name_targets(call)} allows {show(max_calls, 'calls')} at once{queue_text}, but each "
-            f"'{call.caller.label}' instance has only {show(slots, 'workers')}. If {name_targets(call)} is slow, none "
-            f"are left for calls to {name_targets(others[0])}"
+            f"'{call.caller.label}' instance has only {show(workers, 'workers')}. If {name_targets(call)} is slow, "
+            f"none are left for calls to {name_targets(others[0])}"
         ),
         summary=f"the bulkhead for {name_targets(call)} is too large",
-        exposure=max_calls / slots if slots else None,
-        evidence=(Evidence("calls allowed", max_calls), Evidence("slots", slots)),
+        exposure=max_calls / workers if workers else None,
+        evidence=(Evidence("calls allowed", max_calls), Evidence("slots", workers)),
         formula="bulkhead < workers per instance",
         clears=(Clear("bulkhead.max_concurrent", largest_bulkhead, str(int(largest_bulkhead)), severity),)
         if largest_bulkhead > 0
@@ -215,24 +215,24 @@ def bulkhead_not_isolated(call: Call, analyses: Analyses) -> Iterator[Finding]:
     )
 
 
-def _fills_slots(call: Call, slots: float, analyses: Analyses) -> bool | None:
-    """Return whether the requests that wait for a slow target at peak take all slots; None if a figure is missing."""
+def _ties_up_all_workers(call: Call, workers: float, analyses: Analyses) -> bool | None:
+    """Return whether requests waiting for a slow target tie up all workers at peak, or None if unknown."""
     waiting = requests_waiting([call], analyses.load, analyses.retries)
     count = analyses.capacity.most_at_peak(call.caller)
     if is_held_apart(call, analyses.capacity, analyses.retries):
         return False
-    return (
-        bool(waiting.value > slots * count.value) if isinstance(waiting, Known) and isinstance(count, Known) else None
-    )
+    if not isinstance(waiting, Known) or not isinstance(count, Known):
+        return None
+    return bool(waiting.value > workers * count.value)
 
 
-def _no_bulkhead_finding(call: Call, other: Call, slots: float) -> Finding:
+def _no_bulkhead_finding(call: Call, other: Call, workers: float) -> Finding:
     return Finding(
         at=call,
         field="bulkhead",
         message=(
             f"'{call.caller.label}' has no bulkhead for {name_targets(call)}. If {name_targets(call)} is slow, it may "
-            f"tie up {show_all(slots, 'workers')} in an instance, leaving none for calls to {name_targets(other)}"
+            f"tie up {show_all(workers, 'workers')} in an instance, leaving none for calls to {name_targets(other)}"
         ),
         summary=f"no bulkhead for {name_targets(call)}",
         remedy="Set `bulkhead.max_concurrent` to twice the normal concurrency (rate x latency).",
@@ -284,13 +284,12 @@ def batch_delay_over_objective(consume: Consume, analyses: Analyses) -> Iterator
         brokers: {events: {topics: {orders: {}}}}
     """
     delay = _batch_delay(consume, analyses)
-    promised = allowed_lag(consume, analyses.objectives)
+    lag_limit = allowed_lag(consume, analyses.objectives)
     if not isinstance(delay, int | float):
         raise NotApplicable
-    if promised is None:
+    if lag_limit is None:
         raise Unknown("max_lag")
-    allowed = promised.seconds
-    promise = Related(promised.at, "", promised.field)
+    allowed = lag_limit.seconds
     if delay <= allowed or _fills_within(consume, allowed, analyses):
         return
     yield Finding(
@@ -306,7 +305,7 @@ def batch_delay_over_objective(consume: Consume, analyses: Analyses) -> Iterator
         formula="batch.delay <= max_lag",
         clears=(Clear("batch.delay", allowed, show(allowed, "s"), ERROR),),
         remedy="Set `batch.delay` to " + edit("batch.delay", show(allowed / 2, "s")) + " or less.",
-        related=(Related(promise.at, "sets the allowed lag", promise.field),),
+        related=(Related(lag_limit.at, "sets the allowed lag", lag_limit.field),),
     )
 
 

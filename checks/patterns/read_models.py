@@ -80,14 +80,15 @@ def projection_lag_over_promise(system: System, analyses: Analyses) -> Iterator[
     """
     for projection in Projection.all_in(system):
         lag = projection.spec.lag_p99
-        promised = projection.spec.max_lag
+        max_lag = projection.spec.max_lag
         if lag is None:
             continue
-        if promised is not None and lag > promised:
-            yield _lag_finding(projection, lag, promised, projection, "max_lag", "its `max_lag` allows")
+        if max_lag is not None and lag > max_lag:
+            yield _lag_finding(projection, lag, max_lag, projection, "max_lag", "its `max_lag` allows")
             continue
         target = find_component(system, projection.spec.to)
-        for consume in _consumes_that_fill(projection) if promised is None else ():
+        consumes = _consumes_that_fill(projection) if max_lag is None else ()
+        for consume in consumes:
             if consume.spec.max_lag is not None and lag > consume.spec.max_lag:
                 yield _lag_finding(
                     projection,
@@ -109,7 +110,9 @@ def projection_lag_over_promise(system: System, analyses: Analyses) -> Iterator[
 def _consumes_that_fill(projection: Projection) -> Iterator[Consume]:
     """Yield the consumes of the projection's source topic whose consumer may write to the projection's target."""
     topic = projection.system.topics.get(projection.spec.source or "")
-    for consume in topic.consumers if topic is not None else ():
+    if topic is None:
+        return
+    for consume in topic.consumers:
         if any(call.name == projection.spec.to and call.may_write for call in calls_of_message(consume)):
             yield consume
 
@@ -222,11 +225,11 @@ def no_fallback_to_the_write_side(system: System, analyses: Analyses) -> Iterato
                 continue
             downtime = max((seconds for call, seconds in unanswered if _flow_needs_call(flow, call)), default=0.0)
             slo = analyses.promises.objective(flow)
-            promised = stated(slo, "availability")
+            availability = stated(slo, "availability")
             window = window_of(flow)
-            if promised is None or downtime <= (1 - promised) * window:
+            if availability is None or downtime <= (1 - availability) * window:
                 continue
-            budget = (1 - promised) * window
+            budget = (1 - availability) * window
             yield Finding(
                 at=projection,
                 field="fallback",
@@ -253,9 +256,10 @@ def _downtimes(target: Component, rebuild: float) -> Iterator[tuple[Call, float]
     yield from ((call, rebuild) for call in _reads_without_fallback(target))
     for cache in (edge.source for edge in target.incoming if edge.kind == "backed_by" and edge.fails_requests):
         ttl = stated(cache.spec, "ttl")
-        hits = stated(cache.spec, "hit_ratio")
+        hit_ratio = stated(cache.spec, "hit_ratio")
         # A cache answers its hits until its entries expire.
-        covered = (min(ttl, rebuild) if isinstance(ttl, float) else rebuild) * (1.0 if hits is None else hits)
+        cached_for = min(ttl, rebuild) if isinstance(ttl, float) else rebuild
+        covered = cached_for * (1.0 if hit_ratio is None else hit_ratio)
         yield from ((call, rebuild - covered) for call in _reads_without_fallback(cache))
 
 

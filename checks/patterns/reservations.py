@@ -80,8 +80,9 @@ def escrow_lock_outlives_reservation(system: System, analyses: Analyses) -> Iter
             lock = None
             lock_time = reservation.spec.lock_ttl
         if lock_time == "none" or (lock_time is None and lock is not None and lock.spec.hold):
-            # as long as its holder wants, which is short for the lock of a row
-            lock_time = (None if lock is None else lock.spec.hold) or math.inf
+            # Without a TTL, the lock lasts as long as it is held, which is short for a row lock.
+            hold = None if lock is None else lock.spec.hold
+            lock_time = hold or math.inf
         ttl = lifetime_of(system, reservation.spec)
         if not isinstance(ttl, int | float) or not isinstance(lock_time, int | float) or lock_time <= ttl:
             continue
@@ -179,10 +180,10 @@ def reservation_without_ttl(system: System, analyses: Analyses) -> Iterator[Find
 
 def _is_released_by_compensation(system: System, store: str | None) -> bool:
     """Return whether a transaction that ends in time can undo a step that changes the store."""
-    return any(
-        component.name == store
-        for transaction in system.transactions.values()
-        if ends_in_time(transaction)
-        for step in filter(can_be_undone, transaction.spec.steps or ())
-        for component in changed_by(transaction, step)
-    )
+    for transaction in system.transactions.values():
+        if not ends_in_time(transaction):
+            continue
+        for step in transaction.spec.steps or ():
+            if can_be_undone(step) and any(component.name == store for component in changed_by(transaction, step)):
+                return True
+    return False

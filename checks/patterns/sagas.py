@@ -103,18 +103,7 @@ def saga_step_without_compensation(transaction: Transaction, analyses: Analyses)
         if step.undo != "none" or not changes(transaction, step) or _reservation_expires(transaction, step):
             continue
         later = list(enumerate(steps[index + 1 :], index + 1))
-        failing = next(
-            ((later_index, later_step) for later_index, later_step in later if later_step.undo not in (None, "none")),
-            None,
-        )
-        failing = failing or next(
-            (
-                (later_index, later_step)
-                for later_index, later_step in later
-                if can_be_declined(transaction, later_step)
-            ),
-            None,
-        )
+        failing = _first_step_that_can_fail(transaction, later)
         if failing is None:
             undecided += [
                 f"steps[{later_index}].undo"
@@ -141,6 +130,17 @@ def saga_step_without_compensation(transaction: Transaction, analyses: Analyses)
         )
     if undecided:
         raise Unknown(*undecided)
+
+
+def _first_step_that_can_fail(transaction: Transaction, steps: list[tuple[int, Any]]) -> tuple[int, Any] | None:
+    """Return the first (index, step) that has a compensation, or else the first that can be declined, or None."""
+    for index, step in steps:
+        if step.undo not in (None, "none"):
+            return index, step
+    for index, step in steps:
+        if can_be_declined(transaction, step):
+            return index, step
+    return None
 
 
 @check("PAT021", "saga-step-without-timeout", severity=WARNING, applies=_is_saga, harm=4, when=2)
@@ -216,9 +216,8 @@ def _reservation_expires(transaction: Transaction, step: Any) -> bool:
         if isinstance(lifetime_of(system, reservation), float)
     }
     changed = changed_by(transaction, step) if expiring_stores else []
-    return any(component.name in expiring_stores for component in changed) and not any(
-        isinstance(component, External) for component in changed
-    )
+    has_expiring_store = any(component.name in expiring_stores for component in changed)
+    return has_expiring_store and not any(isinstance(component, External) for component in changed)
 
 
 @check(
@@ -468,16 +467,19 @@ def stuck_sagas_unmonitored(transaction: Transaction, analyses: Analyses) -> Ite
 
 def _steps_that_can_get_stuck(transaction: Transaction) -> Iterator[tuple[Any, Component]]:
     """Yield the steps whose compensation may never finish, each with the component that it needs; providers first."""
-    open_steps = [
-        (step, changed)
-        for step in transaction.steps[:-1]
-        if can_be_undone(step) and not _reservation_expires(transaction, step)
-        if (changed := changed_by(transaction, step)) and not _is_reconciled(changed)
-    ]
-    yield from (
-        (step, component) for step, changed in open_steps for component in changed if isinstance(component, External)
-    )
-    waits_forever = any(timeout_of(transaction, step) == math.inf for step in transaction.steps)  # PAT021
+    open_steps = []
+    for step in transaction.steps[:-1]:  # the last step is never compensated
+        if not can_be_undone(step) or _reservation_expires(transaction, step):
+            continue
+        changed = changed_by(transaction, step)
+        if changed and not _is_reconciled(changed):
+            open_steps.append((step, changed))
+    for step, changed in open_steps:
+        for component in changed:
+            if isinstance(component, External):
+                yield step, component
+    # PAT021 reports steps without a timeout.
+    waits_forever = any(timeout_of(transaction, step) == math.inf for step in transaction.steps)
     if not waits_forever and not ends_in_time(transaction):
         yield from ((step, changed[0]) for step, changed in open_steps)
 
@@ -599,13 +601,11 @@ def _waiting_for(orchestrator: Component) -> Iterator[Call | Component]:
 
 
 def _gives_up_after(waiter: Call | Component, analyses: Analyses) -> float:
-    """Return the timeout of a call or network in seconds: as stated, or by the gateway's technology, or infinity."""
+    """Return a call's or network's timeout in seconds: the declared one, its technology's limit, or infinity."""
     timeout = waiter.timeout if isinstance(waiter, Call) else stated(waiter.spec, "timeout")
     if isinstance(timeout, int | float):
         return float(timeout)
-    bounds = (
-        analyses.measures.limits_on(waiter, "upstream_wait")
-        if isinstance(waiter, Component) and timeout is None
-        else ()
-    )
+    if not isinstance(waiter, Component) or timeout is not None:
+        return math.inf
+    bounds = analyses.measures.limits_on(waiter, "upstream_wait")
     return min((bound.amount for bound in bounds), default=math.inf)

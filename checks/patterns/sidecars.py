@@ -79,12 +79,14 @@ def sidecar_overhead_over_budget(system: System, analyses: Analyses) -> Iterator
         networks: {mesh: {kind: sidecar, latency: {p99: 500us}}}
         flows: {browse: {entry: web, slo: {latency_p99: 100ms}}}
     """
-    paths = [
-        (flow, path)
-        for flow in analyses.promises.made_by(system)
-        if any(limits_of(flow, analyses.promises.objective(flow))) and not analyses.latencies.at_entry(flow).points
-        if (path := analyses.latencies.path(flow)) is not None and any(sidecars(step.call) for step in path.steps)
-    ]
+    paths = []
+    for flow in analyses.promises.made_by(system):
+        has_latency_slo = any(limits_of(flow, analyses.promises.objective(flow)))
+        if not has_latency_slo or analyses.latencies.at_entry(flow).points:
+            continue
+        path = analyses.latencies.path(flow)
+        if path is not None and any(sidecars(step.call) for step in path.steps):
+            paths.append((flow, path))
     if not paths:
         raise NotApplicable
     for flow, path in paths:
@@ -97,6 +99,7 @@ def _flow_findings(flow: Flow, path: Path, analyses: Analyses) -> Iterator[Findi
     proxies = list(dict.fromkeys(proxy for step in path.steps for proxy in sidecars(step.call)))
     called = [target for step in path.steps for target in step.call.targets[:1]]
     for limit in limits:
+        # Of the statistics that all sidecars declare, use the one that the most call targets declare too.
         bases = [basis for basis in ("mean", "p50", limit.name) if _count_with_latency(proxies, basis) == len(proxies)]
         basis = max(bases, key=lambda name: _count_with_latency(called, name), default=None)
         if basis is not None and (findings := list(_overhead_findings(flow, path, limit, proxies, basis))):
@@ -105,10 +108,10 @@ def _flow_findings(flow: Flow, path: Path, analyses: Analyses) -> Iterator[Findi
 
 
 def _latency(component: Component, basis: str) -> float | None:
-    """Return the stated latency of the component in seconds for a basis such as "mean" or "p99", or None."""
+    """Return the component's declared latency in seconds for a `basis` such as "mean" or "p99", or None."""
     other_field = {"mean": "capacity.service_time", "p99": "measured.latency_p99"}.get(basis)
-    figures = (stated(component.spec, field) for field in (f"latency.{basis}", other_field) if field)
-    return next((figure for figure in figures if isinstance(figure, float)), None)
+    values = (stated(component.spec, field) for field in (f"latency.{basis}", other_field) if field)
+    return next((value for value in values if isinstance(value, float)), None)
 
 
 def _count_with_latency(components: list[Component], basis: str) -> int:
@@ -136,7 +139,7 @@ def _overhead_findings(
 
     call_time = sum_along_path("calls", lambda call: total_latency(call.targets[:1]))
     sidecar_time = sum_along_path("sidecars", lambda call: total_latency(sidecars(call)))
-    # Percentiles do not add up.
+    # Percentiles don't add up, so their sum doesn't prove that the calls alone are too slow.
     is_slow_anyway = exceeds(call_time, limit.seconds) and (basis != limit.name or not sidecar_time)
     if is_slow_anyway or not exceeds(call_time + sidecar_time, limit.seconds):
         return

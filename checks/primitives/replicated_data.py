@@ -439,11 +439,12 @@ def acknowledged_write_not_durable(store: Datastore, analyses: Analyses) -> Iter
     acknowledged, field, cause = _acknowledgement(store, analyses)
     commit = analyses.measures.setting(store, "synchronous_commit")
     waits = commit is None or flag(commit.value) is not False  # without it, PostgreSQL waits for no standby either
-    copies_disk = runs(store, "rds") and runs(store, "mysql", "mariadb") and store.spec.nodes == 2
+    # The single standby of MySQL or MariaDB on RDS only mirrors the disk, so it lacks unsynced writes too.
+    is_rds_mysql_pair = runs(store, "rds") and runs(store, "mysql", "mariadb") and store.spec.nodes == 2
     if (
         waits
         and waits_for_a_copy(store, analyses)
-        and not (copies_disk and stated(store.spec, "replication.mode") == "sync")
+        and not (is_rds_mysql_pair and stated(store.spec, "replication.mode") == "sync")
     ):
         raise NotApplicable
     allowed = min(
