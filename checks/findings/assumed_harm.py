@@ -1,6 +1,6 @@
 """Says which harm a finding assumes, and names the line that denies it. Each function returns `also_assumes`.
 
-Where the manifest states the harm or the tier, nothing is assumed.
+Where the manifest declares the harm or the tier, nothing is assumed.
 """
 
 from __future__ import annotations

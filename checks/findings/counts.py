@@ -1,4 +1,4 @@
-"""Formats counts for messages and Fixes."""
+"""Formats counts for messages and fixes."""
 
 from __future__ import annotations
 

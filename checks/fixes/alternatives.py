@@ -1,4 +1,4 @@
-"""Parts of Fixes that several families of checks share."""
+"""Parts of fixes that several families of checks share."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def listed_changes(changes: Sequence[Remedy]) -> Fix:
 
 
 def quoted_on_each(statement: str, elements: Iterable[Element], *, replaces: bool = False) -> Fix:
-    """Return a `field: value` in backticks, with the edits that state it on each of the elements."""
+    """Return a `field: value` in backticks, with the edits that declare it on each of the elements."""
     return with_edits_of(f"`{statement}`", (quoted_edit(statement, element, replaces=replaces) for element in elements))
 
 

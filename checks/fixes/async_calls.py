@@ -1,4 +1,4 @@
-"""Decides which calls a Fix may take out of a request (`async: true`)."""
+"""Decides which calls a fix may take out of a request (`async: true`)."""
 
 from __future__ import annotations
 
@@ -22,4 +22,4 @@ def answer_is_needed(call: Call) -> bool:
 
 
 _WRITE_GUARANTEES = frozenset({"DurableWrite", "LinearizableWrite", "ReadYourWrites", "SerializableTransaction"})
-"""Guarantees that hold only if the answer comes after the write."""
+"""Guarantees that hold only if the response comes after the write."""

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def raise_connection_limit(server: Component, limit: ConnectionLimit, connections: float, analyses: Analyses) -> Remedy:
-    """Return the instruction to accept so many connections on each node, with headroom and without a period.
+    """Return the instruction to accept this many connections on each node, with headroom and without a period.
 
     Return "" if the technology rejects such a limit, or if it is unsafe.
     """
@@ -46,7 +46,7 @@ def _documented_limit(server: Component, analyses: Analyses) -> tuple[Limit | No
 
 
 def _key_of_limit(server: Component, limit: ConnectionLimit) -> str:
-    """Return the field of the manifest, or the key of the technology where deployment files state it."""
+    """Return the field of the manifest, or the key of the technology where deployment files declare it."""
     technology = known_technology(server) if server.has_imported(limit.field) else None
     defaults = technology.defaults if technology else ()
     return next((default.key for default in defaults if default.field == limit.field and default.key), limit.field)

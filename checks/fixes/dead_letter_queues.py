@@ -64,7 +64,7 @@ def for_topic(topic: Topic) -> Remedy:
 
 
 def without_a_queue(topic: Topic | None) -> str:
-    """Return the advice, without a period, for a broker to which no dead letter topic can be added; else ""."""
+    """Return the advice, without a period, for a broker to which no dead letter topic can be added, otherwise ""."""
     dead_letters = None if topic is None else dead_letters_at(topic)
     return (dead_letters and dead_letters.advice) or ""
 

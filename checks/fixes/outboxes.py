@@ -65,7 +65,7 @@ def advise_failing() -> Remedy:
 
 
 def advise_instead_of_drop(publish: Publish) -> Remedy:
-    """Return the Fix for a publish that drops its messages while the broker is down."""
+    """Return the fix for a publish that drops its messages while the broker is down."""
     if not can_use_outbox(publish):
         return advise_failing() + "."
     outbox = quoted_edit("via: outbox") + " instead of `on_failure`" + implied_edit("on_failure", "")

@@ -146,7 +146,7 @@ def fewer_connections(
 
 
 def _limit_pooler(pooler: Component, connections: int) -> Remedy:
-    """Return the instruction to let each node of a pooler open only so many connections, without a period."""
+    """Return the instruction to let each node of a pooler open only this many connections, without a period."""
     from archlint.analysis.load.connections.poolers import keeps_sessions
 
     advice = f"Limit each '{pooler.label}' node to " + edit_pooler_size(pooler, connections) + " connections"
@@ -167,7 +167,7 @@ def divide_connections(pooler: Component, nodes: int) -> Remedy:
 
 
 def edit_pooler_size(pooler: Component, connections: int) -> Remedy:
-    """Return the number as a part of a sentence, with the edit of what states the connections of one node."""
+    """Return the number as a part of a sentence, with the edit of what declares the connections of one node."""
     size = str(opened_by(pooler))
     setting = next((found for found in settings_for("pooled-connections", pooler) if str(found.value) == size), None)
     if setting is None:

@@ -212,7 +212,7 @@ def _count_for(component: Component, setup: Setup) -> int:
 
 
 def _counts_to_raise(component: Component, field: str, count: int) -> Iterator[str]:
-    """Yield the other declared counts that would keep the component below `count` instances or copies."""
+    """Yield the other declared counts that would keep the component below `count` instances or replicas."""
     bounds = (f"{count_field(component)}.max",) if field.endswith(".min") else ()
     for other in (*bounds, "voters", "replication.voters"):
         value = stated(component.spec, other)
@@ -253,7 +253,7 @@ def _advice_without_count(component: Component) -> Remedy:
 
 
 def _advise_plan_with_standby(store: Component) -> Remedy:
-    """Return the advice for a store to which only its provider can add a standby, by another plan; else ""."""
+    """Return the advice for a store to which only its provider can add a standby, by another plan, otherwise ""."""
     technology = known_technology(store)
     if technology is None or technology.plans.with_standby is None:
         return ""

@@ -118,7 +118,7 @@ def _instruction_without_data(component: Component) -> str:
 
 
 def _may_be_scheduler(component: Component) -> bool:
-    """Return whether a service is named like a scheduler, and does not state whether it is a `singleton`."""
+    """Return whether a service is named like a scheduler, and does not declare whether it is a `singleton`."""
     if not isinstance(component, Service) or component.spec.singleton is not None or component.spec.stateful:
         return False
     from archlint.production.schedulers import has_scheduler_name

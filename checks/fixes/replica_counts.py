@@ -109,7 +109,7 @@ def more_partitions(topic: Component, needed: int, analyses: Analyses) -> Remedy
 
 
 def replica_count_field(component: Component) -> str:
-    """Return the field that states the most replicas of the component, or "zones" if there is none."""
+    """Return the field that sets the most replicas of the component, or "zones" if there is none."""
     name = instances_field(component)
     if stated(component.spec, name) is None:
         return "zones"

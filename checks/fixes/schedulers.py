@@ -33,7 +33,7 @@ def lock_for_rolling_deploys(service: Component) -> Remedy:
 
 
 def _unused_lock_name(service: Component) -> str:
-    # With a shared name, the Fix for one service would overwrite the holders of another's lock.
+    # With a shared name, the fix for one service would overwrite the holders of another's lock.
     name = f"{service.name}-leader"
     suffixes = count(2)
     while name in service.system.locks or name in service.system.components:

@@ -1,4 +1,4 @@
-"""Writes what to type for a Fix: in a manifest, or in the files that a system is drafted from."""
+"""Writes what to type for a fix: in a manifest, or in the files that a system is drafted from."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def set_settings(owner: Component, values: Mapping[str, object]) -> Fix:
 
 
 def quote_settings(values: Mapping[str, object], owner: Element | None = None) -> Fix:
-    """Return the settings as a manifest states them: "`settings: {appendonly: yes}`"."""
+    """Return the settings as a manifest declares them: "`settings: {appendonly: yes}`"."""
     pairs = ", ".join(f"{key}: {value}" for key, value in values.items())
     return quoted_edit(f"settings: {{{pairs}}}", owner)
 

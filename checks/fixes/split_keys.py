@@ -100,7 +100,7 @@ def advise_more_values(component: Component, values: float) -> Remedy:
 
 
 def copies_of_entry(cache: Component, excess: float) -> Remedy:
-    """Return the Fix for an entry of a cache that is read `excess` times as often as it may be."""
+    """Return the fix for an entry of a cache that is read `excess` times as often as it may be."""
     parts, statement = split_of_entry(cache, excess)
     return either(
         "Cache the hottest keys in the callers for a second, and set `hottest_key` to the remaining read rate",
@@ -109,6 +109,6 @@ def copies_of_entry(cache: Component, excess: float) -> Remedy:
 
 
 def split_of_entry(cache: Component, excess: float) -> tuple[int, Remedy]:
-    """Return into how many keys an entry with `excess` times its limit must be split, and how to state that."""
+    """Return into how many keys an entry with `excess` times its limit must be split, and how to declare that."""
     parts = max(2, math.ceil(excess)) * int(key_of(cache).split.figure)
     return parts, quoted_edit(f"partition_key.split: {parts}", cache)

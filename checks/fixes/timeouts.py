@@ -39,7 +39,7 @@ _AMPLE_TIMEOUT = 1.0
 _P99_PER_MEAN = -math.log(0.01)
 """If only a mean is declared, the latency is assumed to be exponential."""
 _MARGIN = 1.5
-"""A timeout at the p99 cuts off 1% of good answers. With an exponential tail, the p99.9 is 1.5 times the p99."""
+"""A timeout at the p99 cuts off 1% of healthy responses. With an exponential tail, the p99.9 is 1.5 times the p99."""
 _FIRST_TIMEOUT = 5.0
 """The timeout to advise for a call that has none, if nothing says how long its target takes."""
 _SHORTEST_OF_MODEL = 10.0
@@ -49,7 +49,7 @@ _LONGEST_PAUSE = 1.0
 BACKOFF = "retries: {backoff: exponential, base: 50ms, max: 1s, jitter: full}"
 """The advised policy for a call that retries without backoff. Advised timeouts leave time for these pauses."""
 _SHARE_FOR_CALLS = 0.9
-"""The rest of a caller's timeout is for the service's own work and for its answer."""
+"""The rest of a caller's timeout is for the service's own work and for its response."""
 _MIN_ATTEMPTS = 2
 _MAX_ATTEMPTS = 10
 _MOST_NAMED = 6
@@ -61,7 +61,7 @@ _MOST_RAISED_WITH_CYCLE = 100
 
 @dataclass(frozen=True, slots=True)
 class _TimeoutChanges:
-    """Distinct changes for one sentence: the `first`, which it may name, and the `later` ones joined as one Fix.
+    """Distinct changes for one sentence: the `first`, which it may name, and the `later` ones joined as one fix.
 
     All findings of a service share them, so none of them has to walk through the changes of all its calls.
     """
@@ -114,7 +114,7 @@ class TimeoutAdvice:
         """Return the shortest timeout that covers the latency of the call's targets, and the calls that they make."""
         if (call, layers) not in self._needed:
             needed = max(self._latency(call) or _least_for_model(call), self._time_for_inner_calls(call, layers))
-            # A request that can do without the answer may cut it off on purpose.
+            # A request that can do without the response may cut it off on purpose.
             self._needed[call, layers] = needed if call.is_hard else min(needed, _timeout_of(call))
         return self._needed[call, layers]
 
@@ -228,7 +228,7 @@ class TimeoutAdvice:
         shortest = {call: self.shortest(call) for call in calls}
         if exceeds(_total_time(shortest, _MIN_ATTEMPTS), room):
             return None
-        # Drop retries before a timeout gets so short that it may cut off good answers.
+        # Drop retries before a timeout gets so short that it may cut off healthy responses.
         for max_attempts, least in ((_MAX_ATTEMPTS, _AMPLE_TIMEOUT), (_MIN_ATTEMPTS, min(_USUAL_TIMEOUT, limit / 10))):
             for longest in round_durations(limit, down_to=least):
                 timeouts = {call: max(shortest[call], min(_timeout_of(call), longest)) for call in calls}
@@ -339,7 +339,7 @@ def timeout_advice(analyses: Analyses) -> TimeoutAdvice:
 
 
 def with_margin(latency: float) -> float:
-    """Return the round timeout that cuts off almost no answer of a target with this p99."""
+    """Return the round timeout that cuts off almost no response of a target with this p99."""
     return round_up(_MARGIN * latency, "s").value
 
 

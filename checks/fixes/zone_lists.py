@@ -1,4 +1,4 @@
-"""Writes the `zones` that a Fix shows, with the names that the manifest has."""
+"""Writes the `zones` that a fix shows, with the names that the manifest has."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The limits that a component states under `ceilings`: threads, descriptors, tables and so on."""
+"""The limits that a component declares under `ceilings`: threads, descriptors, tables and so on."""
 
 from __future__ import annotations
 

@@ -313,7 +313,7 @@ def _trade_off_multiple(breach: Breach) -> float:
 
 
 def _is_minimum_for_single_node(breach: Breach) -> bool:
-    """Return whether the limit advises more members or copies for a component with one node. LAW120 checks that."""
+    """Return whether the limit advises more members or replicas for a component with one node. LAW120 checks that."""
     limit = breach.bound.limit
     nodes = greatest(breach.subject.component)
     is_count = limit.bounds is not None and limit.bounds.dimension == "count"

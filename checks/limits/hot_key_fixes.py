@@ -168,7 +168,7 @@ def _without_key(hotspot: HotSpot) -> Remedy:
 
 
 def _split_statement(hotspot: HotSpot) -> tuple[int, Remedy]:
-    """Return into how many keys the hottest value must be split, and how to state that."""
+    """Return into how many keys the hottest value must be split, and how to declare that."""
     key = hotspot.key
     relief = hotspot.relief
     parts = relief.parts * int(given(hotspot.busiest.key).parts)

@@ -1,4 +1,4 @@
-"""Writes the repair for a key with a value that holds too much: a bucket of time, a finer key, or a split."""
+"""Writes the fix for a key with a value that holds too much: a bucket of time, a finer key, or a split."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def repair_large_key(store: Component, load: Load, data: KeyData, excess: float)
     split = "" if is_growing and key.grows != "each-period" else _split(store, key, excess)
     # A wide-column store reads a partition by time. Elsewhere, each query would have to name the periods.
     takes_bucket = behaves(store, "writes-on-every-node") or key.grows == "each-period" or key.may_rise
-    # A shorter period is no repair for a key that is only a time: one value still gets all writes.
+    # A shorter period is no fix for a key that is only a time: one value still gets all writes.
     if not takes_bucket or not _non_time_parts(key) or key.grows == "each-write":
         change = f"Use {finer_key_than(key)} (such as a hierarchical or composite key with an ID)"
         return either(_smaller_values(store, data, excess, most, change, "NEW_KEY"), split)
@@ -91,7 +91,7 @@ def _smaller_values(
 
 
 def _bucket_of_time(store: Component, load: Load, key: Key, most: float) -> Remedy:
-    """Return the advice to add the longest period in which the hottest value gets at most so many bytes, or ""."""
+    """Return the advice to add the longest period in which the hottest value gets at most this many bytes, or ""."""
     inflow = inflow_of_hottest(store, load)
     if inflow is None or key.largest is not None:
         return ""

@@ -1,4 +1,4 @@
-"""Limits that growth will reach, and limits that only an old document states."""
+"""Limits that growth will reach, and limits that only an old document gives."""
 
 from __future__ import annotations
 

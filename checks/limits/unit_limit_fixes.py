@@ -1,4 +1,4 @@
-"""Chooses the repair for a documented limit on one row, key, prefix, shard or entry."""
+"""Chooses the fix for a documented limit on one row, key, prefix, shard or entry."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _ONE_READER = "Read the stream from a single service that forwards messages to t
 
 
 def repair_of_unit(breach: Breach) -> Remedy | None:
-    """Return the Fix for a limit that one key or its readers exceed, or None if the limit is on something else."""
+    """Return the fix for a limit that one key or its readers exceed, or None if the limit is on something else."""
     measured = breach.measured
     component = breach.subject.component
     excess = breach.exposure / NEAR

@@ -117,7 +117,7 @@ def leader_without_fencing(store: Datastore | Cache, analyses: Analyses) -> Iter
 
 
 def _keeps_originals(cache: Cache) -> bool:
-    """Return whether the cache holds data that no store has: it has no source, writes back, or states an RPO."""
+    """Return whether the cache holds data that no store has: it has no source, writes back, or declares an RPO."""
     return cache.spec.backed_by == "none" or cache.spec.strategy == "write-back" or cache.spec.rpo is not None
 
 
@@ -315,7 +315,7 @@ def read_repair_without_versions(store: Datastore, analyses: Analyses) -> Iterat
 
 
 def _copies_read(store: Datastore, analyses: Analyses) -> int:
-    """Return the number of copies that a read of the store asks, or 1 if no level or quorum is known."""
+    """Return the number of replicas that a read of the store asks, or 1 if no level or quorum is known."""
     has_levels = behaves(store, "has-consistency-levels")
     copies = replication_of(store).most_copies or 1
     level = level_of(store, "read", stated_levels(store, analyses) if has_levels else {}, copies)

@@ -143,7 +143,7 @@ def _at_most_once_finding(publish: Publish, topic: Topic) -> Finding:
 
 
 def _stated_acks(publish: Publish, analyses: Analyses) -> str | None:
-    """Return the `acks` that the publish or the settings of its relay state, or None."""
+    """Return the `acks` that the publish or the settings of its relay declare, or None."""
     # If others read the log and publish from it, their settings are not known.
     is_relay = publish.spec.via == "outbox" or runs(publish.publisher, "debezium", "kafka-connect")
     setting = acks(publish, analyses) if is_relay or publish.spec.acks is not None else None
@@ -160,7 +160,7 @@ def _field_denying_outbox(component: Component) -> str:
 
 
 def _denied_by_all_edges(field: str, section: str = "calls", *, unless: str = "") -> Callable[[Component], str]:
-    """Make a function that returns `section` if each call or consume of a component states `field: none`, else "".
+    """Make a function that returns `section` if each call or consume of a component sets `field: none`, otherwise "".
 
     It also returns "" if one of them has the equivalent control `unless`.
     """
@@ -176,7 +176,7 @@ def _denied_by_all_edges(field: str, section: str = "calls", *, unless: str = ""
 
 def _field_denying_dead_letters(component: Component) -> str:
     """Return "consumes" if each consume of the component has `dead_letter: none`, or else ""."""
-    # The `dead_letter` of a topic counts for a consumer that does not state the field.
+    # The `dead_letter` of a topic counts for a consumer that does not declare the field.
     destinations = {
         consume.spec.dead_letter or (None if consume.topic is None else consume.topic.spec.dead_letter)
         for consume in getattr(component, "consumes", ())
@@ -185,12 +185,12 @@ def _field_denying_dead_letters(component: Component) -> str:
 
 
 def _denied_by_none(field: str) -> Callable[[Component], str]:
-    """Make a function that returns `field` if a component states it as `none`, or else ""."""
+    """Make a function that returns `field` if a component declares it as `none`, or else ""."""
     return lambda component: field if stated(component.spec, field) == "none" else ""
 
 
 def _field_denying_bulkhead(component: Component) -> str:
-    """Return "calls" if each call states `bulkhead: none` and has no equivalent control, or else ""."""
+    """Return "calls" if each call sets `bulkhead: none` and has no equivalent control, or else ""."""
     pooled = [call for call in getattr(component, "calls", ()) if call.spec.pool not in (None, "none")]
     pools = {call.spec.pool.name or call for call in pooled}
     # A pool for each dependency is a bulkhead too.
@@ -198,7 +198,7 @@ def _field_denying_bulkhead(component: Component) -> str:
 
 
 def _denied_by_other_strategy(declared: str) -> Callable[[Component], str]:
-    """Make a function that returns "strategy" if a cache states another strategy than `declared`, or else ""."""
+    """Make a function that returns "strategy" if a cache declares another strategy than `declared`, or else ""."""
     return lambda component: "strategy" if stated(component.spec, "strategy") not in (None, declared) else ""
 
 

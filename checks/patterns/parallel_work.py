@@ -39,7 +39,7 @@ from archlint.system.naming import name_targets
 
 
 def _may_need_all_answers(call: Call) -> bool:
-    """Return whether the call states `partial_results`, or fans out in parallel with the fallback `none`."""
+    """Return whether the call sets `partial_results`, or fans out in parallel with the fallback `none`."""
     spec = call.spec
     return spec.partial_results is not None or ((spec.parallel or 1) > 1 and stated(spec, "fallback.use") == "none")
 
@@ -240,7 +240,7 @@ def _no_bulkhead_finding(call: Call, other: Call, workers: float) -> Finding:
 
 
 def _may_batch(consume: Consume) -> bool:
-    """Return whether the consumer states a batch, or runs on Lambda."""
+    """Return whether the consumer declares a batch, or runs on Lambda."""
     return consume.spec.batch is not None or runs(consume.consumer, "lambda")
 
 

@@ -142,7 +142,7 @@ def _reads_of(target: Component | None) -> Iterator[Call]:
 def _lag_finding(
     projection: Element, lag: float, limit: float, limit_owner: Element, field: str, phrase: str
 ) -> Finding:
-    """Return the finding for a projection that lags more than `limit`, which `field` of `limit_owner` states."""
+    """Return the finding for a projection that lags more than `limit`, which `field` of `limit_owner` sets."""
     is_own_limit = limit_owner is projection
     return Finding(
         at=projection,
@@ -270,7 +270,7 @@ def _reads_without_fallback(target: Component) -> Iterator[Call]:
 
 def _flow_needs_call(flow: Flow, call: Call) -> bool:
     """Return whether requests of the flow need the call. They do not if it belongs to other flows or operations."""
-    is_named = flow is flow.system.flows.get(flow.name)  # else it means all requests to a service
+    is_named = flow is flow.system.flows.get(flow.name)  # otherwise it means all requests to a service
     if is_named and request_makes(call, flow) is False:
         return False
     return call.caller in RequestGraph().needed_by([flow if is_named else given(flow.entry)])

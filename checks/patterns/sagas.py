@@ -584,7 +584,7 @@ def _is_choreographed(transaction: Transaction) -> bool:
 
 
 def _waiting_for(orchestrator: Component) -> Iterator[Call | Component]:
-    """Yield the calls and networks that wait for the orchestrator's answer, also through other services."""
+    """Yield the calls and networks that wait for the orchestrator's response, also through other services."""
     reached = [orchestrator]
     seen = {orchestrator}
     for component in reached:

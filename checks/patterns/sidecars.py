@@ -115,7 +115,7 @@ def _latency(component: Component, basis: str) -> float | None:
 
 
 def _count_with_latency(components: list[Component], basis: str) -> int:
-    """Return how many of the components state a latency for this basis."""
+    """Return how many of the components declare a latency for this basis."""
     return sum(_latency(component, basis) is not None for component in components)
 
 
@@ -124,7 +124,7 @@ def _overhead_findings(
 ) -> Iterator[Finding]:
     """Yield a finding if the calls alone meet the latency limit, but not together with their sidecars.
 
-    All latencies have the same `basis`, such as the mean. A call that does not state it adds nothing.
+    All latencies have the same `basis`, such as the mean. A call that does not declare it adds nothing.
     """
     field = f"latency.{basis}"
 

@@ -370,7 +370,7 @@ def _open_breaker_fails_all(call: Call) -> bool:
 
 
 def _strictest_availability(call: Call, analyses: Analyses) -> Promise | None:
-    """Return the strictest availability objective of the flows that make the call, or None."""
+    """Return the strictest availability SLO of the flows that make the call, or None."""
     slo = analyses.objectives.availability(call.caller)
     if slo is None:
         return None

@@ -54,7 +54,7 @@ WRITES_GO_THROUGH = frozenset({"write-through", "write-back"})
 
 
 def _may_have_a_source(cache: Cache) -> bool:
-    """Return whether the cache does not state `backed_by: none`."""
+    """Return whether the cache does not set `backed_by: none`."""
     return bool(cache.spec.backed_by != "none")
 
 

@@ -1,4 +1,4 @@
-"""The Fix for a store that an empty cache overloads."""
+"""The fix for a store that an empty cache overloads."""
 
 from __future__ import annotations
 

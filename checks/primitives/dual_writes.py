@@ -316,7 +316,7 @@ def _needs_guarantee(publish: Publish) -> bool:
 
 
 def _publish_remedy(publish: Publish, stores: list[Component], severity: Severity) -> Remedy:
-    """Return the Fix that the stores allow: an outbox needs one with transactions."""
+    """Return the fix that the stores allow: an outbox needs one with transactions."""
     if store := next(filter(has_transactions, stores), None):
         return _outbox_remedy(publish, store)
     label = stores[0].label
@@ -329,7 +329,7 @@ def _publish_remedy(publish: Publish, stores: list[Component], severity: Severit
 
 
 def _outbox_remedy(publish: Publish, store: Component) -> Remedy:
-    # A relay that does not wait for all copies would be the next finding (PAT010).
+    # A relay that does not wait for all replicas would be the next finding (PAT010).
     acks = ", " + quoted_edit("acks: all") if publish.spec.acks in (NONE, "leader") else ""
     change_log = change_log_of(store)
     from_log = f"Publish from {change_log} (" + quoted_edit("via: cdc") + acks + ")" + limit_new_slot(store)

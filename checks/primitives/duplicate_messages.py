@@ -146,7 +146,7 @@ def _assumed_cause_of_write(duplicate: Duplicate) -> tuple[str, ...]:
 
 
 def _assumptions(duplicate: Duplicate) -> tuple[str, ...]:
-    """Return what is assumed of the harm of the duplicate, where the manifest does not state it."""
+    """Return what is assumed of the harm of the duplicate, where the manifest does not declare it."""
     if duplicate.coverage is Coverage.DOWNSTREAM and isinstance(duplicate, RepeatedCall):
         return (f"a duplicate has the same {listed_names(keys_downstream(duplicate.at))}, so consumers skip it",)
     if duplicate.harm is Harm.DISPOSABLE_DATA:
@@ -270,7 +270,7 @@ def _may_ignore_keys(call: Call) -> bool:
 
 
 def _use_a_key(call: Call, when: str, name: str) -> Remedy:
-    """Return the Fix for a write: `when` says when its key is reused, `name` is an example for the manifest."""
+    """Return the fix for a write: `when` says when its key is reused, `name` is an example for the manifest."""
     field = quoted_edit(f"idempotency: {{key: {name}}}", call)
     natural = quoted_edit("idempotency: natural", call)
     target = name_targets(call)
@@ -303,7 +303,7 @@ def _has_no_transactions(write: Call) -> bool:
 
 
 def _key_or_else(call: Call, when: str, name: str, other_way: Remedy, *, has_sender: bool = True) -> Remedy:
-    """Return the Fix that uses a key, followed by another way, which starts in lower case and has no period."""
+    """Return the fix that uses a key, followed by another way, which starts in lower case and has no period."""
     use_key = _use_a_key(call, when, name)
     note = f" {ID_FROM_SENDER}." if has_sender else ""
     if _may_ignore_keys(call):

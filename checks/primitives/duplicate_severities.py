@@ -44,7 +44,7 @@ def _shows_no_sign_of_harm(duplicate: Duplicate) -> bool:
 def _is_committed_first(duplicate: Duplicate) -> bool:
     """Return whether a message is redelivered only by default, to a consumer that commits before its work.
 
-    The consumer must state neither `max_deliveries` nor `dedupe: none`, and read each message once.
+    The consumer must declare neither `max_deliveries` nor `dedupe: none`, and read each message once.
     """
     if not isinstance(duplicate, RepeatedMessage) or not isinstance(duplicate.cause, Redelivery):
         return False

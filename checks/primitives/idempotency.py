@@ -1,7 +1,7 @@
 """Work that can happen twice and must have its effect once.
 
 Each check takes three steps: `analysis/duplicates/` detects, `duplicate_severities.py` gives the severity, and
-`duplicate_messages.py` the message and the Fix.
+`duplicate_messages.py` the message and the fix.
 """
 
 from __future__ import annotations

@@ -82,7 +82,7 @@ _DEFAULT_LEASE = "the broker's default lease"
 class _Lease(NamedTuple):
     """The time after which a broker gives a message, or a batch if `of_batch`, to another consumer.
 
-    `settable` says whether `lease` of the consumer states it. Otherwise `key` is the setting of the technology, if it
+    `settable` says whether `lease` of the consumer declares it. Otherwise `key` is the setting of the technology, if it
     has one, and `key_unit` the unit of a bare number there.
     """
 
@@ -95,7 +95,7 @@ class _Lease(NamedTuple):
     key: str | None = None
     key_unit: str | None = None
     stated_as: str = ""
-    """The field that states it today, such as `settings.visibility_timeout_seconds`."""
+    """The field that sets it today, such as `settings.visibility_timeout_seconds`."""
     source: Citation | None = None
     is_set_by_client: bool = False
 
@@ -576,7 +576,7 @@ def _batch_size(consume: Consume, analyses: Analyses) -> int | None:
 
 
 def _stated_function_timeout(consumer: Component, analyses: Analyses) -> float | None:
-    """Return the timeout in seconds that a serverless function states, or None.
+    """Return the timeout in seconds that a serverless function declares, or None.
 
     With `timeout: none`, that is the most that its platform allows.
     """
@@ -651,7 +651,7 @@ def _advised_lease(work: _ProcessingTime, longest_lease: float, *, is_function: 
 
 
 def _remedy(consume: Consume, lease: _Lease, work: _ProcessingTime, analyses: Analyses) -> Remedy:
-    """Return the Fix for work that outlasts its lease."""
+    """Return the fix for work that outlasts its lease."""
     advised = _advised_lease(work, _longest_lease(consume, analyses), is_function=_is_known_by_timeout(consume))
     if key := _renewal_key(consume, analyses):
         longer_lease = _set_lease(consume, advised.seconds) + advised.reason if lease.settable and advised else ""

@@ -116,7 +116,7 @@ def replication_below_objective(store: Datastore | Cache | Broker, analyses: Ana
 
 
 def _is_copied_by_its_provider(store: Datastore | Cache | Broker) -> bool:
-    """Return whether the provider keeps copies of the store's data without any declared replication."""
+    """Return whether the provider keeps replicas of the store's data without any declared replication."""
     if spreads_itself(store) or does(store, "shares-its-storage"):
         return True
     # Managed failover needs a provisioned standby, so assume one only if the replicas are unknown.

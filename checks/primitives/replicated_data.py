@@ -1,4 +1,4 @@
-"""Replication: copies that are written, copies that lag, and copies that cannot agree."""
+"""Replication: replicas that are written, replicas that lag, and replicas that cannot agree."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def _is_final_write(call: Call) -> bool:
         return False
     target = call.target
     onward = target.calls if isinstance(target, Service) else ()
-    return not any(next_call.writes for next_call in onward)  # a pooler that states the write gets the finding
+    return not any(next_call.writes for next_call in onward)  # a pooler that declares the write gets the finding
 
 
 def _application_fills_copy(call: Call, copy: Component, source: Component) -> bool:
@@ -145,7 +145,7 @@ _ASK_MORE_COPIES = "Use majority quorums for both reads and writes (`replication
 
 
 def _accepts_old_data(call: Call) -> bool:
-    """Return whether the call may read, and states `max_staleness`."""
+    """Return whether the call may read, and sets `max_staleness`."""
     return call.spec.max_staleness is not None and call.may_read
 
 
@@ -284,7 +284,7 @@ def no_anti_entropy(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _resurrection_findings(store: Datastore) -> Iterator[Finding]:
-    """Yield a finding if tombstones expire before the copies are compared, so that deleted records can return."""
+    """Yield a finding if tombstones expire before the replicas are compared, so that deleted records can return."""
     every = stated(store.spec, "anti_entropy.every")
     tombstone_time = tombstones_kept(store)
     if not isinstance(every, int | float) or tombstone_time is None or every <= tombstone_time:
@@ -362,7 +362,7 @@ def conflict_resolution_undeclared(store: Datastore, analyses: Analyses) -> Iter
         return
     has_leader = stated(store.spec, "replication.mode") in ("sync", "semi-sync", "async")
     if has_leader and (store.spec.failover == "none" or stated(store.spec, "failover.fencing") is True):
-        return  # isolated copies only serve reads
+        return  # isolated replicas only serve reads
     if store.spec.conflict_resolution == "none":
         yield Finding(
             at=store,
@@ -487,7 +487,7 @@ def _acknowledgement(store: Datastore, analyses: Analyses) -> tuple[str | None, 
     """Return where a write is when the store acknowledges it, the field that says so, and that field with its value."""
     acknowledged_after = stated(store.spec, "durability.acknowledged_after")
     log = named_setting(store, "commitlog_sync")
-    # A periodic commit log is usual, and safe with a quorum. It counts only where one node is known to acknowledge.
+    # A periodic commit log is common, and safe with a quorum. It counts only where one node is known to acknowledge.
     if (
         acknowledged_after is None
         and log is not None

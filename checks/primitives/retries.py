@@ -70,7 +70,7 @@ HERD = 10
 """This many callers at once are no problem for any server."""
 
 HERD_BUDGET = 0.2
-"""With a retry budget up to this share, a burst of retries adds little to the usual load."""
+"""With a retry budget up to this share, a burst of retries adds little to the typical load."""
 
 TAKES_A_WHOLE_TRY = frozenset({"any", "timeout", "connect"})
 """Failures that the caller sees only when an attempt times out."""

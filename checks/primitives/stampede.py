@@ -35,7 +35,7 @@ _COALESCING_SETTINGS = ("ProxyCacheLock", "CollapsedForwarding")
 
 
 def _rebuilds_entries(cache: Cache) -> bool:
-    """Return whether the cache has a backing store, or names none and states a `regeneration` time."""
+    """Return whether the cache has a backing store, or names none and declares a `regeneration` time."""
     return cache.backed_by is not None or (cache.spec.backed_by is None and cache.spec.regeneration is not None)
 
 

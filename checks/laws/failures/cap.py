@@ -1,4 +1,4 @@
-"""The CAP theorem: what each store gives up while its copies cannot reach each other."""
+"""The CAP theorem: what each store gives up while its replicas cannot reach each other."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def _failure_domain_count(component: Component) -> int | None:
 
 
 def _copy_count(component: Component) -> Known[int] | Unknown:
-    """Return how many copies the component has, with the nodes or stores that an unfenced failover promotes."""
+    """Return how many replicas the component has, with the nodes or stores that an unfenced failover promotes."""
     copies = copies_of(component)
     if stated(component.spec, "failover.fencing") is not False:
         return copies

@@ -25,7 +25,7 @@ _USUAL_OBJECTIVES = (99.999, 99.995, 99.99, 99.95, 99.9, 99.5, 99, 98, 95, 90)
 def work_without(dependency: Component, flow: str) -> Remedy:
     """Return the advice to let the flow work without the dependency, with no final period.
 
-    Only the team knows whether an old or a late answer will do, so the advice starts with that condition.
+    Only the team knows whether an old or a late response will do, so the advice starts with that condition.
     """
     name = dependency.short_label
     calls = _calls_for(dependency, flow)
@@ -89,7 +89,7 @@ def work_without_enough(
 ) -> Remedy:
     """Return the advice to work without the first dependency, and without as many of the next as it takes.
 
-    `is_enough` tells whether the flow meets its objective without some of them.
+    `is_enough` tells whether the flow meets its SLO without some of them.
     """
     first, *others = dependencies
     advice = work_without(first, flow)

@@ -491,7 +491,7 @@ def _automation_remedy(element: Element, field: str, flow: FlowAvailability) -> 
     if field.startswith("failover"):
         failover = quoted_edit("failover: {automatic: true}")
         advice = f"Enable automatic failover for '{element.name}' (" + failover + ")"
-        if changes := _changes_without_fast_rollback(flow):  # else a bad change still needs the manual recovery
+        if changes := _changes_without_fast_rollback(flow):  # otherwise a bad change still needs the manual recovery
             routes = (key_route("changes", name, "rollback") for name in changes)
             rollbacks = [quoted_edit(f"{route}: automatic", from_top=True) for route in routes]
             advice += ", and roll back bad changes automatically (" + joined(", ", rollbacks) + ")"

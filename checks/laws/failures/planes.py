@@ -165,7 +165,7 @@ def _hard_dependency_finding(component: Component, crossing: Crossing, dependant
 
 def _dependency_remedy(component: Component, crossing: Crossing) -> Remedy:
     """Return how to stop needing the component for each request, by kind of use: lock, write or read."""
-    # A cached answer replaces only a read: two callers with a cached lock both hold it.
+    # A cached response replaces only a read: two callers with a cached lock both hold it.
     if crossing.edge.kind == "lock":
         return "Take the lock in the datastore that holds the data."
     edge = crossing.edge
@@ -184,7 +184,7 @@ def _uses_cluster_coordinator(crossing: Crossing) -> bool:
 
 
 def _expiring_answer_finding(component: Component, crossing: Crossing, recovery: float, basis: str) -> Finding:
-    """Return the finding that a cached answer expires before the control plane recovers. `recovery` is in seconds."""
+    """Return the finding that a cached response expires before the control plane recovers. `recovery` is in seconds."""
     age = float(crossing.max_age or 0.0)
     source = crossing.edge.source.label
     return Finding(

@@ -139,7 +139,7 @@ def recovery_cycle(system: System, analyses: Analyses) -> Iterator[Finding]:
 def _has_independent_access(system: System, cycle: RecoveryCycle) -> bool | None:
     """Return whether operators have emergency access that needs no member of the cycle.
 
-    Return None if the manifest does not state what that access needs.
+    Return None if the manifest does not declare what that access needs.
     """
     access = getattr(system.manifest.operations, "access", None)
     if stated(access, "break_glass") is not True:
@@ -206,7 +206,7 @@ def _describe_step(need: ComponentNeed, cycle: RecoveryCycle, index: int) -> str
 def _cycle_severity(cycle: RecoveryCycle, analyses: Analyses) -> Severity:
     """Return the severity of a recovery cycle.
 
-    It is an error if the cycle is certain and a flow with an objective needs it, or if no flow has an objective and
+    It is an error if the cycle is certain and a flow with an SLO needs it, or if no flow has an SLO and
     every step is declared.
     """
     if cycle.certainty == "partly":

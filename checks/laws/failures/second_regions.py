@@ -15,7 +15,7 @@ from archlint.system.elements import Dependency
 from archlint.system.naming import name_flows
 
 _HIGH_STAKES = 0.999
-"""Below this objective, nobody moves a component because a region may fail."""
+"""Below this SLO, nobody moves a component because a region may fail."""
 
 
 def second_region(component: Component, analyses: Analyses) -> Iterator[Finding]:
@@ -64,7 +64,7 @@ def second_region(component: Component, analyses: Analyses) -> Iterator[Finding]
 
 
 def _has_low_stakes(flow: Flow, analyses: Analyses) -> bool:
-    """Return whether the flow is not critical and has an availability objective below 99.9%."""
+    """Return whether the flow is not critical and has an availability SLO below 99.9%."""
     # Where the loss of the region costs more than even this error budget, another finding reports that.
     objective = analyses.promises.objective(flow)
     availability = None if objective is None else stated(objective, "availability")

@@ -155,7 +155,7 @@ def _is_needed_by_critical(edge: Dependency, analyses: Analyses) -> bool:
 
 
 def _serves_slo_requests(edge: Dependency, tier: str | None, analyses: Analyses) -> bool:
-    """Return whether all requests need the edge, or the requests of a flow with an objective do.
+    """Return whether all requests need the edge, or the requests of a flow with an SLO do.
 
     A flow that is itself of the lower `tier` does not count.
     """

@@ -200,12 +200,12 @@ def _stated_outages(consume: Consume) -> Iterator[tuple[Component, RecoveryTime]
 
 
 def _manual_repair_finding(consume: Consume, lag: float) -> Finding | None:
-    """Return the finding that a manual repair takes longer than the allowed lag, or None."""
+    """Return the finding that a manual recovery takes longer than the allowed lag, or None."""
     consumer = consume.consumer
     time = response_time(consume.system)
     if time is None or not exceeds(time, lag):
         return None
-    # Each crash needs a manual repair only if nothing else replaces the consumer.
+    # Each crash needs a manual recovery only if nothing else replaces the consumer.
     needs_people = stated(consumer.spec, "restart") == "none" and stated(consumer.spec, "replicas") in (None, 1)
     if not needs_people and stated(consume.system.manifest.changes.get("code"), "rollback") == "automatic":
         return None

@@ -155,7 +155,7 @@ def _risk(component: Component, analyses: Analyses) -> str:
 
 
 def serves_nothing(component: Component, field: str, load: Evidence) -> Finding:
-    """Return the finding that the component gets load, but the field states a capacity of 0."""
+    """Return the finding that the component gets load, but the field sets a capacity of 0."""
     return Finding(
         at=component,
         field=field,
@@ -169,7 +169,7 @@ def serves_nothing(component: Component, field: str, load: Evidence) -> Finding:
 
 
 def bytes_through(network: Component, analyses: Analyses) -> tuple[float, list[str]]:
-    """Return a lower bound of the peak bytes a second in the busier direction, and the fields that are missing."""
+    """Return a lower bound of the peak bytes per second in the busier direction, and the fields that are missing."""
     sums = {"payload": 0.0, "response": 0.0}
     missing = list[str]()
     for call in calls_at(network):

@@ -48,7 +48,7 @@ from archlint.system.elements import AbsentOperand
 
 _MODES_WITHOUT_SHARDS = (*UNSHARDED_MODES, "standalone", "single", "serverless")
 _FEWEST_NODES_WITH_SHARDS = 4
-"""Two shards with two copies each."""
+"""Two shards with two replicas each."""
 _EACH_NODE_IS_A_SHARD = "keys are sharded across all nodes. If not, set `shards`, or a `mode` such as `sentinel`"
 
 ACCURACY = 0.01
@@ -186,7 +186,7 @@ def _uses_lfu_eviction(cache: Cache) -> bool:
 
 
 def _hit_ratio_by_ttl(cache: Cache, analyses: Analyses) -> tuple[float, float, float] | None:
-    """Return the hit ratio that the time to live allows, the reads a second and the time to live.
+    """Return the hit ratio that the time to live allows, the reads per second and the time to live.
 
     Return None if they are not known, or if entries are refreshed or written through, and so live longer.
     """
@@ -373,7 +373,7 @@ def _possible_rate(cache: Cache, hottest: float, analyses: Analyses) -> Believed
 
 
 def _states_key_distribution(cache: Cache) -> bool:
-    """Return whether the cache states `keys` or `zipf`."""
+    """Return whether the cache sets `keys` or `zipf`."""
     return stated(cache.spec, "zipf") is not None or stated(cache.spec, "keys") is not None
 
 

@@ -63,7 +63,7 @@ if TYPE_CHECKING:
 
 _SHORTEST_POOL_WAIT = 0.01
 _LONGEST_POOL_WAIT = 1.0
-"""The range of the seconds that a Fix advises to wait for a connection."""
+"""The range of the seconds that a fix advises to wait for a connection."""
 
 
 def _holds_a_worker(call_or_publish: Call | Publish) -> bool:

@@ -55,7 +55,7 @@ _SPARE = 1
 
 
 def _sets_limit_or_pool_size(server: Component) -> bool:
-    """Return whether the server states its connection limit, or a caller of the store states its pool size."""
+    """Return whether the server declares its connection limit, or a caller of the store declares its pool size."""
     if not isinstance(server, Datastore | Cache | Network):
         return False
     if stated(server.spec, limit_field(server)) is not None:
@@ -305,7 +305,7 @@ def _raise_limit(server: Component, limit: ConnectionLimit, connections: int, an
 
 
 def _spread_connections(server: Component) -> Remedy:
-    """Return the Fix if neither smaller pools, a pooler nor a higher limit can help."""
+    """Return the fix if neither smaller pools, a pooler nor a higher limit can help."""
     return either(f"Move '{server.label}' to a larger plan or instance", "Split its callers across several servers")
 
 

@@ -57,12 +57,12 @@ class Ports(Options):
 
     @property
     def new_connections(self) -> float:
-        """Return how many connections a second an instance can open before it runs out of ports."""
+        """Return how many connections per second an instance can open before it runs out of ports."""
         return self.ephemeral_ports / self.time_wait if self.time_wait else math.inf
 
 
 def _has_connection_settings(call: Call | Flow) -> bool:
-    """Return whether the call or flow states enough about its connections or idle timeouts to be checked."""
+    """Return whether the call or flow declares enough about its connections or idle timeouts to be checked."""
     if isinstance(call, Flow):
         ends = (*call.through, call.entry) if call.through and call.entry is not None else ()
         return any(stated(end.spec, "idle_timeout") is not None for end in ends)

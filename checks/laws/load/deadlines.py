@@ -56,7 +56,7 @@ from archlint.system.implied_calls import way_in, ways_in
 from archlint.system.naming import name_targets
 
 RARE_SHARE = 0.01
-"""The share of requests up to which the wasted work of an optional call is information."""
+"""The share of requests up to which the wasted work of an optional call is info."""
 _MOST_PAIRS = 100
 _FEWEST_OVERRUNS = 5
 """Each pair of an outer and an inner call can have a finding. These bounds keep a hub's findings linear."""

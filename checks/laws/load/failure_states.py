@@ -55,7 +55,7 @@ def _may_take_over(component: Component) -> bool:
 
 
 def _may_be_overloaded(component: Component) -> bool:
-    """Return whether the component may take over for another one, or states a capacity or rate limit."""
+    """Return whether the component may take over for another one, or declares a capacity or rate limit."""
     return _may_take_over(component) or any(getattr(component.spec, name, None) for name in ("capacity", "rate_limit"))
 
 

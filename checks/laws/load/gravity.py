@@ -361,7 +361,7 @@ def _describe_network_time(service: Service, request: Request) -> str:
 
 
 def _chatty_finding(service: Service, request: Request) -> Finding:
-    """Return the finding that the service's own round trips between regions take longer than its objective."""
+    """Return the finding that the service's own round trips between regions take longer than its SLO."""
     worst = _longest_trip(request)
     count = round(worst.time / worst.rtt)
     spec = worst.call.spec

@@ -36,11 +36,11 @@ from archlint.plugin import (
 from archlint.records import replace
 
 DEFAULT_WAIT = 5.0
-"""Seconds that a caller without a timeout waits for its first answer. After that, its user gives up."""
+"""Seconds that a caller without a timeout waits for its first response. After that, its user gives up."""
 
 
 def _calls_at_start(component: Component) -> bool:
-    """Return whether the component is a client that states how it starts, or a service that calls when it starts."""
+    """Return whether the component is a client that declares how it starts, or a service that calls when it starts."""
     if isinstance(component, Client):
         return component.spec.requests_per_start is not None or component.spec.reconnect is not None
     return isinstance(component, Service) and any(

@@ -170,7 +170,7 @@ def _advise_longer_timeout(call: Call, seconds: float, analyses: Analyses) -> Re
 def _short_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if the timeout is below the target's p99, or below its p50 if requests survive a timeout.
 
-    This is the check for a call that no objective covers.
+    This is the check for a call that no SLO covers.
     """
     latency = one_of([analyses.latencies.quantiles(target) for target in call.targets])
     if not (latency.points or latency.mean) or not call.spec.share:
@@ -179,7 +179,7 @@ def _short_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
     if not isinstance(limit, Known):
         raise NotApplicable
     fails_request = fails_on_timeout(call) and not retries_timeouts(call)
-    # A request that can work without the answer cuts off the slowest answers on purpose, but not most of them.
+    # A request that can work without the response cuts off the slowest responses on purpose, but not most of them.
     quantile, slow_latency = ("p99", latency.least(0.99)) if fails_request else ("p50", latency.least(0.5))
     if not latency.points:
         quantile = "mean latency"
@@ -210,7 +210,7 @@ def _short_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
 
 @dataclass(frozen=True, slots=True)
 class _CallSlo:
-    """An availability objective that covers a call.
+    """An availability SLO that covers a call.
 
     `budget` is the share of requests that may fail, `by` names the SLO's owner, and `share` is the share of those
     requests that make the call.
@@ -222,7 +222,7 @@ class _CallSlo:
 
 
 def _objective_for_call(call: Call, analyses: Analyses) -> _CallSlo | None:
-    """Return the availability objective that covers the call, or None."""
+    """Return the availability SLO that covers the call, or None."""
     caller_objective = stated(call.caller.spec, "slo.availability")
     # A call that only some requests make counts only for the flows that make it.
     if restriction_of(call):
@@ -238,7 +238,7 @@ def _objective_for_call(call: Call, analyses: Analyses) -> _CallSlo | None:
 
 
 def _strictest_flow_objective(call: Call) -> _CallSlo | None:
-    """Return the strictest availability objective among the flows that make the call, or None."""
+    """Return the strictest availability SLO among the flows that make the call, or None."""
     strictest: _CallSlo | None = None
     for flow in flows_making(call):
         objective = getattr(SloScope.objective(flow), "availability", None)
@@ -251,14 +251,14 @@ def _strictest_flow_objective(call: Call) -> _CallSlo | None:
 
 @dataclass(frozen=True, slots=True)
 class _TimeoutLosses:
-    """Computes the share of requests that fail because of late answers. `leaves` is the calls per request."""
+    """Computes the share of requests that fail because of late responses. `leaves` is the calls per request."""
 
     share: float
     leaves: int
     attempts: float
 
     def of(self, late: float) -> float:
-        """Return the share of requests that fail if the share `late` of the answers comes after the timeout."""
+        """Return the share of requests that fail if the share `late` of the responses comes after the timeout."""
         return self.share * slow_share(math.pow(late, self.attempts), self.leaves)
 
     def quantile(self, budget: float) -> float:

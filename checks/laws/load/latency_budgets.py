@@ -57,7 +57,7 @@ IN_PARALLEL = "Run independent calls in parallel (give them the same `stage` num
 
 
 def _is_single_request_call(call: Call) -> bool:
-    """Return whether a service makes the call while it handles a request, and waits for only one answer."""
+    """Return whether a service makes the call while it handles a request, and waits for only one response."""
     return isinstance(call.caller, Service) and call.follows_request and leaves(call) == 1
 
 
@@ -157,7 +157,7 @@ def _describe_slo(name: str, limit: LatencyLimit) -> str:
 
 
 def _target_slo_finding(call: Call, limit: LatencyLimit, analyses: Analyses) -> Finding | None:
-    """Return a warning if the target has no measured latency, and its SLA or objective allows more than the limit."""
+    """Return a warning if the target has no measured latency, and its SLA or SLO allows more than the limit."""
     target = call.target
     if target is None or analyses.latencies.seen_by_caller(call).points:
         return None
@@ -177,7 +177,7 @@ def _target_slo_finding(call: Call, limit: LatencyLimit, analyses: Analyses) -> 
 
 
 def _cache_miss_finding(call: Call, limit: LatencyLimit, analyses: Analyses) -> Finding | None:
-    """Return a finding if the call's cache misses are frequent and slow enough to exceed the limit, else None."""
+    """Return a finding if the call's cache misses are frequent and slow enough to exceed the limit, otherwise None."""
     # A miss waits for the component behind the cache.
     cache = call.target
     if not isinstance(cache, Cache) or cache.backed_by is None or cache.spec.hit_ratio is None:
@@ -243,7 +243,7 @@ def _slow_call_finding(
 
 
 def looser_objective_clears(limit: LatencyLimit, seconds: float, severity: Severity) -> tuple[Clear, ...]:
-    """Return a latency objective of at least `seconds` as a fix, or nothing if the element does not state the field."""
+    """Return a latency SLO of at least `seconds` as a fix, or nothing if the element does not state the field."""
     if stated(limit.at.spec, limit.field) is None:
         return ()
     objective = at_least(seconds, "s")
@@ -415,7 +415,7 @@ def _is_transit_reported_elsewhere(
 def _known_calls_finding(owner: Flow | Component, limit: LatencyLimit, analyses: Analyses) -> Finding | None:
     """Return a warning if the calls with a declared latency, SLO or SLA already exceed the limit, otherwise None.
 
-    This is for paths on which not every call states the quantile.
+    This is for paths on which not every call declares the quantile.
     """
     for latencies, condition in (
         (analyses.latencies, f"each one hits its {limit.name}"),

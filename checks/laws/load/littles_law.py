@@ -212,7 +212,7 @@ def _adapt_for_function(finding: Finding, function: Service, in_flight: float) -
 
 
 def _wait_note(service: Service, rate: float, count: int, analyses: Analyses) -> str:
-    """Return the clause that the p99 wait in the queue breaks the latency objective, or ""."""
+    """Return the clause that the p99 wait in the queue breaks the latency SLO, or ""."""
     # LAW130 would report this, but this finding replaces its warning.
     objective = analyses.capacity.latency_objective(service)
     time = stated(service.spec, "capacity.service_time")

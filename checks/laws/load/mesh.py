@@ -52,7 +52,7 @@ from archlint.plugin import (
 )
 
 NEAR = 0.8
-"""Share of a limit above which the usual growth of one quarter reaches it."""
+"""Share of a limit above which the typical growth of one quarter reaches it."""
 
 HELD = ("thread", "connection", "socket", "descriptor", "peer", "file", "nproc", "pids", "fds", "ulimit")
 """Words in the name of a ceiling that connections to peers use up."""
@@ -282,7 +282,7 @@ def _rate_per_target(call: Call, analyses: Analyses) -> Known[float] | Unknown:
 
 
 def _total_capacity(component: Component, calls: dict[Call, Known[float] | Unknown]) -> Known[float] | Unknown:
-    """Return how many of these calls a second the whole component can serve."""
+    """Return how many of these calls per second the whole component can serve."""
     limit = rate_limit(component)
     if isinstance(component, Service):
         max_instances = greatest(component)

@@ -203,7 +203,7 @@ def _queueing_station(service: Service, objective: float | None, offered: float,
     """Return the queueing model of the service at the offered load."""
     count = servers(service)
     service_time = stated(service.spec, "capacity.service_time")
-    # The slack is the time that the objective leaves after the mean service time.
+    # The slack is the time that the SLO leaves after the mean service time.
     slack = max(0.0, objective - service_time) if objective is not None and service_time is not None else None
     return Station(
         offered, rate, count.value if isinstance(count, Known) else None, service_time, slack, method_before(service)
@@ -213,7 +213,7 @@ def _queueing_station(service: Service, objective: float | None, offered: float,
 def _meets_its_objective(service: Service, p99: float | None, analyses: Analyses) -> bool:
     """Return whether the service's declared latency at peak, including queueing, meets its p99 SLO.
 
-    Without a p99 objective, it must meet all objectives for quantiles above the median.
+    Without a p99 SLO, it must meet all SLOs for quantiles above the median.
     """
     if service.spec.latency is None:
         return False  # `measured` covers a long period, in which the peak may be under 1% of the requests
@@ -359,7 +359,7 @@ def _load_of_kind(component: Component, analyses: Analyses, load_field: str, cap
 
 
 def _load_without_access(store: Component, analyses: Analyses) -> Iterator[_LoadOfKind]:
-    """Yield the load of the calls that state no `access`. They count as the cheaper of reads and writes."""
+    """Yield the load of the calls that declare no `access`. They count as the cheaper of reads and writes."""
     if busy := analyses.load.use_without_access(store):
         field = max(("capacity.reads", "capacity.writes"), key=lambda name: stated(store.spec, name) or 0.0)
         capacity = stated(store.spec, field)

@@ -102,10 +102,10 @@ MOST_SPEEDUP = 3.0
 """A Fix does not ask to make a consumer faster by more than this multiple."""
 
 USUAL_PEAK = 2.0
-"""The multiple of the mean up to which a Fix sizes consumers for the peak, if no lag limit is set."""
+"""The multiple of the mean up to which a fix sizes consumers for the peak, if no lag limit is set."""
 
 LONGEST_WAIT = 1.0
-"""Seconds of work in the queue that a Fix advises, unless callers give up sooner."""
+"""Seconds of work in the queue that a fix advises, unless callers give up sooner."""
 
 
 def _can_be_unbounded(component: Component) -> bool:
@@ -745,7 +745,7 @@ def _fills_a_bulkhead(consume: Consume, messages: float) -> bool:
 
 
 def _fills_bulkhead(call: Call, messages: float) -> bool:
-    """Return whether an instance that handles `messages` a second needs more calls at once than it may make."""
+    """Return whether an instance that handles `messages` per second needs more calls at once than it may make."""
     if not call.follows_request:
         return False
     calls = messages * call.spec.share * call.spec.per_request

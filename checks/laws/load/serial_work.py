@@ -45,7 +45,7 @@ MAX_HOLD_IN_REQUEST = 1.0
 """A lock that is held for this many seconds or more is assumed to guard a migration or a job, not each write."""
 
 LARGER_NODE = 2
-"""Up to this multiple of its capacity, a Fix advises a larger node before shards."""
+"""Up to this multiple of its capacity, a fix advises a larger node before shards."""
 
 
 def _is_partly_serial(service: Service) -> bool:
@@ -408,7 +408,7 @@ def _lock_rate_from_reservations(lock: Lock) -> Known[float] | Unknown:
 
 
 def _lock_rate_from_holders(lock: Lock, analyses: Analyses) -> Known[float] | None:
-    """Return the rate at which the lock's holders write to its store, if that would overload the lock, else None.
+    """Return the rate at which the lock's holders write to its store, if that would overload the lock, otherwise None.
 
     This applies only to a global or table lock that is held briefly.
     """

@@ -180,7 +180,7 @@ def _queue_wait_finding(
 ) -> Finding | None:
     """Return the finding that the wait for a free server breaks the latency limit, or None.
 
-    `is_own` says that the objective is the service's, and not a caller's.
+    `is_own` says that the SLO is the service's, and not a caller's.
     """
     slack = limit.seconds - service_time
     shared_wait = MMc(load, service_time, servers_each * count).wait_quantile(limit.q)
@@ -258,7 +258,7 @@ def _total_rate_limit(component: Component) -> tuple[str, float] | None:
 
 
 def _has_capacity_to_check(component: Component) -> bool:
-    """Return whether the component is a service or store, or states a limit of requests or bytes."""
+    """Return whether the component is a service or store, or declares a limit of requests or bytes."""
     return (
         isinstance(component, Service | Datastore | Cache)
         or _total_rate_limit(component) is not None

@@ -1,4 +1,4 @@
-"""Fan-out: a request that needs many answers waits for the slowest one."""
+"""Fan-out: a request that needs many responses waits for the slowest one."""
 
 from __future__ import annotations
 
@@ -147,7 +147,7 @@ def fan_out_tail(call: Call, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _broken_upstream_limits(call: Call, analyses: Analyses) -> Iterator[LatencyLimit]:
-    """Yield the latency objectives upstream of the caller that their paths are known to exceed."""
+    """Yield the latency SLOs upstream of the caller that their paths are known to exceed."""
     latencies = analyses.latencies
     if restriction_of(call):
         return
@@ -162,7 +162,7 @@ def _broken_upstream_limits(call: Call, analyses: Analyses) -> Iterator[LatencyL
 def _time_in_sequence(part: LatencyTerm, q: float, *, ends_early: bool) -> float:
     """Return the time that calls in sequence take: by their mean or median, or at quantile `q` if that is longer.
 
-    The quantile does not count if the caller gives up on late answers (`ends_early`).
+    The quantile does not count if the caller gives up on late responses (`ends_early`).
     """
     mean = part.rounds * (part.latency.mean or part.latency.least(0.5))
     return mean if ends_early else max(mean, LatencyTerm(part.latency, 1.0, part.count, part.parallel).least(q))
@@ -213,7 +213,7 @@ def _sequential_calls_finding(
 def _slowest_answer_finding(
     call: Call, limit: LatencyLimit, part: LatencyTerm, leaf: float, slowest: float, time_left: float
 ) -> Finding:
-    """Return the finding that the slowest of many answers breaks the objective. `leaf` is one answer's quantile."""
+    """Return the finding that the slowest of many responses breaks the SLO. `leaf` is one response's quantile."""
     exceeds_alone = exceeds(slowest, limit.seconds)
     allowed = limit.seconds if exceeds_alone else time_left
     affected_share = limit.share * slow_share(part.latency.exceeding(allowed), part.count)

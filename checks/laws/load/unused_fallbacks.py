@@ -1,4 +1,4 @@
-"""Writes the removal of a component that only the fallbacks of some calls use, for a Fix that replaces them."""
+"""Writes the removal of a component that only the fallbacks of some calls use, for a fix that replaces them."""
 
 from __future__ import annotations
 

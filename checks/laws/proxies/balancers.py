@@ -91,7 +91,7 @@ def _retried_targets(network: Component) -> dict[tuple[Balancer, Component], lis
 def _original_requests(route: Flow | Call) -> list[Flow | Call]:
     """Return the flows that a proxy's route passes on, or else the given flow or call.
 
-    A route that states its `access` or `retries` is returned itself.
+    A route that sets its `access` or `retries` is returned itself.
     """
     if isinstance(route, Flow) or not passes_on(route) or route.access is not None or route.spec.retries is not None:
         return [route]

@@ -39,7 +39,7 @@ from archlint.system.naming import name_targets
 
 
 def has_interface(service: Service) -> bool:
-    """Return whether the service states an `api` that others use."""
+    """Return whether the service declares an `api` that others use."""
     api = stated(service.spec, "api")
     return api is not None and api != NONE
 
@@ -156,7 +156,7 @@ def _unversioned_api_finding(service: Service, consumers: int, missing: list[str
 
 
 def _may_be_undocumented(call: Call) -> bool:
-    """Return whether the call states `documented`, or may read another team's data directly."""
+    """Return whether the call sets `documented`, or may read another team's data directly."""
     reads = isinstance(behind_pooler(call.target), Datastore | Cache) and call.may_read and acts_for_a_team(call.caller)
     return reads or call.spec.documented is not None
 

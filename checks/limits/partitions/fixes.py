@@ -1,4 +1,4 @@
-"""Writes the advice for a full partition. `checks/limits/hot_key_fixes.py` has the repairs of a key."""
+"""Writes the advice for a full partition. `checks/limits/hot_key_fixes.py` has the fixes for a hot key."""
 
 from __future__ import annotations
 
@@ -95,7 +95,7 @@ def for_sticky_partition(overload: StickyPartition) -> Remedy:
 
 
 def _shards_and_capacity(store: Component, lane: Lane, needed: int) -> Remedy:
-    """Return the words "`shards` to N" with its nodes, and the capacity that follows from N if a field states it."""
+    """Return the words "`shards` to N" with its nodes, and the capacity that follows from N if a field sets it."""
     shards = possible_shard_count(store, needed)
     advice = "`shards` to " + edit("shards", shards) + with_shard_layout(store, shards)
     if not lane.field:

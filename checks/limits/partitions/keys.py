@@ -155,7 +155,7 @@ def _overload_by_few_keys(component: Component, analyses: Analyses) -> HotPartit
         return None
     stated_lanes, _ = lanes_of(component, analyses.load)
     lanes = [*stated_lanes, *_lanes_left_to_this_check(key, component, analyses)]
-    lanes = [lane for lane in lanes if lane.consume is None or pace_in_group(lane.consume) is None]  # else LAW133
+    lanes = [lane for lane in lanes if lane.consume is None or pace_in_group(lane.consume) is None]  # otherwise LAW133
     overloads = (_hot_partition(key, component, lane, with_other_keys=False) for lane in lanes)
     worst = max((overload for overload in overloads if not overload.fits), key=lambda full: full.exposure, default=None)
     return worst and _with_full_lanes(worst, lanes)
@@ -300,7 +300,7 @@ def _is_overloaded_by_key(overload: HotPartition, load: Load) -> bool:
     if not has_hot_key(consume) and not (group and group.is_overloaded):
         return False  # the queue absorbs the peak, as it does with even keys
     even = usage_with_even_keys(consume, load)
-    return _is_filled_by_key(overload, 1.0) or even is None or not even.is_overloaded  # else LAW133
+    return _is_filled_by_key(overload, 1.0) or even is None or not even.is_overloaded  # otherwise LAW133
 
 
 def _is_filled_by_key(overload: HotPartition, share_of_limit: float) -> bool:

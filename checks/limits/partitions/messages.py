@@ -428,7 +428,7 @@ def _clears_of_partitions(overload: TooFewPartitions, analyses: Analyses) -> tup
     lane = overload.lane
     surged = lane if lane.surge else lane.in_surge(*analyses.surges.highest(overload.component))
     needed = surged.load / lane.limit
-    # The Fix leaves headroom. Under a documented limit, this finding already ends where the load fits.
+    # The fix leaves headroom. Under a documented limit, this finding already ends where the load fits.
     if not isinstance(lane, DocumentedLane):
         needed = max(needed, fixes.partitions_needed(lane).value)
     fewest = at_least(needed)
@@ -436,7 +436,7 @@ def _clears_of_partitions(overload: TooFewPartitions, analyses: Analyses) -> tup
 
 
 def _even_keys_assumption(overload: Overload) -> tuple[str, ...]:
-    """Return the assumption behind an even load, unless the manifest states how the keys spread."""
+    """Return the assumption behind an even load, unless the manifest declares how the keys spread."""
     key = hot_key(overload.component)
     return ("keys are evenly distributed",) if key is None or key.is_least else ()
 

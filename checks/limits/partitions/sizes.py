@@ -63,7 +63,7 @@ def _oversized_partitions(
     *,
     is_firm: bool,
 ) -> LargePartitions | None:
-    """Return the overload if the store's size or records per partition exceed the limit, else None."""
+    """Return the overload if the store's size or records per partition exceed the limit, otherwise None."""
     total = stated(store.spec, "size" if quantity == "bytes" else "records")
     if total is None or not exceeds(total / partitions, limit):
         return None

@@ -88,7 +88,7 @@ def cassandra_partition_size(store: Datastore, analyses: Analyses) -> Iterator[F
     """
     if overload := large_partitions(store, analyses):
         finding = finding_of(overload, severity_of(overload), analyses)
-        # Below the hard limit is a recommended size, which the Fix has to meet too.
+        # Below the hard limit is a recommended size, which the fix has to meet too.
         yield replace(
             finding, remedy=for_large_partitions(beyond_documented_size(store, analyses) or overload, analyses.load)
         )

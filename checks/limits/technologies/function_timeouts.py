@@ -359,7 +359,7 @@ def _advise_either_timeout(call: Call, wait: float, cutoff: _Cutoff, analyses: A
 
 
 _SHARE_FOR_A_CALL = 0.8
-"""The rest of a function's time is for its own work and its answer."""
+"""The rest of a function's time is for its own work and its response."""
 
 
 def _advise_later_cutoff(component: Component, wait: float, analyses: Analyses) -> str:

@@ -41,12 +41,12 @@ from archlint.plugin import (
 )
 
 INTERNAL_KEYS = (REPLICATION_KEY, "offsets.topic.replication.factor", "transaction.state.log.replication.factor")
-"""The broker settings that give the number of copies of automatically created topics."""
+"""The broker settings that give the number of replicas of automatically created topics."""
 
 CAPPED = ">=3.7"
-"""The versions that never require more copies in sync than a partition has (KAFKA-15583).
+"""The versions that never require more replicas in sync than a partition has (KAFKA-15583).
 
-They show a message to consumers only when that many copies have it, whatever the producer waits for.
+They show a message to consumers only when that many replicas have it, whatever the producer waits for.
 """
 
 
@@ -106,7 +106,7 @@ def kafka_rf_over_brokers(broker: Broker, analyses: Analyses) -> Iterator[Findin
 
 
 def _stated_replication_factors(broker: Broker, analyses: Analyses) -> Iterator[SettingValue]:
-    """Yield each replication factor that a topic or the broker states, once for each place."""
+    """Yield each replication factor that a topic or the broker declares, once for each place."""
     yield from (
         factor
         for topic in broker.topics.values()
@@ -227,7 +227,7 @@ def kafka_min_isr_stops_writes(topic: Topic, analyses: Analyses) -> Iterator[Fin
 def _consequence(topic: Topic, min_in_sync: int, copy_count: int, analyses: Analyses) -> tuple[Severity, str]:
     """Return the severity, and in words what happens when a broker fails.
 
-    Raise `NotApplicable` if no producer waits for all copies, and `Unknown` if `acks` is unknown.
+    Raise `NotApplicable` if no producer waits for all replicas, and `Unknown` if `acks` is unknown.
     """
     writers = [(publish, acks(publish, analyses)) for publish in topic.publishers]
     waiting = [
@@ -270,7 +270,7 @@ def _no_spare_copy_finding(
         if has_brokers
         else []
     )
-    if can_lower:  # one copy in sync would lose acknowledged messages
+    if can_lower:  # one replica in sync would lose acknowledged messages
         clears.append(Clear(min_in_sync.field, left, str(left), severity, min_in_sync.at))
     return Finding(
         at=place,
@@ -299,7 +299,7 @@ def _no_spare_copy_finding(
 
 
 def advise_three_copies(topic: Topic) -> Remedy:
-    """Return the advice to keep three copies with two in sync, and to add the brokers that they need."""
+    """Return the advice to keep three replicas with two in sync, and to add the brokers that they need."""
     advice = (
         "Set `replication_factor` to "
         + edit("replication_factor", 3, topic)

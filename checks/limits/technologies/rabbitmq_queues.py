@@ -1,4 +1,4 @@
-"""Queues of RabbitMQ: how their copies are kept."""
+"""Queues of RabbitMQ: how their replicas are kept."""
 
 from __future__ import annotations
 
@@ -123,7 +123,7 @@ def _mirroring_policy(component: Broker | Topic, analyses: Analyses) -> object:
 
 
 def _queue_type(topic: Topic, analyses: Analyses) -> str:
-    """Return `classic`, `quorum` or `stream` as the queue states it, or ""."""
+    """Return `classic`, `quorum` or `stream` as the queue declares it, or ""."""
     kind = analyses.measures.setting(topic, TYPE, ARGUMENT)
     return "" if kind is None else str(kind.value).lower()
 

@@ -145,7 +145,7 @@ def remedy_for_copies(loss: DespiteCopies) -> Remedy:
 
 
 def _more_nodes_for_copies(topic: Component) -> Remedy:
-    """Return the note that three copies need three nodes of the topic's broker, or "" unless it has fewer."""
+    """Return the note that three replicas need three nodes of the topic's broker, or "" unless it has fewer."""
     nodes = least_instances(topic)
     if isinstance(nodes, Known) and nodes.value < 3:
         needed = possible_node_count(topic.host, 3)
@@ -186,7 +186,7 @@ def _advise_replication(store: Component) -> Remedy:
 
 
 def _advise_spare_copy(store: Component, awaited: AwaitedCopies) -> Remedy:
-    """Return the advice to keep one copy more than a setting lets each write wait for."""
+    """Return the advice to keep one replica more than a setting lets each write wait for."""
     text = f"Run one more replica of '{store.label}' than each write waits for, {awaited.count + 1} in total"
     fields = []
     if arbiters_of(store):

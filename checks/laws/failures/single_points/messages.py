@@ -183,7 +183,7 @@ def _stopped_flows_finding(loss: StopsFlows, severity: Severity) -> Finding:
 
 
 def _assumed_queue_type(component: Component) -> str:
-    """Return the assumption that a queue is classic, if its loss rests on that default; else ""."""
+    """Return the assumption that a queue is classic, if its loss rests on that default, otherwise ""."""
     if isinstance(component, Topic) and is_classic_by_default(component) and not has_one_instance(component):
         return "RabbitMQ's default queue type (classic). If you use another, set `x-queue-type` in `settings`"
     return ""

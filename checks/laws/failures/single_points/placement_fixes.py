@@ -235,7 +235,7 @@ def remedy_for_domain(point: SinglePoint, severity: Severity) -> Advice:
         return Advice(field, "Few systems need a second provider. " + either(accept_risk("LAW124"), elsewhere))
     both_places = f"domains: {{{domain.kind}: {names_in_brackets([domain.name, 'OTHER'])}}}"
     statement = " (`zones`)" if field == "zones" else in_brackets((both_places,), *point.components)
-    # A single instance needs a second one too, and data needs its copies.
+    # A single instance needs a second one too, and data needs its replicas.
     edit_is_enough = not any(has_one_instance(lost) or keeps_data(lost) for lost in point.components)
     return Advice(
         field,

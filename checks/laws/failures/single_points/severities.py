@@ -26,7 +26,7 @@ from archlint.checks.laws.failures.single_points.causes import (
 from archlint.plugin import ERROR, INFO, NONE, WARNING, External, Severity, stated
 
 QUARTERS_PER_YEAR = 4
-"""An objective without a window is assumed to have a quarter, which is the longest usual window."""
+"""An SLO without a window is assumed to have a quarter, which is the longest common window."""
 
 
 class Guess(Enum):
