@@ -119,7 +119,7 @@ class TimeoutAdvice:
         return self._needed[call, layers]
 
     def safe_timeout(self, call: Call) -> float:
-        """Return the shortest timeout that is unlikely to cut off good answers, also of a target without a latency."""
+        """Return the shortest timeout unlikely to cut off healthy responses, even if the latency is unknown."""
         return max(self.shortest(call), _USUAL_TIMEOUT if self._latency(call) else _AMPLE_TIMEOUT)
 
     @once  # every caller of a service needs the same result
@@ -447,7 +447,8 @@ def _limits_on_path(call: Call) -> Iterator[tuple[Call | Component, float]]:
     if (own_timeout := call.timeout) is not None:
         yield call, own_timeout
     for network in call.through:
-        if isinstance(timeout := stated(network.spec, "timeout"), float | int):
+        timeout = stated(network.spec, "timeout")
+        if isinstance(timeout, float | int):
             yield network, timeout
 
 

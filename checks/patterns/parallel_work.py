@@ -180,7 +180,9 @@ def bulkhead_not_isolated(call: Call, analyses: Analyses) -> Iterator[Finding]:
     workers = stated(call.caller.spec, "capacity.concurrency")
     others = [other for other in call.caller.calls if other.targets != call.targets and not other.spec.asynchronous]
     is_absent = call.spec.bulkhead == NONE
-    if (max_calls is None and not is_absent) or workers is None or not others or call.spec.asynchronous:
+    if max_calls is None and not is_absent:
+        raise NotApplicable
+    if workers is None or not others or call.spec.asynchronous:
         raise NotApplicable
     max_calls = limit_in_flight(call)
     queued = stated(call.spec, "bulkhead.max_waiting") or 0

@@ -254,7 +254,10 @@ def no_fallback_to_the_write_side(system: System, analyses: Analyses) -> Iterato
 def _downtimes(target: Component, rebuild: float) -> Iterator[tuple[Call, float]]:
     """Yield each call that needs the target, with the seconds that it fails at least during a rebuild."""
     yield from ((call, rebuild) for call in _reads_without_fallback(target))
-    for cache in (edge.source for edge in target.incoming if edge.kind == "backed_by" and edge.fails_requests):
+    for edge in target.incoming:
+        if edge.kind != "backed_by" or not edge.fails_requests:
+            continue
+        cache = edge.source
         ttl = stated(cache.spec, "ttl")
         hit_ratio = stated(cache.spec, "hit_ratio")
         # A cache answers its hits until its entries expire.

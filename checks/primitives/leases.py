@@ -239,10 +239,11 @@ def _consumer_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding
         yield _endless_task_finding(consume, lease)
     elif _has_no_margin(consume, lease, analyses):
         yield _no_margin_finding(consume, lease, WARNING if analyses.promises.concern(consume.consumer) else INFO)
-    elif stated(consume.spec, "processing.mean") is None and (
-        not _declares_tail(consume) or (lease.of_batch and _batch_size(consume, analyses) != 1)
-    ):
-        raise Unknown("processing.mean")
+    elif stated(consume.spec, "processing.mean") is None:
+        # A tail latency is enough for single messages, but the time of a batch needs the mean.
+        needs_mean = not _declares_tail(consume) or (lease.of_batch and _batch_size(consume, analyses) != 1)
+        if needs_mean:
+            raise Unknown("processing.mean")
 
 
 def _declares_tail(consume: Consume) -> bool:

@@ -256,9 +256,13 @@ def _hang_spreads(call: Call, analyses: Analyses) -> bool:
 
 @once
 def _is_retried_while_it_waits(call: Call) -> bool:
-    waiting = (outer for outer in calls_to(call.caller) if may_cause(outer, call))
-    impatient = (outer for outer in waiting if outer.has_timeout and not outer.spec.cancellation)
-    return any(map(retries_timeouts, impatient))
+    for outer in calls_to(call.caller):
+        if not may_cause(outer, call):
+            continue
+        abandons_request = outer.has_timeout and not outer.spec.cancellation
+        if abandons_request and retries_timeouts(outer):
+            return True
+    return False
 
 
 def _can_starve_others(call: Call, analyses: Analyses) -> bool:

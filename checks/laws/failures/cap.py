@@ -61,13 +61,15 @@ def _copy_count(component: Component) -> Known[int] | Unknown:
 
 def _needs_coordination_store(component: Component) -> bool:
     """Return whether the component depends on a coordination store, and its fencing isn't disabled."""
-    dependencies = (edge for edge in component.outgoing if edge.kind == "depends_on")
-    needed_dependencies = (
-        edge for edge in dependencies if edge.fails_requests or stated(edge.item.spec, "fallback.use") == "degrade"
-    )
-    is_fenced = stated(component.spec, "failover.fencing") is not False
-    # Only one side of a partition reaches the quorum of that store.
-    return is_fenced and any(coordinates(target) for edge in needed_dependencies for target in edge.targets)
+    if stated(component.spec, "failover.fencing") is False:
+        return False
+    for edge in component.outgoing:
+        if edge.kind != "depends_on":
+            continue
+        is_needed = edge.fails_requests or stated(edge.item.spec, "fallback.use") == "degrade"
+        if is_needed and any(map(coordinates, edge.targets)):
+            return True  # only one side of a partition can reach that store's quorum
+    return False
 
 
 @check(

@@ -200,8 +200,9 @@ def _run_more(component: Component, shortage: Shortage, resources: list[Usage], 
     ]
     if consumes_with_count:  # more replicas alone start no consumer
         advice += ", each with a consumer (" + quoted_on_each(f"instances: {count}", consumes_with_count) + ")"
-    for consume in (consume for usage in consumer_shortages for consume in usage.consumes):
-        advice += partitions_for_survivors(consume, count, count - 1, analyses)
+    for usage in consumer_shortages:
+        for consume in usage.consumes:
+            advice += partitions_for_survivors(consume, count, count - 1, analyses)
     return advice
 
 

@@ -118,8 +118,10 @@ def control_plane_on_the_data_path(component: Component, analyses: Analyses) -> 
     for crossing in crossings:
         if crossing.bridge == "nothing":
             yield _hard_dependency_finding(component, crossing, len(dependants))
-        elif recovery is not None and crossing.max_age is not None and crossing.max_age < recovery[0]:
-            yield _expiring_answer_finding(component, crossing, *recovery)
+        elif recovery is not None and crossing.max_age is not None:
+            recovery_time, basis = recovery
+            if crossing.max_age < recovery_time:
+                yield _expiring_answer_finding(component, crossing, recovery_time, basis)
     unknown_fields = [_full_field_path(crossing) for crossing in crossings if crossing.bridge == "unknown"]
     if unknown_fields:
         raise Unknown(*dict.fromkeys(unknown_fields))

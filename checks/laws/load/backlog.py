@@ -186,9 +186,14 @@ def _stated_outages(consume: Consume) -> Iterator[tuple[Component, RecoveryTime]
     consumer = consume.consumer
     if (repair := repair_of(consumer)) is not None:
         yield consumer, RecoveryTime(repair, "repair", "own.repair")
-    calls_per_message = (call for call in consumer.calls if call.has_full_share and is_for_each_message(call, consume))
-    required_calls = (call for call in calls_per_message if call.is_required and not call.fallback_steps)
-    dependencies = (served_at(targets[0]) for targets in map(reached_by, required_calls) if len(targets) == 1)
+    dependencies = []
+    for call in consumer.calls:
+        is_always_made = call.has_full_share and is_for_each_message(call, consume)
+        if not is_always_made or not call.is_required or call.fallback_steps:
+            continue
+        targets = reached_by(call)
+        if len(targets) == 1:
+            dependencies.append(served_at(targets[0]))
     for component in (consumer, *dependencies):
         failover = node_failover_time(component)
         copies = redundancy(component)

@@ -104,8 +104,11 @@ def cache_cannot_reach_hit_ratio(cache: Cache, analyses: Analyses) -> Iterator[F
         raise NotApplicable
     by_ttl = _hit_ratio_by_ttl(cache, analyses)
     ttl_finding = None
-    if by_ttl is not None and exceeds(claimed - ACCURACY, by_ttl[0]):
-        ttl_finding = _short_ttl_finding(cache, keys, exponent, claimed, *by_ttl)
+    ttl_ratio = 1.0
+    if by_ttl is not None:
+        ttl_ratio, reads, ttl = by_ttl
+        if exceeds(claimed - ACCURACY, ttl_ratio):
+            ttl_finding = _short_ttl_finding(cache, keys, exponent, claimed, ttl_ratio, reads, ttl)
     try:
         reached, memory_finding = _hit_ratio_by_memory(cache, keys, exponent, claimed, analyses)
     except AbsentOperand:
@@ -115,7 +118,7 @@ def cache_cannot_reach_hit_ratio(cache: Cache, analyses: Analyses) -> Iterator[F
             raise
         reached, memory_finding = 1.0, None
     # The tighter bound decides what the store gets.
-    is_ttl_tighter = ttl_finding is not None and by_ttl is not None and by_ttl[0] <= reached
+    is_ttl_tighter = ttl_finding is not None and ttl_ratio <= reached
     finding = ttl_finding if is_ttl_tighter else memory_finding
     if finding:
         yield finding

@@ -366,7 +366,7 @@ def _advise_short_wait(usage: Occupancy) -> Remedy:
 
 
 def _advise_timeout(call: Call, clears: Iterable[Clear], analyses: Analyses) -> Remedy:
-    """Return the advice to shorten the timeout, or "" if a timeout that is short enough may cut off good answers."""
+    """Return advice to shorten the timeout, or "" if a short enough one may cut off healthy responses."""
     longest = next((clear.value for clear in clears if clear.field.endswith("timeout")), None)
     if not isinstance(longest, float):
         return ""

@@ -151,7 +151,9 @@ def _overload_finding(component: Component, takeover: TakenOver, summary: str) -
     use = takeover.use
     if isinstance(component, Topic) and len(component.broker.topics) > 1:
         name = component.broker.label  # the load is that of all its topics
-    load, capacity, usual_load = (show(rate, "/s") for rate in (use.load, use.capacity, takeover.before))
+    load = show(use.load, "/s")
+    capacity = show(use.capacity, "/s")
+    usual_load = show(takeover.before, "/s")
     effect = "it rejects the rest" if takeover.refuses else "it fails too"
     severity = WARNING if takeover.refuses or is_estimated(component) else ERROR
     if not takeover.before:  # it is a pure standby, so overloading it is no worse than having none

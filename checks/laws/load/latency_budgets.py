@@ -243,7 +243,7 @@ def _slow_call_finding(
 
 
 def looser_objective_clears(limit: LatencyLimit, seconds: float, severity: Severity) -> tuple[Clear, ...]:
-    """Return a latency SLO of at least `seconds` as a fix, or nothing if the element does not state the field."""
+    """Return a latency SLO of at least `seconds` as a fix, or nothing if the element doesn't set that field."""
     if stated(limit.at.spec, limit.field) is None:
         return ()
     objective = at_least(seconds, "s")

@@ -115,15 +115,15 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
     per_replica = stated(service.spec, "capacity.per_replica")
     overloaded = per_replica is not None and rate >= count * per_replica
     # If the rate per replica is exceeded and is the tighter limit, LAW130 reports that instead.
-    if not available or not exceeds(offered, HEADROOM * available) or (overloaded and per_replica * time < concurrency):
+    is_rate_tighter = overloaded and per_replica * time < concurrency
+    if not available or not exceeds(offered, HEADROOM * available) or is_rate_tighter:
         need(service, load, exact_count, "capacity.service_time" if time_field == "latency.p50" else time_field)
         if assumed_default:
             need(service, "capacity.concurrency")  # a default value can't prove that the load fits
         return
     is_known = isinstance(load, Known) and isinstance(exact_count, Known)
-    is_certain = overloaded or (
-        exceeds(offered, available) and time_field == "capacity.service_time" and not time_by_calls
-    )
+    has_service_time = time_field == "capacity.service_time" and not time_by_calls
+    is_certain = overloaded or (exceeds(offered, available) and has_service_time)
     at_least_text = "" if is_known and not time_by_calls else "at least "
     risk = "" if exceeds(offered, available) else ". Above 75% utilisation, bursts hit that limit"
     finding = Finding(

@@ -271,7 +271,8 @@ def per_node_cost_times_nodes(component: Component, analyses: Analyses) -> Itera
             need(component, *missing)
         return
     total_use = use_at_peak(component, analyses.load)
-    if exceeds(rate, max_rate) or total_use is None or total_use.share < 1:  # else this warning would replace an error
+    # Skip a mere warning if the total load saturates the component, because it would replace that error.
+    if exceeds(rate, max_rate) or total_use is None or total_use.share < 1:
         yield _polling_finding(component, max_rate, rates, rate, bool(missing))
 
 

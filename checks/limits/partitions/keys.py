@@ -194,7 +194,8 @@ def _lanes_left_to_this_check(key: HotKey, component: Component, analyses: Analy
         is_full = exceeds(lane.of_partition(key.share, partitions), lane.limit)
         reported_from = 1.0 if is_full or lane.bound.limit.kind == "recommended" else NEAR
         is_key_small = 0 < key.share * lane.load <= reported_from * lane.limit
-        if lane.load and (lane.is_of_node or (partitions > 1 and is_key_small and not lane.is_of_key)):
+        depends_on_other_keys = partitions > 1 and is_key_small and not lane.is_of_key
+        if lane.load and (lane.is_of_node or depends_on_other_keys):
             yield lane
 
 

@@ -218,7 +218,9 @@ def _documented_limit_findings(component: Component, measure: str, analyses: Ana
     )
 
     comparison = analyses.measures.compare(component)
-    for breach in comparison.breaches if comparison is not None else ():
+    if comparison is None:
+        return
+    for breach in comparison.breaches:
         if breach.bound.limit.measure == measure and breach.level in ("hard", "quota"):
             time = show(breach.measured.value, "s")
             limit = show(breach.bound.amount, "s")

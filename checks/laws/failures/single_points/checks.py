@@ -157,7 +157,7 @@ def single_point_of_failure(component: Component, analyses: Analyses) -> Iterato
 
 
 def _ask_for_protections(component: Component, scope: str, analyses: Analyses) -> None:
-    """Raise `Unknown` if a missing field of a protection decides whether a loss of this scope is a warning."""
+    """Raise `Unknown` if an unset field of a protection decides whether a loss in `scope` is a warning."""
     points, missing = analyses.lapses.in_doubt(component)
     severities = (severity_of(point) for point in points if point.scope == scope)
     if any(severity is not None and severity > INFO for severity in severities):
@@ -315,7 +315,9 @@ def shared_failure_domain(component: Component, analyses: Analyses) -> Iterator[
     if not failures.has_domains(component):
         raise NotApplicable
     losses = [_worst_of(of_domain) for of_domain in losses_of_domains(component, "domain", analyses)]
-    for loss in (loss for loss in losses if is_reported(loss.point)):
+    for loss in losses:
+        if not is_reported(loss.point):
+            continue
         grade = grade_of(loss)
         if grade.severity > INFO or not _is_provider_of_reported_region(loss.point, analyses):
             yield finding_of_domain(loss, grade, remedy_for_domain(loss.point, grade.severity), analyses)
