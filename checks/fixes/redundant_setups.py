@@ -118,7 +118,7 @@ def _instruction_without_data(component: Component) -> str:
 
 
 def _may_be_scheduler(component: Component) -> bool:
-    """Return whether a service is named like a scheduler, and does not state whether it is a `singleton`."""
+    """Return whether a service is named like a scheduler, and does not declare whether it is a `singleton`."""
     if not isinstance(component, Service) or component.spec.singleton is not None or component.spec.stateful:
         return False
     from archlint.production.schedulers import has_scheduler_name
@@ -130,5 +130,5 @@ def _is_own_entrance(component: Component) -> bool:
     """Return whether the component is a self-hosted proxy that requests of a flow reach first."""
     if not isinstance(component, Network) or component.is_imported or not runs_itself(component):
         return False
-    entrances = ((*flow.through, flow.entry)[0] for flow in component.system.flows.values())
+    entrances = (flow.through[0] if flow.through else flow.entry for flow in component.system.flows.values())
     return component in entrances

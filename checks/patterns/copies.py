@@ -90,8 +90,8 @@ def leader_without_fencing(store: Datastore | Cache, analyses: Analyses) -> Iter
         return  # an old leader finds no majority for its writes
     quorum = stated(store.spec, "replication.write_quorum")
     copies = replication_of(store).most_copies
-    if isinstance(quorum, int) and 2 * quorum > (copies or 2 * quorum):
-        return
+    if isinstance(quorum, int) and copies and 2 * quorum > copies:
+        return  # writes need a majority here too
     replicates_late = stated(store.spec, "replication.mode") == "async" and isinstance(lag_of(store), Known)
     if replicates_late and stated(store.spec, "failover.time") is not None and store.spec.rpo is not None:
         raise NotApplicable  # LAW013 says what such a failover loses
@@ -117,12 +117,12 @@ def leader_without_fencing(store: Datastore | Cache, analyses: Analyses) -> Iter
 
 
 def _keeps_originals(cache: Cache) -> bool:
-    """Return whether the cache holds data that no store has: it has no source, writes back, or states an RPO."""
+    """Return whether the cache holds data that no store has: it has no source, writes back, or declares an RPO."""
     return cache.spec.backed_by == "none" or cache.spec.strategy == "write-back" or cache.spec.rpo is not None
 
 
 def _stops_when_alone(store: Component) -> bool:
-    """Return whether Redis is set to refuse writes when it has lost its replicas."""
+    """Return whether Redis is set to reject writes when it has lost its replicas."""
     needed = named_setting(store, "min-replicas-to-write", "min-slaves-to-write")
     return needed is not None and str(needed.value) != "0"
 
@@ -315,7 +315,7 @@ def read_repair_without_versions(store: Datastore, analyses: Analyses) -> Iterat
 
 
 def _copies_read(store: Datastore, analyses: Analyses) -> int:
-    """Return the number of copies that a read of the store asks, or 1 if no level or quorum is known."""
+    """Return the number of replicas that a read of the store asks, or 1 if no level or quorum is known."""
     has_levels = behaves(store, "has-consistency-levels")
     copies = replication_of(store).most_copies or 1
     level = level_of(store, "read", stated_levels(store, analyses) if has_levels else {}, copies)

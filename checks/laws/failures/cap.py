@@ -1,4 +1,4 @@
-"""The CAP theorem: what each store gives up while its copies cannot reach each other."""
+"""The CAP theorem: what each store gives up while its replicas cannot reach each other."""
 
 from __future__ import annotations
 
@@ -34,19 +34,24 @@ from archlint.plugin import (
 
 
 def _failure_domain_count(component: Component) -> int | None:
-    """Return the largest number of failure domains of one kind that hold copies, or None if none is stated."""
+    """Return how many failure domains hold replicas, for the kind (zone, rack...) with the most. None if unknown."""
     members = stated(component.spec, "replication.members")
     places = [member.zone or member.region for member in members] if isinstance(members, list) else []
     zones = {zone for holder in (component, *failover_targets(component)) for zone in zones_of(holder)}
-    domain_counts = [len(set(places) - {None})] if places else []
-    domain_counts += [len(zones)] if zones else []
-    kinds = stated(component.spec, "domains")
-    domain_counts += [len(set(domains)) if isinstance(domains, list) else 1 for domains in (kinds or {}).values()]
+    domain_counts = []
+    if places:
+        domain_counts.append(len(set(places) - {None}))
+    if zones:
+        domain_counts.append(len(zones))
+    domains_by_kind = stated(component.spec, "domains") or {}
+    for domains in domains_by_kind.values():
+        count = len(set(domains)) if isinstance(domains, list) else 1
+        domain_counts.append(count)
     return max(domain_counts, default=None)
 
 
 def _copy_count(component: Component) -> Known[int] | Unknown:
-    """Return how many copies the component has, with the nodes or stores that an unfenced failover promotes."""
+    """Return how many replicas the component has, with the nodes or stores that an unfenced failover promotes."""
     copies = copies_of(component)
     if stated(component.spec, "failover.fencing") is not False:
         return copies
@@ -55,14 +60,16 @@ def _copy_count(component: Component) -> Known[int] | Unknown:
 
 
 def _needs_coordination_store(component: Component) -> bool:
-    """Return whether the component needs a coordination store, and does not state that it has no fencing."""
-    dependencies = (edge for edge in component.outgoing if edge.kind == "depends_on")
-    needed_dependencies = (
-        edge for edge in dependencies if edge.fails_requests or stated(edge.item.spec, "fallback.use") == "degrade"
-    )
-    is_fenced = stated(component.spec, "failover.fencing") is not False
-    # Only one side of a partition reaches the quorum of that store.
-    return is_fenced and any(coordinates(target) for edge in needed_dependencies for target in edge.targets)
+    """Return whether the component depends on a coordination store, and its fencing isn't disabled."""
+    if stated(component.spec, "failover.fencing") is False:
+        return False
+    for edge in component.outgoing:
+        if edge.kind != "depends_on":
+            continue
+        is_needed = edge.fails_requests or stated(edge.item.spec, "fallback.use") == "degrade"
+        if is_needed and any(map(coordinates, edge.targets)):
+            return True  # only one side of a partition can reach that store's quorum
+    return False
 
 
 @check(

@@ -118,8 +118,10 @@ def control_plane_on_the_data_path(component: Component, analyses: Analyses) -> 
     for crossing in crossings:
         if crossing.bridge == "nothing":
             yield _hard_dependency_finding(component, crossing, len(dependants))
-        elif recovery is not None and crossing.max_age is not None and crossing.max_age < recovery[0]:
-            yield _expiring_answer_finding(component, crossing, *recovery)
+        elif recovery is not None and crossing.max_age is not None:
+            recovery_time, basis = recovery
+            if crossing.max_age < recovery_time:
+                yield _expiring_answer_finding(component, crossing, recovery_time, basis)
     unknown_fields = [_full_field_path(crossing) for crossing in crossings if crossing.bridge == "unknown"]
     if unknown_fields:
         raise Unknown(*dict.fromkeys(unknown_fields))
@@ -146,7 +148,7 @@ def _hard_dependency_finding(component: Component, crossing: Crossing, dependant
         message=f"'{source}' can't serve requests without "
         f"{_label_with_role(component)}{stopped_flows_note}{restriction_note}",
         summary=_summary_of(source, component),
-        # Clients of a coordination store usually keep a copy, which an order of starts cannot show.
+        # Clients of a coordination store usually cache its data, which a startup order can't show.
         unstated=crossing.field if crossing.edge.kind == "depends_on" and _is_coordination_store(component) else "",
         evidence=(Evidence("components that need it", dependants), *(Evidence("flows", flow) for flow in flows)),
         remedy=_dependency_remedy(component, crossing),
@@ -165,7 +167,7 @@ def _hard_dependency_finding(component: Component, crossing: Crossing, dependant
 
 def _dependency_remedy(component: Component, crossing: Crossing) -> Remedy:
     """Return how to stop needing the component for each request, by kind of use: lock, write or read."""
-    # A cached answer replaces only a read: two callers with a cached lock both hold it.
+    # A cached response replaces only a read: two callers with a cached lock both hold it.
     if crossing.edge.kind == "lock":
         return "Take the lock in the datastore that holds the data."
     edge = crossing.edge
@@ -184,7 +186,7 @@ def _uses_cluster_coordinator(crossing: Crossing) -> bool:
 
 
 def _expiring_answer_finding(component: Component, crossing: Crossing, recovery: float, basis: str) -> Finding:
-    """Return the finding that a cached answer expires before the control plane recovers. `recovery` is in seconds."""
+    """Return the finding that a cached response expires before the control plane recovers. `recovery` is in seconds."""
     age = float(crossing.max_age or 0.0)
     source = crossing.edge.source.label
     return Finding(

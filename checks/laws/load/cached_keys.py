@@ -48,7 +48,7 @@ from archlint.system.elements import AbsentOperand
 
 _MODES_WITHOUT_SHARDS = (*UNSHARDED_MODES, "standalone", "single", "serverless")
 _FEWEST_NODES_WITH_SHARDS = 4
-"""Two shards with two copies each."""
+"""Two shards with two replicas each."""
 _EACH_NODE_IS_A_SHARD = "keys are sharded across all nodes. If not, set `shards`, or a `mode` such as `sentinel`"
 
 ACCURACY = 0.01
@@ -103,20 +103,24 @@ def cache_cannot_reach_hit_ratio(cache: Cache, analyses: Analyses) -> Iterator[F
     if not keys:
         raise NotApplicable
     by_ttl = _hit_ratio_by_ttl(cache, analyses)
-    expiring = None
-    if by_ttl is not None and exceeds(claimed - ACCURACY, by_ttl[0]):
-        expiring = _short_ttl_finding(cache, keys, exponent, claimed, *by_ttl)
+    ttl_finding = None
+    ttl_ratio = 1.0
+    if by_ttl is not None:
+        ttl_ratio, reads, ttl = by_ttl
+        if exceeds(claimed - ACCURACY, ttl_ratio):
+            ttl_finding = _short_ttl_finding(cache, keys, exponent, claimed, ttl_ratio, reads, ttl)
     try:
-        reached, evicting = _hit_ratio_by_memory(cache, keys, exponent, claimed, analyses)
+        reached, memory_finding = _hit_ratio_by_memory(cache, keys, exponent, claimed, analyses)
     except AbsentOperand:
         raise
     except (Unknown, NotApplicable):
-        if expiring is None:
+        if ttl_finding is None:
             raise
-        reached, evicting = 1.0, None
+        reached, memory_finding = 1.0, None
     # The tighter bound decides what the store gets.
-    is_ttl_tighter = expiring is not None and by_ttl is not None and by_ttl[0] <= reached
-    if finding := expiring if is_ttl_tighter else evicting:
+    is_ttl_tighter = ttl_finding is not None and ttl_ratio <= reached
+    finding = ttl_finding if is_ttl_tighter else memory_finding
+    if finding:
         yield finding
 
 
@@ -167,18 +171,16 @@ def _hit_ratio_by_memory(
 
 
 def _configured_memory(cache: Cache, analyses: Analyses) -> Known[float] | None:
-    """Return the cache's total memory from its `maxmemory` setting, or None if unknown or `memory.size` is stated."""
+    """Return the cache's total memory from its `maxmemory` setting, or None if unknown or `memory.size` is set."""
     # `maxmemory` is per node. At best, each shard or node holds different entries.
     maxmemory = analyses.measures.setting(cache, "maxmemory")
     node_count = replication_of(cache).most_nodes_per_copy
     if mode_of(cache) != "cluster" and (node_count is None or mode_of(cache) == "sentinel"):
         node_count = 1
     memory_per_node = None if maxmemory is None else size_in(maxmemory.value)
-    return (
-        Known(memory_per_node * node_count, "derived")
-        if memory_per_node and node_count and stated(cache.spec, "memory.size") is None
-        else None
-    )
+    if not memory_per_node or not node_count or stated(cache.spec, "memory.size") is not None:
+        return None
+    return Known(memory_per_node * node_count, "derived")
 
 
 def _uses_lfu_eviction(cache: Cache) -> bool:
@@ -187,7 +189,7 @@ def _uses_lfu_eviction(cache: Cache) -> bool:
 
 
 def _hit_ratio_by_ttl(cache: Cache, analyses: Analyses) -> tuple[float, float, float] | None:
-    """Return the hit ratio that the time to live allows, the reads a second and the time to live.
+    """Return the hit ratio that the time to live allows, the reads per second and the time to live.
 
     Return None if they are not known, or if entries are refreshed or written through, and so live longer.
     """
@@ -309,17 +311,18 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
         raise NotApplicable
     read_capacity = stated(server.spec, "capacity.reads")
     node_count = _primary_node_count(cache)
-    # No number of nodes helps a key that is more than all of them answer. LAW130 reports reads that are known.
-    is_beyond_all = read_capacity is not None and exceeds(cache.spec.hottest_key or 0.0, read_capacity)
-    if is_beyond_all:
+    # If one key exceeds the whole cache's capacity, the node count doesn't matter. But if the known reads exceed that
+    # capacity too, LAW130 reports it.
+    exceeds_whole_cache = read_capacity is not None and exceeds(cache.spec.hottest_key or 0.0, read_capacity)
+    if exceeds_whole_cache:
         reads = analyses.load.access_at_least(cache, "reads") + analyses.load.use_without_access(cache) * read_capacity
-        is_beyond_all = not exceeds(reads, read_capacity)
-    if is_beyond_all and isinstance(node_count, Unknown):
+        exceeds_whole_cache = not exceeds(reads, read_capacity)
+    if exceeds_whole_cache and isinstance(node_count, Unknown):
         node_count = Known(1)
     hottest, nodes, capacity = need(
         cache, rate, node_count, "capacity.reads" if read_capacity is None else Known(read_capacity)
     )
-    if nodes <= 1 and not is_beyond_all:
+    if nodes <= 1 and not exceeds_whole_cache:
         raise NotApplicable
     limit = capacity / nodes
     believed = Believed(hottest) if is_spread else _possible_rate(cache, hottest, analyses)
@@ -333,7 +336,10 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     excess = hottest * surge / (NEAR * limit) if limit else 2.0
     shortfall = NEAR_CACHE_LEAVES_TOO_MUCH.shortfall() if is_spread else believed.shortfall
     reason = "" if shortfall is None else f". {upper_first(shortfall.reason)}"
-    hottest, surge_note = (hottest, "") if exceeds(hottest, limit) else (hottest * surge, f" in a {rise}")
+    surge_note = ""
+    if not exceeds(hottest, limit):
+        hottest *= surge
+        surge_note = f" in a {rise}"
     place = f"it lives on 1 of {show(nodes, 'nodes')}, and that node" if nodes > 1 else "the whole cache"
     yield Finding(
         at=cache,
@@ -359,7 +365,7 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _possible_rate(cache: Cache, hottest: float, analyses: Analyses) -> Believed:
-    """Return the reads a second of the hottest key, unless the cache's reads and its few keys give more."""
+    """Return the hottest key's read rate, raised if it is impossibly low for the total reads and the key count."""
     reads = _read_rate(cache, analyses)
     if isinstance(reads, Unknown) or not reads.value:
         return Believed(hottest)
@@ -370,7 +376,7 @@ def _possible_rate(cache: Cache, hottest: float, analyses: Analyses) -> Believed
 
 
 def _states_key_distribution(cache: Cache) -> bool:
-    """Return whether the cache states `keys` or `zipf`."""
+    """Return whether the cache sets `keys` or `zipf`."""
     return stated(cache.spec, "zipf") is not None or stated(cache.spec, "keys") is not None
 
 
@@ -391,7 +397,7 @@ def _primary_node_count(cache: Cache) -> Known[int] | Unknown:
 
 
 def _nodes_that_may_be_shards(cache: Cache) -> int | None:
-    """Return the nodes of a cache that replicates, if nothing says whether each of them holds all keys; else None."""
+    """Return the node count if the manifest doesn't say whether the nodes are shards or replicas, otherwise None."""
     replication = replication_of(cache)
     if replication.shards or replication.copies_field != "nodes" or not isinstance(replication.nodes, Known):
         return None
@@ -399,7 +405,7 @@ def _nodes_that_may_be_shards(cache: Cache) -> int | None:
 
 
 def _read_rate(cache: Cache, analyses: Analyses) -> Known[float] | Unknown:
-    """Return the cache's reads a second. A call that states no `access` counts as a read."""
+    """Return the cache's reads per second. A call without `access` counts as a read."""
     reads = analyses.load.reads(cache)
     requests = analyses.load.requests(cache)
     if isinstance(reads, Known) or isinstance(requests, Unknown):

@@ -1,4 +1,4 @@
-"""Fan-out: a request that needs many answers waits for the slowest one."""
+"""Fan-out: a request that needs many responses waits for the slowest one."""
 
 from __future__ import annotations
 
@@ -128,9 +128,9 @@ def fan_out_tail(call: Call, analyses: Analyses) -> Iterator[Finding]:
         if exceeds(slowest, time_left):
             yield _slowest_answer_finding(call, limit, part, leaf, slowest, time_left)
             return
-        promised = replace(part, latency=analyses.latencies.as_promised.seen_by_caller(call))
-        if not latency.points and exceeds(slowest := promised.least(limit.q), limit.seconds):
-            finding = _slowest_answer_finding(call, limit, promised, leaf, slowest, time_left)
+        part_at_slo = replace(part, latency=analyses.latencies.as_promised.seen_by_caller(call))
+        if not latency.points and exceeds(slowest := part_at_slo.least(limit.q), limit.seconds):
+            finding = _slowest_answer_finding(call, limit, part_at_slo, leaf, slowest, time_left)
             message = (
                 f"{finding.message}. This is based on the `slo` or `sla` of {name_targets(call)}, which doesn't set "
                 "`latency`"
@@ -147,12 +147,14 @@ def fan_out_tail(call: Call, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _broken_upstream_limits(call: Call, analyses: Analyses) -> Iterator[LatencyLimit]:
-    """Yield the latency objectives upstream of the caller that their paths are known to exceed."""
+    """Yield the latency SLOs upstream of the caller that their paths are known to exceed."""
     latencies = analyses.latencies
-    for limit in () if restriction_of(call) else analyses.objectives.latency_on(call.caller):
-        promiser = limit.at
-        assert isinstance(promiser, Flow | Component)
-        path = latencies.path(promiser) if isinstance(promiser, Flow) else latencies.path_of(promiser)
+    if restriction_of(call):
+        return
+    for limit in analyses.objectives.latency_on(call.caller):
+        owner = limit.at
+        assert isinstance(owner, Flow | Component)
+        path = latencies.path(owner) if isinstance(owner, Flow) else latencies.path_of(owner)
         if path is not None and exceeds(max(path.least(limit.q), path.mean), limit.seconds):
             yield replace(limit, share=min(1.0, call.spec.share))
 
@@ -160,7 +162,7 @@ def _broken_upstream_limits(call: Call, analyses: Analyses) -> Iterator[LatencyL
 def _time_in_sequence(part: LatencyTerm, q: float, *, ends_early: bool) -> float:
     """Return the time that calls in sequence take: by their mean or median, or at quantile `q` if that is longer.
 
-    The quantile does not count if the caller gives up on late answers (`ends_early`).
+    The quantile does not count if the caller gives up on late responses (`ends_early`).
     """
     mean = part.rounds * (part.latency.mean or part.latency.least(0.5))
     return mean if ends_early else max(mean, LatencyTerm(part.latency, 1.0, part.count, part.parallel).least(q))
@@ -211,7 +213,7 @@ def _sequential_calls_finding(
 def _slowest_answer_finding(
     call: Call, limit: LatencyLimit, part: LatencyTerm, leaf: float, slowest: float, time_left: float
 ) -> Finding:
-    """Return the finding that the slowest of many answers breaks the objective. `leaf` is one answer's quantile."""
+    """Return the finding that the slowest of many responses breaks the SLO. `leaf` is one response's quantile."""
     exceeds_alone = exceeds(slowest, limit.seconds)
     allowed = limit.seconds if exceeds_alone else time_left
     affected_share = limit.share * slow_share(part.latency.exceeding(allowed), part.count)

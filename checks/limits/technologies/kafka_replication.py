@@ -41,12 +41,12 @@ from archlint.plugin import (
 )
 
 INTERNAL_KEYS = (REPLICATION_KEY, "offsets.topic.replication.factor", "transaction.state.log.replication.factor")
-"""The broker settings that give the number of copies of automatically created topics."""
+"""The broker settings that give the number of replicas of automatically created topics."""
 
 CAPPED = ">=3.7"
-"""The versions that never require more copies in sync than a partition has (KAFKA-15583).
+"""The versions that never require more replicas in sync than a partition has (KAFKA-15583).
 
-They show a message to consumers only when that many copies have it, whatever the producer waits for.
+They show a message to consumers only when that many replicas have it, whatever the producer waits for.
 """
 
 
@@ -106,7 +106,7 @@ def kafka_rf_over_brokers(broker: Broker, analyses: Analyses) -> Iterator[Findin
 
 
 def _stated_replication_factors(broker: Broker, analyses: Analyses) -> Iterator[SettingValue]:
-    """Yield each replication factor that a topic or the broker states, once for each place."""
+    """Yield each replication factor that a topic or the broker declares, once for each place."""
     yield from (
         factor
         for topic in broker.topics.values()
@@ -212,9 +212,12 @@ def kafka_min_isr_stops_writes(topic: Topic, analyses: Analyses) -> Iterator[Fin
     if min_in_sync is not None and min_in_sync.value <= 1:
         return
     if min_in_sync is None or copy_count is None:
-        raise Unknown(
-            *(["min_insync_replicas"] if min_in_sync is None else []), *([] if copy_count else ["replication_factor"])
-        )
+        missing = []
+        if min_in_sync is None:
+            missing.append("min_insync_replicas")
+        if copy_count is None:
+            missing.append("replication_factor")
+        raise Unknown(*missing)
     if min_in_sync.value < copy_count.value:
         return
     severity, effect = _consequence(topic, min_in_sync.value, copy_count.value, analyses)
@@ -224,7 +227,7 @@ def kafka_min_isr_stops_writes(topic: Topic, analyses: Analyses) -> Iterator[Fin
 def _consequence(topic: Topic, min_in_sync: int, copy_count: int, analyses: Analyses) -> tuple[Severity, str]:
     """Return the severity, and in words what happens when a broker fails.
 
-    Raise `NotApplicable` if no producer waits for all copies, and `Unknown` if that is not stated.
+    Raise `NotApplicable` if no producer waits for all replicas, and `Unknown` if `acks` is unknown.
     """
     writers = [(publish, acks(publish, analyses)) for publish in topic.publishers]
     waiting = [
@@ -232,6 +235,7 @@ def _consequence(topic: Topic, min_in_sync: int, copy_count: int, analyses: Anal
         for publish, acks_setting in writers
         if acks_setting is not None and acks_setting.value == "all"
     ]
+    # Newer versions cap the in-sync minimum at the replica count. This is None if the version is unknown.
     capped = runs_version(topic, CAPPED)
     if waiting:
         is_certain = any(
@@ -266,7 +270,7 @@ def _no_spare_copy_finding(
         if has_brokers
         else []
     )
-    if can_lower:  # one copy in sync would lose acknowledged messages
+    if can_lower:  # one replica in sync would lose acknowledged messages
         clears.append(Clear(min_in_sync.field, left, str(left), severity, min_in_sync.at))
     return Finding(
         at=place,
@@ -295,7 +299,7 @@ def _no_spare_copy_finding(
 
 
 def advise_three_copies(topic: Topic) -> Remedy:
-    """Return the advice to keep three copies with two in sync, and to add the brokers that they need."""
+    """Return the advice to keep three replicas with two in sync, and to add the brokers that they need."""
     advice = (
         "Set `replication_factor` to "
         + edit("replication_factor", 3, topic)

@@ -1,4 +1,4 @@
-"""Queues of RabbitMQ: how their copies are kept."""
+"""Queues of RabbitMQ: how their replicas are kept."""
 
 from __future__ import annotations
 
@@ -123,7 +123,7 @@ def _mirroring_policy(component: Broker | Topic, analyses: Analyses) -> object:
 
 
 def _queue_type(topic: Topic, analyses: Analyses) -> str:
-    """Return `classic`, `quorum` or `stream` as the queue states it, or ""."""
+    """Return `classic`, `quorum` or `stream` as the queue declares it, or ""."""
     kind = analyses.measures.setting(topic, TYPE, ARGUMENT)
     return "" if kind is None else str(kind.value).lower()
 
@@ -161,8 +161,6 @@ def _mirrored_queue_finding(broker: Broker, component: Broker | Topic, policy: o
 def _quorum_queue_remedy(component: Broker | Topic, *, has_policy: bool) -> Remedy:
     key = GENERAL_TYPE if isinstance(component, Broker) else TYPE
     advice = "Move the messages to new quorum queues: " + set_settings(component, {key: "quorum"})
-    return (
-        advice + f", and remove `{MIRROR}`." + implied_edit(setting_field(MIRROR), "", component)
-        if has_policy
-        else advice + "."
-    )
+    if not has_policy:
+        return advice + "."
+    return advice + f", and remove `{MIRROR}`." + implied_edit(setting_field(MIRROR), "", component)

@@ -145,7 +145,7 @@ def remedy_for_copies(loss: DespiteCopies) -> Remedy:
 
 
 def _more_nodes_for_copies(topic: Component) -> Remedy:
-    """Return the note that three copies need three nodes of the topic's broker, or "" unless it has fewer."""
+    """Return the note that three replicas need three nodes of the topic's broker, or "" unless it has fewer."""
     nodes = least_instances(topic)
     if isinstance(nodes, Known) and nodes.value < 3:
         needed = possible_node_count(topic.host, 3)
@@ -178,7 +178,7 @@ def _advise_replication(store: Component) -> Remedy:
         return remedy + " The node count (`nodes`) is the total across all shards."
     if copies > need(store, replication.nodes) or topology_of(store) is Topology.ERASURE_CODED:
         return advise_redundancy(store)
-    if behaves(store, "votes-by-node"):  # the majority is one of nodes, so the data needs no third copy
+    if behaves(store, "votes-by-node"):  # nodes vote, not replicas, so the data needs no third replica
         copies = 2
     return (
         f"Replicate the data in '{name}' (" + quoted_edit(f"replication.factor: {copies}", store) + ")" + failover + "."
@@ -186,7 +186,7 @@ def _advise_replication(store: Component) -> Remedy:
 
 
 def _advise_spare_copy(store: Component, awaited: AwaitedCopies) -> Remedy:
-    """Return the advice to keep one copy more than a setting lets each write wait for."""
+    """Return the advice to keep one replica more than a setting lets each write wait for."""
     text = f"Run one more replica of '{store.label}' than each write waits for, {awaited.count + 1} in total"
     fields = []
     if arbiters_of(store):
@@ -205,7 +205,7 @@ def _advise_spare_copy(store: Component, awaited: AwaitedCopies) -> Remedy:
 
 
 def _advise_majority_quorums(store: Component, members: int) -> Remedy:
-    """Return the advice for a store whose writes wait for all copies. Reads then ask more, so that the two overlap."""
+    """Return advice to use overlapping majority quorums, for a store whose writes wait for all replicas."""
     quorums = f"replication: {{write_quorum: {majority(members)}, read_quorum: {majority(members)}}}"
     return f"Use majority quorums for reads and writes on '{store.label}' (" + quoted_edit(quorums, store) + ")."
 
