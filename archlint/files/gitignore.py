@@ -250,7 +250,7 @@ def _bracket_regex(glob: str, index: int) -> tuple[str, int]:
         index += 1
     members: list[str] = []
     is_first = True
-    while is_first or glob[index] != "]":
+    while is_first or glob[index : index + 1] != "]":
         is_first = False
         named_class = _CLASS.match(glob, index)
         if named_class:
@@ -264,8 +264,6 @@ def _bracket_regex(glob: str, index: int) -> tuple[str, int]:
         members.append(re.escape(low))  # on its own too: the range may be empty
         if low < high:
             members.append(f"{re.escape(low)}-{re.escape(high)}")
-        if index >= len(glob):
-            raise ValueError("is not closed")
     inner = "".join(members)
     if negated:
         return (f"[^/{inner}]" if inner else "[^/]"), index + 1

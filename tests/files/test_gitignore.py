@@ -66,6 +66,7 @@ def leaves_out(patterns: Sequence[str], path: str) -> bool:
         (["[c-a]"], "c", True),
         (["[c-a]"], "b", False),
         (["[[:digit:]]"], "4", True),
+        (["[[:digit:]"], "4", False),
         (["[a"], "[a", False),
         (["a\\"], "a", False),
         ([r"\#a"], "#a", True),
