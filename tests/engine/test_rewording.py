@@ -128,9 +128,9 @@ def layout(report: Report) -> dict[str, object]:
 
 def assert_same_layout(check: Callable[[], Report]) -> None:
     expected = layout(check())
-    for reword in (scrambled_around_names, baited):
-        with rewording(reword):
-            assert layout(check()) == expected
+    # This rewording keeps each text's length, because a comment is cut at a size limit.
+    with rewording(scrambled_around_names):
+        assert layout(check()) == expected
 
 
 def check_files(**options) -> Report:

@@ -9,9 +9,12 @@ from pathlib import Path
 import pytest
 
 from archlint.engine.findings.results import EvidenceRow, ReportedAlternative
-from archlint.fix import Precaution
+from archlint.engine.reporting.alternatives import alternatives_of
+from archlint.fix import Precaution, join_alternatives
+from archlint.plugin import WARNING, Finding, Service, check
 from archlint.report import RenderOptions, render
 from archlint.testing import lint, whole
+from tests.support.analyses import system_of
 
 MANIFESTS = sorted((Path(__file__).parent / "screens").glob("*.archlint.yaml"))
 HEADER = re.compile(r"\S+:\d+:\d+: (error|warning|info) ")
@@ -21,6 +24,16 @@ RESTART = Precaution("datastores.db.connections", "outage", "this needs a restar
 @cache
 def report_of(manifest: Path):
     return lint(manifest.read_text(encoding="utf-8"))
+
+
+@check("ACM001", "example", severity=WARNING)
+def plugin_check(service: Service, analyses):
+    """Stands for a plugin's check."""
+
+
+def plugin_alternatives(remedy: str) -> list[ReportedAlternative]:
+    service = system_of("services: {web: {}}").components["web"]
+    return alternatives_of(Finding(at=service, message="Risky", remedy=remedy), plugin_check.check)
 
 
 def blocks(report, format: str, columns: int = 100) -> list[list[str]]:
@@ -40,7 +53,9 @@ def blocks(report, format: str, columns: int = 100) -> list[list[str]]:
     ],
 )
 def test_each_alternative_has_its_own_line(make_finding, make_report, format, texts, expected):
-    finding = make_finding(alternatives=[*map(ReportedAlternative, texts)], path="", waiver_advice=("Write x.",))
+    finding = make_finding(
+        alternatives=plugin_alternatives(join_alternatives(texts)), path="", waiver_advice=("Write x.",)
+    )
     (block,) = blocks(make_report(finding), format)
     assert block[4:] == [*expected, "  Write x."]
 
