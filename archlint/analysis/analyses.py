@@ -271,17 +271,17 @@ class Analyses:
 
     @cached_property
     def _typical(self) -> tuple[Analyses, TypicalGeography] | None:
-        """Return these analyses with default round trips between cloud regions; None if all is in one region."""
+        """Return these analyses with default round trips between cloud regions, or None with only one region."""
         losses = self.single_failures.losses
-        placed = {
+        regions_by_component = {
             component: [domain.name for domain in losses.shares(component) if domain.kind == "region"]
             for component in losses.components
         }
-        if not self._has_regions and len({name for names in placed.values() for name in names}) < 2:
+        if not self._has_regions and len({name for names in regions_by_component.values() for name in names}) < 2:
             return None
         from archlint.analysis.geography.typical_round_trips import TypicalGeography
 
-        geography = TypicalGeography(self.geography, placed)
+        geography = TypicalGeography(self.geography, regions_by_component)
         typical = Analyses(self.systems, self.knowledge, self.today, self.drafted)
         typical.geography = geography
         typical._has_regions = True
@@ -317,7 +317,8 @@ class Analyses:
         from archlint.analysis.load.rates.known_load import with_defaults
 
         load = with_defaults(self.load)
-        billed = self.under(load) if load.shares or load.forwards or load.for_each_message else self
+        has_assumptions = load.shares or load.forwards or load.for_each_message
+        billed = self.under(load) if has_assumptions else self
         return Costs(self.systems, self.knowledge, billed.load, billed.transfers)
 
     @cached_property

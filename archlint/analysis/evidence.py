@@ -77,7 +77,7 @@ def of_control(control: Any, by: str) -> Evidence:
     if control is None or control == NONE:
         return Evidence()
     proven = getattr(control, "proven", None)
-    # A fingerprint starts with its date, so that it says nothing of a later date that somebody states by hand.
+    # A fingerprint starts with its test's date. It no longer applies once somebody edits `proven` by hand.
     date, _, fingerprint = (getattr(control, "fingerprint", None) or "").rpartition("-")
     return Evidence(proven, getattr(control, "failed", None), by, fingerprint if date == str(proven) else "")
 
@@ -87,11 +87,9 @@ def of_rehearsals(system: System, scenario: str, target: Component | None) -> It
     verification = system.manifest.verification
     for kind in REHEARSALS:
         rehearsal = stated(verification, kind)
-        if (
-            rehearsal is None
-            or rehearsal == NONE
-            or not any(plays(name, scenario, target) for name in rehearsal.scenarios or ())
-        ):
+        if rehearsal is None or rehearsal == NONE:
+            continue
+        if not any(plays(name, scenario, target) for name in rehearsal.scenarios or ()):
             continue
         targets = getattr(rehearsal, "targets", None)
         if targets is None or target is None or target.name in targets:
@@ -111,8 +109,8 @@ def plays(name: str, scenario: str, target: Component | None = None) -> bool:
     if name == scenario:
         return True
     words = _spaced_words(name)
-    is_lost = scenario in ("dependency-loss", "database-loss") and re.search(_LOSS_WORDS, words)
-    if is_lost and target is not None and _is_mentioned(target, words):
+    describes_loss = scenario in ("dependency-loss", "database-loss") and re.search(_LOSS_WORDS, words)
+    if describes_loss and target is not None and _is_mentioned(target, words):
         return True
     if scenario in ("zone-loss", "region-loss") and re.search(r"latency|slow|delay|packet|time.?zone", words):
         return False
@@ -167,7 +165,7 @@ def of_protection(holder: Element, field: str) -> Evidence:
 
 
 def is_uniform(profile: str | None) -> bool:
-    """Return whether the profile of a load test names keys that are all equally busy."""
+    """Return whether a load test's profile spreads requests evenly over the keys."""
     return profile is not None and re.search(_UNIFORM, profile.lower()) is not None
 
 
@@ -178,11 +176,10 @@ def verification_of(component: Component, kind: str) -> Any:
     """
     test = stated(component.system.manifest.verification, kind)
     tested_names = getattr(test, "on", None)
-    return (
-        test
-        if tested_names is None or {component.name, f"{component.system.name}/{component.name}"} & set(tested_names)
-        else None
-    )
+    if tested_names is None:
+        return test
+    component_names = {component.name, f"{component.system.name}/{component.name}"}
+    return test if component_names & set(tested_names) else None
 
 
 def shown_at(system: System, path: Path) -> Evidence:
@@ -197,7 +194,7 @@ def latest(*found: Evidence) -> Evidence:
     """Return the evidence with the latest date. Of a success and a failure on the same day, return the failure."""
     if len(found) == 1:
         return found[0]
-    # One test that works proves no less than another, so only the date decides.
+    # All kinds of test are equally good evidence, so only the date decides.
     return max(found, key=lambda evidence: (evidence.last or datetime.date.min, not evidence.holds), default=Evidence())
 
 
@@ -232,7 +229,7 @@ def is_unchecked(store: Component, kind: str) -> bool:
 
 
 def unused_origins(system: System) -> Iterator[tuple[Path, str]]:
-    """Yield the entries of `origins` that name no figure, each as the path of its holder and its route."""
+    """Yield the `origins` entries that refer to no value, each as its element's path and its route."""
     from archlint.manifest.origins import unused_origin_routes
 
     return unused_origin_routes(system.document)

@@ -1,4 +1,4 @@
-"""Finds the losses that stop consumers for so long that their queue refuses or loses what requests publish."""
+"""Finds consumer outages that last long enough for the queue to reject or drop what requests publish."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from archlint.system.elements import Component, Consume, Topic
 
 @dataclass(frozen=True, slots=True)
 class _Overflow:
-    """A topic that refuses or loses messages `after` so many seconds without any of these `readers`, at peak."""
+    """A topic that rejects or drops messages once all `readers` have been down for `after` seconds at peak."""
 
     topic: Topic
     readers: tuple[Consume, ...]
@@ -38,30 +38,35 @@ class _Overflow:
 
 
 def lapse_by_full_queue(component: Component, lost: Instance | Domain, analyses: Analyses) -> ExpiredProtection | None:
-    """Return the flows that this loss stops at the component, because a queue cannot wait for its recovery."""
+    """Return the flows that go down because a queue overflows before the component recovers from this loss."""
     failures = analyses.single_failures
     overflows = _overflows(analyses)
     if not overflows or Group((lost,)) not in failures.losses.groups.get(component, ()):
         return None
     if isinstance(lost, Instance):
         failure = failures.failure_of(component)
-    elif usual := failures.failures.of_domain(lost):
-        failure = with_stated_recovery(usual, [component], lost.kind)
+    elif domain_failure := failures.failures.of_domain(lost):
+        failure = with_stated_recovery(domain_failure, [component], lost.kind)
     else:
         return None
     for overflow in takewhile(lambda overflow: overflow.after < failure.recovery, overflows):
-        if component in _needed_by_all(overflow.readers, analyses) and (hits := _hits(overflow, analyses)):
-            rest = replace(failure, recovery=failure.recovery - overflow.after)
-            critical = analyses.promises.matters(overflow.topic)
-            point = SinglePoint(lost, component, (component,), "replicas", hits, rest, critical=critical)
-            lasts = format_duration(overflow.after)
-            shortfall = overflow.gap.shortfall(topic=overflow.topic.label, lasts=lasts)
-            return ExpiredProtection(point, overflow.after, shortfall)
+        if component not in _needed_by_all(overflow.readers, analyses):
+            continue
+        hits = _hits(overflow, analyses)
+        if not hits:
+            continue
+        remaining_outage = replace(failure, recovery=failure.recovery - overflow.after)
+        critical = analyses.promises.matters(overflow.topic)
+        point = SinglePoint(lost, component, (component,), "replicas", hits, remaining_outage, critical=critical)
+        lasts = format_duration(overflow.after)
+        shortfall = overflow.gap.shortfall(topic=overflow.topic.label, lasts=lasts)
+        return ExpiredProtection(point, overflow.after, shortfall)
     return None
 
 
 @once
 def _needed_by_all(readers: tuple[Consume, ...], analyses: Analyses) -> Set[Component]:
+    """Return the components that all of these consumers depend on."""
     return set.intersection(*(set(analyses.promises.graph.needed_by([reader.consumer])) for reader in readers))
 
 
@@ -71,7 +76,7 @@ def _hits(overflow: _Overflow, analyses: Analyses) -> tuple[Hit, ...]:
     hits = failures.hits(overflow.topic)
     if hits or overflow.gap is QUEUE_REFUSES:
         return hits
-    # An outbox or a buffer keeps what is refused, but not what the broker has accepted.
+    # An outbox or buffer resends rejected messages, but not those that the broker accepts and then drops.
     by_flow = {
         hit.flow or hit.entry: hit
         for publish in overflow.topic.publishers
@@ -84,16 +89,16 @@ def _hits(overflow: _Overflow, analyses: Analyses) -> tuple[Hit, ...]:
 
 @once
 def _overflows(analyses: Analyses) -> list[_Overflow]:
-    """Return the known limits of all topics that have consumers, the one that is reached first at the start."""
+    """Return the known overflows of all topics that have consumers, earliest first."""
     topics = (topic for system in analyses.systems.values() for topic in system.topics.values() if topic.consumers)
     overflows = (overflow for topic in topics for overflow in _overflows_of(topic, analyses))
     return sorted(overflows, key=lambda overflow: overflow.after)
 
 
 def _overflows_of(topic: Topic, analyses: Analyses) -> Iterator[_Overflow]:
-    refused_after = time_until_refused(topic, analyses.load, analyses.measures)
-    if refused_after is not None:
-        yield _Overflow(topic, tuple(topic.consumers), refused_after, QUEUE_REFUSES)
+    rejected_after = time_until_refused(topic, analyses.load, analyses.measures)
+    if rejected_after is not None:
+        yield _Overflow(topic, tuple(topic.consumers), rejected_after, QUEUE_REFUSES)
     for after, gap in _times_until_lost(topic, analyses):
         # Each group of consumers misses the messages that it has not read.
         for consume in topic.consumers:
@@ -102,17 +107,17 @@ def _overflows_of(topic: Topic, analyses: Analyses) -> Iterator[_Overflow]:
 
 
 def _suffers_a_loss(consume: Consume, topic: Topic, analyses: Analyses) -> bool:
-    """Return whether a deleted message is missed: it may not be lost, and does not become a dead letter."""
+    """Return whether deleting a message loses data: it is neither disposable nor moved to a dead-letter queue."""
     return not is_stated_disposable(topic, consume.consumer) and not keeps_expired(consume, topic, analyses.measures)
 
 
 def _times_until_lost(topic: Topic, analyses: Analyses) -> Iterator[tuple[float, Gap]]:
     """Yield the seconds after which each stated limit deletes the messages that nothing consumes."""
-    lasting = queue_of(topic, analyses.load)
-    if isinstance(lasting, Known) and not refuses_when_full(topic, analyses.measures):
-        yield lasting.value.seconds, QUEUE_DROPS
-    if (kept := bytes_of_log(topic)) and (inflow := TopicInflow(analyses.load, topic).bytes):
-        yield kept / inflow, QUEUE_DROPS
-    is_stated = topic.spec.retention is not None or topic.spec.max_age is not None
-    if is_stated and (expiry := expiry_of(topic, analyses.measures)):
+    queue_capacity = queue_of(topic, analyses.load)
+    if isinstance(queue_capacity, Known) and not refuses_when_full(topic, analyses.measures):
+        yield queue_capacity.value.seconds, QUEUE_DROPS
+    if (retained_bytes := bytes_of_log(topic)) and (inflow := TopicInflow(analyses.load, topic).bytes):
+        yield retained_bytes / inflow, QUEUE_DROPS
+    has_age_limit = topic.spec.retention is not None or topic.spec.max_age is not None
+    if has_age_limit and (expiry := expiry_of(topic, analyses.measures)):
         yield float(expiry.value), MESSAGES_EXPIRE

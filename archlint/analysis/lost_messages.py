@@ -1,4 +1,4 @@
-"""Finds the stated ways in which accepted messages are lost. Defaults do not count, and are asked for instead."""
+"""Finds the declared settings that lose accepted messages. Defaults don't count; they become questions instead."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ ORDINARY_OUTAGE = MANUAL_REPAIR
 
 
 def cause_that_needs(part: Publish | Consume | Topic, analyses: Analyses) -> Element | None:
-    """Return the important flow or component whose messages these are; None without one, or if they may be lost."""
+    """Return the important flow or component that relies on these messages, or None if they may be lost."""
     reached = analyses.promises.important_work.get(part)
     if reached is None or "AtMostOnceDelivery" in (stated(reached.cause.spec, "requires") or ()):
         return None
@@ -34,7 +34,7 @@ def cause_that_needs(part: Publish | Consume | Topic, analyses: Analyses) -> Ele
 
 
 def dropping_field(publish: Publish) -> str | None:
-    """Return the field by which the publisher gives up a message that the broker does not take, or None."""
+    """Return the field that makes the publisher drop a message when the broker doesn't accept it, or None."""
     from archlint.analysis.primitives.joint_writes import is_reconciled
 
     if is_reconciled(publish):
@@ -59,33 +59,34 @@ def has_one_of_several_nodes(topic: Topic) -> bool:
 
 
 def is_in_memory(broker: Component) -> bool:
-    """Return whether the broker is stated to keep its messages only in memory, and no technology says more of that."""
+    """Return whether a broker with no known technology is declared to keep its messages only in memory."""
     in_memory = stated(broker.spec, "durability.acknowledged_after") == "memory"
     return isinstance(broker, Broker) and in_memory and known_technology(broker) is None
 
 
 def early_ends(consume: Consume, analyses: Analyses) -> Iterator[Deadline]:
-    """Yield the stated limits at which messages are lost in an ordinary outage of the consumer, or of what it needs."""
+    """Yield the declared limits that drop messages during an ordinary outage of the consumer or its dependencies."""
     topic = consume.topic
     if topic is None:
         return
-    has_age = isinstance(topic.spec.retention, float) or isinstance(topic.spec.max_age, float)
-    has_last_try = isinstance(consume.spec.max_deliveries, int)
-    if not has_age and not has_last_try:
+    has_age_limit = isinstance(topic.spec.retention, float) or isinstance(topic.spec.max_age, float)
+    has_delivery_limit = isinstance(consume.spec.max_deliveries, int)
+    if not has_age_limit and not has_delivery_limit:
         return
-    # It imports all about leases and buffers.
+    # Imported lazily, because it loads the lease and buffer modules.
     from archlint.analysis.unhandled_messages import end_of_deliveries, unhandled
 
-    waits = unhandled(analyses, consume, topic).deadlines if has_age else ()
-    ends = [deadline for deadline in waits if deadline.limit == "age"]
-    if has_last_try and (given_up := end_of_deliveries(analyses, consume, topic)):
-        ends.append(replace(given_up, after=_start_of_last_try(consume, given_up)))
-    yield from (end for end in ends if end.fate == "dropped" and (end.after or 0.0) < ORDINARY_OUTAGE)
+    waiting_deadlines = unhandled(analyses, consume, topic).deadlines if has_age_limit else ()
+    deadlines = [deadline for deadline in waiting_deadlines if deadline.limit == "age"]
+    if has_delivery_limit and (given_up := end_of_deliveries(analyses, consume, topic)):
+        deadlines.append(replace(given_up, after=_start_of_last_attempt(consume, given_up)))
+    yield from (end for end in deadlines if end.fate == "dropped" and (end.after or 0.0) < ORDINARY_OUTAGE)
 
 
-def _start_of_last_try(consume: Consume, given_up: Deadline) -> float | None:
+def _start_of_last_attempt(consume: Consume, given_up: Deadline) -> float | None:
     """Return the seconds from the first try to the last, which is the longest outage that a message survives."""
     if given_up.after is None or not given_up.amount:
         return given_up.after
     delays = (given_up.amount - 1) * (consume.spec.retry_delay or 0.0)
-    return given_up.after - (given_up.after - delays) / given_up.amount
+    attempt_duration = (given_up.after - delays) / given_up.amount
+    return given_up.after - attempt_duration

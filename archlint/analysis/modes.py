@@ -32,25 +32,28 @@ def mode_in(settings: Mapping[str, object]) -> str | None:
     """Return the mode that settings state, as the technology, Terraform or CloudFormation write it; else None."""
     if not settings:
         return None
-    stated = {_normalised_key(name): str(value) for name, value in settings.items()}
-    if "engine" in stated:
-        engine, _, _ = stated["engine"].partition("-")  # without its edition
-        return engine if engine in ("oracle", "sqlserver") else stated["engine"]
+    values = {_normalised_key(name): str(value) for name, value in settings.items()}
+    if "engine" in values:
+        engine, _, _ = values["engine"].partition("-")  # without its edition
+        return engine if engine in ("oracle", "sqlserver") else values["engine"]
     for name in ("enginetype", "databaseversion"):  # `RabbitMQ`, `POSTGRES_15`
-        if (engine := stated.get(name, "").lower().partition("_")[0]).isalpha():
+        if (engine := values.get(name, "").lower().partition("_")[0]).isalpha():
             return engine
-    if stated.get("instancetype", "").startswith("express."):
+    if values.get("instancetype", "").startswith("express."):
         return "express"
     for name, modes in _MODE_BY_VALUE.items():
-        if (mode := modes.get(stated.get(name, "").lower())) is not None:
+        if (mode := modes.get(values.get(name, "").lower())) is not None:
             return mode
-    return next((mode for name, mode in _MODE_BY_SWITCH.items() if stated.get(name, "").lower() not in _OFF), None)
+    return next((mode for name, mode in _MODE_BY_SWITCH.items() if values.get(name, "").lower() not in _OFF), None)
 
 
 def word_in(settings: Mapping[str, object], *names: str) -> str:
     """Return the value of the first of these settings that is stated, in lower case; empty if none is."""
-    stated = {_normalised_key(name): str(value) for name, value in settings.items()}
-    return next((stated[name] for name in map(_normalised_key, names) if name in stated), "").lower().strip("'\" ")
+    values = {_normalised_key(name): str(value) for name, value in settings.items()}
+    for key in map(_normalised_key, names):
+        if key in values:
+            return values[key].lower().strip("'\" ")
+    return ""
 
 
 def _normalised_key(name: str) -> str:

@@ -103,7 +103,8 @@ def _states_separate_places(component: Component) -> bool:
     zones = stated(component.spec, "zones")
     domains = stated(component.spec, "domains")
     place_lists = [zones] if isinstance(zones, list | dict) else []
-    place_lists += [names for kind, names in domains.items() if kind in HOSTS] if isinstance(domains, dict) else []
+    if isinstance(domains, dict):
+        place_lists += [names for kind, names in domains.items() if kind in HOSTS]
     return any(isinstance(places, list | dict) and len(places) > 1 for places in place_lists)
 
 
@@ -127,7 +128,7 @@ def budget_of(component: Component) -> Absent | Blocked | Unknown | None:
     budget = stated(component.spec, "scheduling.disruption_budget")
     least = fewest(component)
     if (isinstance(least, Known) and least.value == 0) or stated(component.spec, "scheduling.spread") == EVERY_HOST:
-        return None  # drains pass over what every host runs
+        return None  # nothing to evict: node drains skip DaemonSet pods
     if budget is None or budget == NONE:
         return Absent("scheduling.disruption_budget", budget == NONE)
     return _blocking_budget(budget, least)
@@ -136,18 +137,17 @@ def budget_of(component: Component) -> Absent | Blocked | Unknown | None:
 def left_by_budget(component: Component) -> tuple[str, int, int] | None:
     """Return the disruption budget's field, the instances that must stay, and the fewest instances; or None."""
     least = fewest(component)
-    max_unavailable, min_available = (
-        stated(component.spec, f"{BUDGET}.{name}") for name in ("max_unavailable", "min_available")
-    )
-    if not isinstance(least, Known) or (max_unavailable is None and min_available is None) or max_unavailable == NONE:
+    max_unavailable = stated(component.spec, f"{BUDGET}.max_unavailable")
+    min_available = stated(component.spec, f"{BUDGET}.min_available")
+    if not isinstance(least, Known) or max_unavailable == NONE:
         return None
+    instances = least.value
     if max_unavailable is not None:
-        return (
-            f"{BUDGET}.max_unavailable",
-            max(0, least.value - _budget_as_count(max_unavailable, least.value)),
-            least.value,
-        )
-    return f"{BUDGET}.min_available", _budget_as_count(min_available, least.value), least.value
+        must_stay = max(0, instances - _budget_as_count(max_unavailable, instances))
+        return f"{BUDGET}.max_unavailable", must_stay, instances
+    if min_available is not None:
+        return f"{BUDGET}.min_available", _budget_as_count(min_available, instances), instances
+    return None
 
 
 def _budget_as_count(count_or_share: float, count: int) -> int:
@@ -155,20 +155,20 @@ def _budget_as_count(count_or_share: float, count: int) -> int:
     return count_or_share if isinstance(count_or_share, int) else math.ceil(count_or_share * count - 1e-9)
 
 
-def _blocking_budget(budget: Any, least: Known[int] | Unknown) -> Blocked | Unknown | None:
+def _blocking_budget(budget: Any, min_instances: Known[int] | Unknown) -> Blocked | Unknown | None:
     """Return Blocked if the budget allows no eviction, None if it allows some, Unknown if a field is missing."""
-    count = least.value if isinstance(least, Known) else None
+    count = min_instances.value if isinstance(min_instances, Known) else None
     if budget.max_unavailable is not None:
         field = "scheduling.disruption_budget.max_unavailable"
         return Blocked(field, count, count) if budget.max_unavailable == 0 else None
     field = "scheduling.disruption_budget.min_available"
-    share = budget.min_available
-    if share is None:
+    min_available = budget.min_available
+    if min_available is None:
         return Unknown(field)
     if count is None:
-        keeps_all = not isinstance(share, int) and share == 1
-        return Blocked(field, None, None) if keeps_all else Unknown(*least.fields)  # type: ignore[union-attr]
-    must_stay = _budget_as_count(share, count)
+        keeps_all = not isinstance(min_available, int) and min_available == 1
+        return Blocked(field, None, None) if keeps_all else Unknown(*min_instances.fields)  # type: ignore[union-attr]
+    must_stay = _budget_as_count(min_available, count)
     return Blocked(field, must_stay, count) if must_stay >= count else None
 
 
@@ -176,18 +176,16 @@ def _blocking_budget(budget: Any, least: Known[int] | Unknown) -> Blocked | Unkn
 
 
 def probe_kinds(component: Component) -> frozenset[str | None] | None:
-    """Return the kinds of the component's probes, with None for a probe without a kind; None if none is stated.
+    """Return the kinds of the component's probes (None for one without a kind), or None if no probe is declared.
 
-    A probe of a balancer before the instances counts, because it takes one out of service like a readiness probe.
+    A load balancer's health check counts, because it takes an instance out of service like a readiness probe.
     """
     health_check = stated(component.spec, "health_check")
-    kinds = (
-        None
-        if health_check is None
-        else frozenset()
-        if health_check == NONE
-        else frozenset(probe.kind for probe in _as_list(health_check))
-    )
+    kinds: frozenset[str | None] | None = None
+    if health_check == NONE:
+        kinds = frozenset()
+    elif health_check is not None:
+        kinds = frozenset(probe.kind for probe in _as_list(health_check))
     has_balancer_probe = any(_has_health_check(network) for network in _networks_before(component))
     return frozenset({*(kinds or ()), "balancer"}) if has_balancer_probe else kinds
 
@@ -198,10 +196,12 @@ def _as_list(probes: Any) -> list[Any]:
 
 def _networks_before(component: Component) -> list[Network]:
     """Return the networks that send requests to the component, or that calls to it pass."""
-    calls = [edge.item for edge in component.incoming if isinstance(edge.item, Call) and component in edge.targets]
-    passed = [network for call in calls for network in call.through]
-    callers = [edge.source for edge in component.incoming]
-    return [network for network in (*passed, *callers) if isinstance(network, Network)]
+    upstream: list[Component | None] = []
+    for edge in component.incoming:
+        if isinstance(edge.item, Call) and component in edge.targets:
+            upstream += edge.item.through
+    upstream += [edge.source for edge in component.incoming]
+    return [network for network in upstream if isinstance(network, Network)]
 
 
 def _has_health_check(network: Network) -> bool:

@@ -1,4 +1,4 @@
-"""Judges whether the other instances of a component replace a lost one, and says why they do not."""
+"""Checks whether a component's other instances can replace a lost one, and explains why not."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def despite_copies(component: Component, analyses: Analyses) -> Iterator[Despite
 
 
 def _shortfalls(component: Component, analyses: Analyses) -> Iterator[tuple[Shortfall, Component, str]]:
-    """Yield each shortfall of the copies, with the component and the field that cause it."""
+    """Yield each reason why replicas don't protect the component, with the component and field that cause it."""
     if isinstance(component, Broker):
         yield from _uncopied_state(component, analyses)
     if not analyses.single_failures.hits(component):
@@ -59,7 +59,7 @@ def _shortfalls(component: Component, analyses: Analyses) -> Iterator[tuple[Shor
     if cells > 1 and isinstance(count, Known) and count.value < 2 * cells and not standbys(component):
         yield gaps.ALONE_IN_CELL.shortfall(cells=f"{cells:,}"), component, "replicas"
     if is_scheduled(component) and probes_of(component, "readiness"):
-        return  # a pod that is not ready leaves the endpoints, from which each balancer chooses
+        return  # Kubernetes removes an unready pod from the endpoints that load balancers choose from
     for balancer in filter(_never_avoids_an_instance, _balancers_before(component)):
         yield gaps.STAYS_IN_ROTATION.shortfall(balancer=balancer.label), balancer, "health_check"
 
@@ -69,26 +69,27 @@ def _uncopied_state(broker: Broker, analyses: Analyses) -> Iterator[tuple[Shortf
     if not broker.spec.settings or not behaves(broker, "keeps-partitions"):
         return
     topics = broker.topics.values()
-    used = {}
+    state_by_setting = {}
     if any(topic.consumers for topic in topics):
-        used["offsets.topic.replication.factor"] = "the consumer offsets"
+        state_by_setting["offsets.topic.replication.factor"] = "the consumer offsets"
     if any(publish.spec.via == "transaction" for topic in topics for publish in topic.publishers):
-        used["transaction.state.log.replication.factor"] = "the transaction state"
-    for key, state in used.items():
-        copies = setting(broker, key, settings=analyses.measures)
-        if copies is not None and str(copies.value) == "1":
-            yield gaps.UNCOPIED_STATE.shortfall(state=state), broker, copies.field
+        state_by_setting["transaction.state.log.replication.factor"] = "the transaction state"
+    for key, state in state_by_setting.items():
+        replication_factor = setting(broker, key, settings=analyses.measures)
+        if replication_factor is not None and str(replication_factor.value) == "1":
+            yield gaps.UNCOPIED_STATE.shortfall(state=state), broker, replication_factor.field
 
 
 def _balancers_before(service: Component) -> list[Component]:
     """Return the last network of each flow and call on the way to a service: it chooses the instance."""
     if not isinstance(service, Service) or not service.system.networks:
         return []
-    ways = [*map(passed_by, service.entered_by), *(call.through for call in service.incoming_calls if call.is_hard)]
-    return list(dict.fromkeys(way[-1] for way in ways if way))
+    paths = [*map(passed_by, service.entered_by), *(call.through for call in service.incoming_calls if call.is_hard)]
+    return list(dict.fromkeys(path[-1] for path in paths if path))
 
 
 def _never_avoids_an_instance(network: Component) -> bool:
+    """Return whether this is a load balancer with no health check that keeps sending requests to a dead instance."""
     if not isinstance(network, Network) or network.spec.health_check != NONE:
         return False
     balancer = as_balancer(network)
@@ -101,5 +102,5 @@ def _matters(component: Component, analyses: Analyses) -> bool:
     consumers = [consume.consumer for topic in topics for consume in topic.consumers]
     if any(map(analyses.objectives.completion, consumers)):
         return True
-    promises = analyses.promises
-    return any(promises.concern(user) or promises.matters(user) for user in (component, *consumers))
+    slo_scope = analyses.promises
+    return any(slo_scope.concern(user) or slo_scope.matters(user) for user in (component, *consumers))

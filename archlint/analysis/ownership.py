@@ -56,12 +56,15 @@ class Ownership:
         if (owner := self.team(component)) is not None:
             return owner
         callers = [edge.source for edge in component.incoming] if isinstance(component, External) else []
-        called = (
-            [target for edge in component.outgoing for target in edge.targets] if isinstance(component, Job) else []
-        )
+        candidates = [self.team(caller) for caller in callers]
         system_owner = component.system.spec.owner
-        system_owner = None if system_owner is None or system_owner.lower() in NOBODY else system_owner
-        return next(filter(None, (*map(self.team, callers), system_owner, *map(self.team, called[:1]))), None)
+        if system_owner is not None and system_owner.lower() not in NOBODY:
+            candidates.append(system_owner)
+        if isinstance(component, Job):
+            targets = [target for edge in component.outgoing for target in edge.targets]
+            if targets:
+                candidates.append(self.team(targets[0]))
+        return next(filter(None, candidates), None)
 
     def on_call_for_flow(self, flow: Flow) -> str | None:
         return flow.spec.owner or (None if flow.entry is None else self.on_call(flow.entry))
@@ -70,9 +73,9 @@ class Ownership:
         """Return whether all targets of the call belong to other teams than the caller; None if a team is unknown."""
         caller_team = self.team(call.caller)
         target_teams = {self.team(target) for target in call.targets}
-        return (
-            None if caller_team is None or None in target_teams or not target_teams else caller_team not in target_teams
-        )
+        if caller_team is None or None in target_teams or not target_teams:
+            return None
+        return caller_team not in target_teams
 
     def writers(self, store: Component) -> frozenset[str | None]:
         """Return the teams whose components write to the store. Its tables are theirs, whoever runs the server.
@@ -88,19 +91,11 @@ class Ownership:
 
     @cached_property
     def _team_names(self) -> dict[System, frozenset[str]]:
-        return {
-            system: frozenset(
-                {
-                    *system.teams,
-                    *(
-                        owner
-                        for component in system.components.values()
-                        if (owner := _stated_owner(component)) is not None
-                    ),
-                }
-            )
-            for system in self.systems.values()
-        }
+        names_by_system = {}
+        for system in self.systems.values():
+            owners = [owner for owner in map(_stated_owner, system.components.values()) if owner is not None]
+            names_by_system[system] = frozenset({*system.teams, *owners})
+        return names_by_system
 
     def names(self, system: System) -> frozenset[str]:
         """Return the name of every team of the manifest, and every owner as it is written."""

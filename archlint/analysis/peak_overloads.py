@@ -36,17 +36,17 @@ class PeakOverloads:
         self._usage = dict(_overloaded(assumed)) if has_assumptions else self._declared
 
     def of(self, flow: Flow, needed: Container[object]) -> Iterator[PeakOverload]:
-        """Yield the flow's overloads, the fullest first. `needed` holds what its requests fail without."""
+        """Yield the flow's overloads, highest utilisation first. `needed` holds its requests' hard dependencies."""
         work = work_started_by([(flow, given(flow.entry))]) if self._usage else {}
         brokers = {part.broker for part in work if isinstance(part, Topic)}
-        for component, used in sorted(self._usage.items(), key=lambda pair: -pair[1]):
+        for component, utilisation in sorted(self._usage.items(), key=lambda pair: -pair[1]):
             is_assumed = component not in self._declared
             is_topic = isinstance(component, Topic)
             is_needed = component in needed and not is_topic
-            is_later = component in brokers or (component in work and (is_topic or work[component].is_later))
-            is_in_background = is_later and not is_needed
+            is_asynchronous = component in brokers or (component in work and (is_topic or work[component].is_later))
+            is_in_background = is_asynchronous and not is_needed
             if is_in_background or (is_needed and is_assumed):
-                yield PeakOverload(component.label, used, is_assumed, is_in_background, is_topic)
+                yield PeakOverload(component.label, utilisation, is_assumed, is_in_background, is_topic)
 
 
 def _overloaded(load: Load) -> Iterator[tuple[Component, float]]:

@@ -66,11 +66,12 @@ class Spender:
 
 
 class Payer:
-    """What is the same of a part in all flows.
+    """A part that downtime is charged to, with the values that are the same for every flow.
 
-    `element`: what is lost with it; None if it stops all requests. `repair`: as `_repair_seconds`.
-    `works`: the availability of a component, and `around` that of the domains which its stated figure includes.
-    `itself`: the share of what it loses that is its own, where it states both `own` and `measured`.
+    `element` is what goes down with it, or None if it fails all requests. `repair` is its shortest and longest mean
+    recovery time in seconds. `works` is a component's availability, and `around` is the availability of the failure
+    domains that its declared value includes. `itself` is the share of its downtime that its dependencies don't cause,
+    if it sets both `own` and `measured`.
     """
 
     __slots__ = ("around", "element", "itself", "kind", "name", "repair", "repair_field", "title", "works")
@@ -84,19 +85,26 @@ class Payer:
         self.element = fates.of(subject) if isinstance(subject, Component | Domain) else None
         self.repair = _repair_seconds(analyses, part)
         self.repair_field = ""
-        if isinstance(part, Own) and parts.repair(part) is None:
+        self.works: float | None = None
+        self.around: float = 1
+        self.itself: float | None = None
+        if not isinstance(part, Own):
+            return
+        if parts.repair(part) is None:
             self.repair_field = key_route(*part.of.path, "own", "repair")
-        model = parts.of(part) if isinstance(part, Own) else None
-        self.works = None if model is None else model.works("usual", frozenset())
-        domains = parts.whole_domains(part.of) if isinstance(part, Own) else ()
-        self.around = math.prod(figure.usual for figure in map(parts.figure_of_domain, domains) if figure is not None)
-        self.itself = _own_share(part.of) if isinstance(part, Own) else None
+        model = parts.of(part)
+        if model is not None:
+            self.works = model.works("usual", frozenset())
+        domain_estimates = map(parts.figure_of_domain, parts.whole_domains(part.of))
+        self.around = math.prod(estimate.usual for estimate in domain_estimates if estimate is not None)
+        self.itself = _own_share(part.of)
 
 
 class Paid(NamedTuple):
-    """Seconds a year that a flow loses by a part, and the share of the time of each failure that counts.
+    """The `downtime` that a part causes a flow, in seconds per year.
 
-    `gain`: what its availability would grow by if the part never failed.
+    `counts` is the share of each outage's duration that counts as downtime. `gain` is how much the flow's availability
+    would rise if the part never failed.
     """
 
     payer: Payer
@@ -106,7 +114,7 @@ class Paid(NamedTuple):
 
 
 class Spending:
-    """Of the flows of a run."""
+    """Divides each flow's downtime among the parts that cause it."""
 
     def __init__(self, analyses: Analyses, fates: SharedFate) -> None:
         self._analyses = analyses
@@ -116,12 +124,14 @@ class Spending:
     def payer(self, part: FalliblePart) -> Payer:
         """Return the cached record to which the downtime of a part is charged.
 
-        A domain with one component whose stated figure includes the domain is that component: usually a provider.
+        A domain is charged to its only component, typically a provider, if that one's availability includes the domain.
         """
         if (payer := self._payers.get(part)) is None:
-            only = self._fates.of(part) if isinstance(part, Domain) else None
-            if isinstance(only, Component) and part in self._analyses.availability.parts.whole_domains(only):
-                payer = self._payers[part] = self.payer(Own(only))
+            sole_member = self._fates.of(part) if isinstance(part, Domain) else None
+            if isinstance(sole_member, Component) and part in self._analyses.availability.parts.whole_domains(
+                sole_member
+            ):
+                payer = self._payers[part] = self.payer(Own(sole_member))
             else:
                 payer = self._payers[part] = Payer(self._analyses, self._fates, part)
         return payer
@@ -135,26 +145,33 @@ class Spending:
         expired. Parts in series divide the loss by the logarithms of their availabilities. Redundant parts share the
         rest, and their outages are shorter by as much, because the first repair ends them.
         """
-        now = max(TIGHT, solved.at("usual").low or solved.at("usual").high)
+        availability = max(TIGHT, solved.at("usual").low or solved.at("usual").high)
         weights: dict[Payer, float] = {}
         gains: dict[Payer, float] = {}
         for loss in solved.contributions(10**9):
             payer = self.payer(loss.part)
             gain = loss.downtime / YEAR
-            weights[payer] = weights.get(payer, 0.0) + math.log1p(gain / now)
+            weights[payer] = weights.get(payer, 0.0) + math.log1p(gain / availability)
             if isinstance(loss.part, Own):
                 gains[payer] = gain
-        shares = {payer: _mean_failing_share(payer, needed, later) for payer in weights}
-        alone = math.fsum(weight for payer, weight in weights.items() if shares[payer])
-        rest = math.fsum(weight for payer, weight in weights.items() if not shares[payer])
-        shared = min(1.0, max(SHARED_BY_MANY, (-math.log(now) - alone) / rest)) if rest else 0.0
-        scale = (1 - now) * YEAR / (alone + rest * shared) if weights else 0.0
-        paid = [
-            Paid(
-                payer, scale * weight * (1.0 if shares[payer] else shared), shares[payer] or shared, gains.get(payer, 0)
+        failing_shares = {payer: _mean_failing_share(payer, needed, later) for payer in weights}
+        series_weight = math.fsum(weight for payer, weight in weights.items() if failing_shares[payer])
+        redundant_weight = math.fsum(weight for payer, weight in weights.items() if not failing_shares[payer])
+        redundant_share = 0.0
+        if redundant_weight:
+            unexplained_weight = -math.log(availability) - series_weight
+            redundant_share = min(1.0, max(SHARED_BY_MANY, unexplained_weight / redundant_weight))
+        seconds_per_weight = (
+            (1 - availability) * YEAR / (series_weight + redundant_weight * redundant_share) if weights else 0.0
+        )
+        paid = []
+        for payer, weight in weights.items():
+            downtime = seconds_per_weight * weight
+            if not failing_shares[payer]:
+                downtime *= redundant_share
+            paid.append(
+                Paid(payer, downtime, counts=failing_shares[payer] or redundant_share, gain=gains.get(payer, 0))
             )
-            for payer, weight in weights.items()
-        ]
         return sorted(paid, key=attrgetter("downtime"), reverse=True)
 
 
@@ -162,24 +179,25 @@ def _mean_failing_share(payer: Payer, needed: Mapping[Element, float], later: Ma
     """Return the share of requests that fail, averaged over the time in which users notice an outage of the part."""
     if payer.element is None:
         return 1.0
-    at_once = needed.get(payer.element, 0.0)
+    initial_share = needed.get(payer.element, 0.0)
     expired = later.get(payer.element)
-    repair = payer.repair[1]
-    if expired is None or not repair:
-        return at_once
-    if not at_once:
+    _, longest_repair = payer.repair
+    if expired is None or not longest_repair:
+        return initial_share
+    if not initial_share:
         return expired.share
     # Repair times are exponential, so this part of the downtime comes after the expiry.
-    return at_once + (expired.share - at_once) * math.exp(-expired.since / repair)
+    return initial_share + (expired.share - initial_share) * math.exp(-expired.since / longest_repair)
 
 
 def failings(paid: Sequence[Paid], *, long: bool) -> list[Failing]:
     """Return the rate and the length of each kind of failure, with the longest or the shortest usual repairs."""
-    downtimes: dict[float, float] = {}
-    for payer, downtime, counts, _ in paid:
-        cost = payer.repair[long] * counts
-        downtimes[cost] = downtimes.get(cost, 0.0) + downtime
-    return [Failing(downtime / YEAR / cost, cost) for cost, downtime in downtimes.items() if cost > 0]
+    downtime_by_cost: dict[float, float] = {}
+    for payer, downtime, counted_share, _ in paid:
+        shortest_repair, longest_repair = payer.repair
+        cost = (longest_repair if long else shortest_repair) * counted_share
+        downtime_by_cost[cost] = downtime_by_cost.get(cost, 0.0) + downtime
+    return [Failing(downtime / YEAR / cost, cost) for cost, downtime in downtime_by_cost.items() if cost > 0]
 
 
 def chance_to_meet(
@@ -189,15 +207,16 @@ def chance_to_meet(
 
     The highest chance assumes that the same requests make all calls.
     """
-    kinds = [failings(paid, long=long) for long in (True, False)]
-    lost = math.fsum(loss.downtime for loss in paid) / YEAR
-    low, high = bounded_range(solved)
-    chances = _chances(analyses, kinds, 1 - low - lost, window, allowed)
-    if not solved.overlapping or not lost:
-        return chances
-    fewer = min(1.0, (1 - high) / lost)
-    lighter = [[Failing(kind.rate, kind.cost * fewer) for kind in case] for case in kinds]
-    return chances[0], max(chances[1], _chances(analyses, lighter, 0.0, window, allowed)[1])
+    cases = [failings(paid, long=long) for long in (True, False)]
+    unavailability = math.fsum(loss.downtime for loss in paid) / YEAR
+    min_availability, max_availability = bounded_range(solved)
+    lowest, highest = _chances(analyses, cases, 1 - min_availability - unavailability, window, allowed)
+    if not solved.overlapping or not unavailability:
+        return lowest, highest
+    overlap_factor = min(1.0, (1 - max_availability) / unavailability)
+    overlapping_cases = [[Failing(kind.rate, kind.cost * overlap_factor) for kind in case] for case in cases]
+    _, highest_with_overlap = _chances(analyses, overlapping_cases, 0.0, window, allowed)
+    return lowest, max(highest, highest_with_overlap)
 
 
 def _chances(
@@ -205,7 +224,7 @@ def _chances(
 ) -> tuple[float, float]:
     """Return the lowest and highest chance to meet the target, over long and short outages.
 
-    `unknown` is the share of time that parts without figures may lose; it adds further cases.
+    `unknown` is the share of time that parts of unknown availability may be down; it adds further cases.
     """
     cases = [tuple(case) for case in kinds]
     if unknown > TIGHT:
@@ -227,38 +246,42 @@ def spenders(solved: FlowAvailability, paid: Sequence[Paid]) -> Iterator[Spender
     A component that states both its own and a measured availability is split into itself and its dependencies.
     """
     total = math.fsum(loss.downtime for loss in paid)
-    now = solved.at("usual").low
+    availability = solved.at("usual").low
     objective = None if solved.budget is None or solved.is_cut else solved.budget.availability
-    is_missed = objective is not None and exceeds(1 - now, 1 - objective)
-    for payer, downtime, counts, gain in paid:
-        (short, long) = payer.repair
+    is_missed = objective is not None and exceeds(1 - availability, 1 - objective)
+    for payer, downtime, counted_share, gain in paid:
+        (shortest_repair, longest_repair) = payer.repair
         works = payer.works
-        needs = _needed_availability(payer, now, gain, objective) if is_missed and objective is not None else None
-        whole = Spender(
+        needs = (
+            _needed_availability(payer, availability, gain, objective) if is_missed and objective is not None else None
+        )
+        spender = Spender(
             payer.name,
             payer.kind,
             downtime,
-            downtime / total if total else 0.0,
-            short * counts if short == long else None,
-            None if works is None else works * payer.around,
-            needs,
+            share=downtime / total if total else 0.0,
+            repair=shortest_repair * counted_share if shortest_repair == longest_repair else None,
+            works=None if works is None else works * payer.around,
+            needs=needs,
             _title=payer.title,
             _repair_field=payer.repair_field,
         )
         if payer.itself is None:
-            yield whole
+            yield spender
         else:
-            yield from _split_spender(whole, payer.itself)
+            yield from _split_spender(spender, payer.itself)
 
 
-def _needed_availability(payer: Payer, now: float, gain: float, objective: float) -> float | None:
+def _needed_availability(payer: Payer, flow_availability: float, gain: float, objective: float) -> float | None:
     """Return the availability that a part needs for the flow to meet its objective, or None if none is enough.
 
     The flow's availability is linear in the part's. Like a stated figure, the result includes the part's domains.
     """
-    if payer.works is None or payer.works >= 1 or not gain or not exceeds(1 - objective, 1 - now - gain):
+    if payer.works is None or payer.works >= 1 or not gain:
         return None
-    return payer.around * (payer.works + (objective - now) * (1 - payer.works) / gain)
+    if not exceeds(1 - objective, 1 - flow_availability - gain):
+        return None  # even a part that never fails would leave no error budget
+    return payer.around * (payer.works + (objective - flow_availability) * (1 - payer.works) / gain)
 
 
 def _own_share(component: Component) -> float | None:
@@ -285,15 +308,17 @@ def _kind(part: FalliblePart) -> Literal["component", "leader", "domain", "chang
         return "changes"
     if isinstance(part, Domain):
         return "domain"
-    return "leader" if isinstance(part, Leader) else "component" if isinstance(part, Own) else "other"
+    if isinstance(part, Leader):
+        return "leader"
+    return "component" if isinstance(part, Own) else "other"
 
 
 def _repair_seconds(analyses: Analyses, part: FalliblePart) -> tuple[float, float]:
     """Return the shortest and longest mean seconds of one failure of a part. They are equal if a time is stated."""
-    figures = analyses.availability.figures
+    estimates = analyses.availability.figures
     if isinstance(part, Change):
         return (part.restore,) * 2
     repair = analyses.availability.parts.repair(part) if isinstance(part, Own | Leader | Instance | Domain) else None
     if repair is not None:
         return repair, repair
-    return figures.usual_repair(SHORT), figures.usual_repair(LONG if isinstance(part, Own) else SHORT)
+    return estimates.usual_repair(SHORT), estimates.usual_repair(LONG if isinstance(part, Own) else SHORT)

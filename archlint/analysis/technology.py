@@ -58,7 +58,7 @@ _LONG_LIVED_PROTOCOLS = frozenset(
 
 
 MODEL_TIMEOUT = 60.0
-"""The seconds to advise for an answer of a language model: the shortest default among their SDKs, that of botocore."""
+"""The suggested timeout for a language model, in seconds: the shortest default among their SDKs (botocore's)."""
 
 
 def stays_open(call: Call) -> bool:
@@ -93,8 +93,11 @@ def platforms_of(component: Component) -> list[Component]:
     """Return the components that a service or job `runs_on` and that name a technology."""
     if not isinstance(component, Service | Job) or not component.spec.runs_on:
         return []
-    hosts = (host for edge in component.outgoing if edge.kind == "runs_on" for host in edge.targets)
-    return [host for host in hosts if host is not component and technology_of(host) is not None]
+    platforms = []
+    for edge in component.outgoing:
+        if edge.kind == "runs_on":
+            platforms += [host for host in edge.targets if host is not component and technology_of(host) is not None]
+    return platforms
 
 
 @once
@@ -110,17 +113,21 @@ def running(component: Component) -> Running | None:
     catalogue = component.system.technologies or _built_in_catalogue()
     running_as = catalogue.running(name, _stated_mode(component))
     settings = getattr(component.spec, "settings", None)
-    service = stated(component.host.spec, "settings.managed_by")
-    if service is not None and len(running_as.lineage) == 1 and catalogue.recognises(str(service)):
-        return _as_managed(running_as, catalogue.running(str(service)))
-    if settings and len(running_as.lineage) == 1 and getattr(component.spec, "mode", None):
-        by_settings = catalogue.running(name, mode_in(settings))  # `mode: multi-az` names no engine
-        return by_settings if len(by_settings.lineage) > 1 else running_as
+    managed_by = stated(component.host.spec, "settings.managed_by")
+    if len(running_as.lineage) != 1:
+        return running_as  # already a managed variant of an engine
+    if managed_by is not None and catalogue.recognises(str(managed_by)):
+        return _as_managed(running_as, catalogue.running(str(managed_by)))
+    if settings and getattr(component.spec, "mode", None):
+        # A mode such as `multi-az` names no engine, but the settings may.
+        by_settings = catalogue.running(name, mode_in(settings))
+        if len(by_settings.lineage) > 1:
+            return by_settings
     return running_as
 
 
 def _as_managed(engine: Running, service: Running) -> Running:
-    """Return an engine as a provider runs it, so that what is known of the service wins."""
+    """Return the engine as run by a managed service, whose catalogue facts override the engine's."""
     if service.slug == engine.slug:
         return engine
     return engine._replace(slug=service.slug, lineage=(service.slug, engine.slug))
@@ -150,8 +157,11 @@ def _stated_mode(component: Component) -> str | None:
     mode = getattr(component.host.spec, "mode", None)
     if mode is not None:
         return str(mode)
-    for owner in (component,) if component.host is component else (component, component.host):
-        if (settings := getattr(owner.spec, "settings", None)) and (configured_mode := mode_in(settings)) is not None:
+    owners = (component,) if component.host is component else (component, component.host)
+    for owner in owners:
+        settings = getattr(owner.spec, "settings", None)
+        configured_mode = mode_in(settings) if settings else None
+        if configured_mode is not None:
             return configured_mode
     return "fifo" if component.name.endswith(".fifo") else None  # as SQS and SNS require
 
@@ -220,11 +230,10 @@ def server_of(store: Component) -> Component | None:
     server = next((host for host in hosts if isinstance(host, Datastore | Cache)), None)
     store_runs = running(store)
     server_runs = None if server is None else running(server)
-    return (
-        server
-        if store_runs is None or server_runs is None or not set(store_runs.lineage).isdisjoint(server_runs.lineage)
-        else None
-    )
+    if store_runs is None or server_runs is None:
+        return server
+    is_other_technology = set(store_runs.lineage).isdisjoint(server_runs.lineage)
+    return None if is_other_technology else server
 
 
 def served_at(store: Component) -> Component:
@@ -270,9 +279,9 @@ def _stated_tier(component: Component) -> str | None:
 def tier_in(component: Component, technology: Technology) -> str | None:
     """Return the component's plan, size or tier in the catalogue's spelling, or None.
 
-    The vendor's own word in `settings` decides, also with a value that the catalogue does not have. Else `mode` or a
-    setting such as `sku_name` may name one. A platform that runs both services and jobs names its tiers so, and the
-    component's section decides.
+    The vendor's own plan setting wins, even if the catalogue doesn't know its value. Otherwise `mode` or a setting such
+    as `sku_name` may name the plan. A platform that runs both services and jobs has tiers with those names, so the
+    component's manifest section is the last candidate.
     """
     host = component.host
     plans = technology.plans
@@ -284,8 +293,9 @@ def tier_in(component: Component, technology: Technology) -> str | None:
     if stated_plans:
         return next(filter(None, map(plans.named, stated_plans)), stated_plans[0])
     values = [value for key, value in settings.items() if any(word in key.lower() for word in TIER_WORDS)]
-    # A number under another key, such as `pool_size`, is no size of a machine.
-    words = [word for word in (getattr(host.spec, "mode", None), *values, component.path[0]) if isinstance(word, str)]
+    # Only strings count: a number under a key such as `pool_size` isn't a machine size.
+    section = component.path[0]
+    words = [word for word in (getattr(host.spec, "mode", None), *values, section) if isinstance(word, str)]
     return next(filter(None, map(plans.named, words)), None)
 
 
@@ -350,7 +360,7 @@ def behaves(component: Component, behaviour: BehaviourName) -> bool:
 
 
 def behaves_or_is_listed(component: Component, behaviour: BehaviourName) -> bool:
-    """Return whether the component has the behaviour, or is a product without a file that words.tsv lists for it."""
+    """Return whether the component has the behaviour, according to the catalogue or, failing that, words.tsv."""
     if technology_of(component) is None:
         return False
     from archlint.knowledge.words import word_set
@@ -359,7 +369,7 @@ def behaves_or_is_listed(component: Component, behaviour: BehaviourName) -> bool
 
 
 def keeps_objects(component: Component) -> bool:
-    """Return whether the component is an object store, in which the same upload again replaces the first."""
+    """Return whether the component is an object store, where repeating an upload overwrites the same object."""
     return stated(component.spec, "model") == "object" or behaves(component, "is-an-object-store")
 
 
@@ -373,7 +383,7 @@ def is_search_index(component: Component) -> bool:
 
 
 def asks_a_model(call: Call) -> bool:
-    """Return whether the call states `tokens`, or goes to a provider that counts them."""
+    """Return whether the call goes to a language model: it sets `tokens`, or its provider has a token limit."""
     providers = filter(None, (known_technology(target) for target in call.targets if isinstance(target, External)))
     counts_tokens = any(limit.unit == "tokens" for provider in providers for limit in provider.limits)
     return counts_tokens or call.spec.tokens is not None
@@ -423,5 +433,9 @@ def is_proxy(component: Component) -> bool:
 def is_notice(call: Call, target: Component) -> bool:
     """Return whether the call sends a mail, an SMS or a push message through this target."""
     technology = known_technology(target)
-    is_provider = technology is not None and technology.duplicates == "harmless"
-    return (is_provider and not behaves(target, "holds-derived-data")) or call.spec.protocol in ("smtp", "smtps")
+    # In the catalogue, duplicates are harmless at notification providers and at stores of derived data.
+    has_harmless_duplicates = technology is not None and technology.duplicates == "harmless"
+    return (has_harmless_duplicates and not behaves(target, "holds-derived-data")) or call.spec.protocol in (
+        "smtp",
+        "smtps",
+    )

@@ -20,7 +20,10 @@ _NOT_OF_SENDERS = ("connection_rate", "delivery_rate", "partition_read_calls", "
 
 
 def drain_of(consume: Consume, analyses: Analyses, *, at_peak: bool) -> Drain:
-    """Return how fast the consumer's backlog drains. Calls after a batch count for each message, except at best."""
+    """Return how fast the consumer's backlog drains.
+
+    A call that may be made once per batch is assumed to be made per message, except in the best-case rate.
+    """
 
     def under(reading: Analyses) -> Drain:
         return drain(consume, reading.load, analyses.latencies, partial(_ceilings, reading.measures), at_peak=at_peak)
@@ -28,25 +31,30 @@ def drain_of(consume: Consume, analyses: Analyses, *, at_peak: bool) -> Drain:
     declared = under(analyses)
     if not any(map(analyses.load.traffic.may_be_for_batch, consume.consumer.calls)):
         return declared
-    slower = under(analyses.under(with_defaults(analyses.load)))
-    return replace(declared, rate=slower.rate, limited_by=slower.limited_by)
+    per_message = under(analyses.under(with_defaults(analyses.load)))
+    return replace(declared, rate=per_message.rate, limited_by=per_message.limited_by)
 
 
 def _ceilings(measures: Measures, component: Component, work: Work) -> Iterator[tuple[str, Limit]]:
-    def limit(part: str, used: float, extra: float = 0.0, *, is_firm: bool) -> tuple[str, Limit]:
-        requests = measures.load.solution.handled[component].part(part).value
-        per_message = work.amounts[component].part(part).value + extra
-        return part, Limit(used, used * per_message / requests if requests and per_message else 0.0, is_firm)
+    """Yield the catalogue rate limits and hot-shard limits that a consumer's work meets, by kind of access."""
+
+    def limit(access: str, used: float, extra_requests: float = 0.0, *, is_firm: bool) -> tuple[str, Limit]:
+        requests = measures.load.solution.handled[component].part(access).value
+        per_message = work.amounts[component].part(access).value + extra_requests
+        used_per_message = used * per_message / requests if requests and per_message else 0.0
+        return access, Limit(used, used_per_message, is_firm)
 
     comparison = measures.compare_rates(component)
-    for figure in () if comparison is None else comparison.compared:
-        measure = figure.bound.limit.measure or ""
-        if figure.is_enforced_rate and measure not in _NOT_OF_SENDERS:
+    for compared in () if comparison is None else comparison.compared:
+        measure = compared.bound.limit.measure or ""
+        if compared.is_enforced_rate and measure not in _NOT_OF_SENDERS:
             # A call with larger items than the others counts as more than one request.
             calls = (call for call in work.calls if call.target is component)
-            extra = sum(work.calls[call] * (relative_units(figure.subject, measure, call) - 1) for call in calls)
-            is_firm = figure.bound.is_firm and figure.measured.certain and not figure.measured.assumes
-            yield limit(figure.access or "total", figure.exposure, extra, is_firm=is_firm)
+            extra_requests = sum(
+                work.calls[call] * (relative_units(compared.subject, measure, call) - 1) for call in calls
+            )
+            is_firm = compared.bound.is_firm and compared.measured.certain and not compared.measured.assumes
+            yield limit(compared.access or "total", compared.exposure, extra_requests, is_firm=is_firm)
     if isinstance(component, Datastore) and is_partitioned(component):
         for lane in lanes_of(component, measures.load)[0]:
             shard = lane.busiest(hot_key(component, of_writes=lane.is_of_writes), partitions_of(component))

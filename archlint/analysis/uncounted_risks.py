@@ -1,4 +1,4 @@
-"""Finds what may make a flow miss its objective, although no figure of its availability counts it.
+"""Finds risks that may make a flow miss its SLO, but that its computed availability leaves out.
 
 A check reports each of these risks by the same function: LAW130, LAW020, LAW021, PRM102, LAW065, LAW028, OPS026, LIM001
 and LIM002.
@@ -65,18 +65,22 @@ class UncountedRisks:
 
     def __init__(self, analyses: Analyses, flows: Sequence[Flow], fates: SharedFate) -> None:
         components = analyses.outages.losses.components
-        with_topics = (component for system in analyses.systems.values() for component in system.components.values())
+        components_and_topics = (
+            component for system in analyses.systems.values() for component in system.components.values()
+        )
         self._analyses = analyses
         self._times = LostTimes(analyses.outages, fates)
         self._saturated = _saturated_components(analyses)
-        self._late = _late_calls(analyses)
-        self._tight = _tight_components(analyses)
+        self._timeout_shares = _late_calls(analyses)
+        self._without_spare = _components_without_spare(analyses)
         self._hanging = list(filter(_may_hang_unnoticed, components))
-        self._throttled = list(filter(analyses.measures.is_throttled, with_topics))
-        held = (usage for part in components for usage in held_by_requests(part, analyses.load, analyses.latencies))
-        self._exhausted = [usage for usage in held if usage.is_overloaded]
+        self._throttled = list(filter(analyses.measures.is_throttled, components_and_topics))
+        request_resources = (
+            usage for part in components for usage in held_by_requests(part, analyses.load, analyses.latencies)
+        )
+        self._exhausted = [usage for usage in request_resources if usage.is_overloaded]
         caches = (cache for system in analyses.systems.values() for cache in system.caches.values())
-        self._open_expiries = list(filter(_has_open_expiry, caches))
+        self._caches_without_expiry = list(filter(_has_open_expiry, caches))
         self._overloads: dict[object, list[tuple[Element, float, str]]] = {}
         for lost, stop in overloading(analyses.outages, flows, fates):
             if stop.by is not None:
@@ -99,13 +103,13 @@ class UncountedRisks:
 
     def timing_out(self, flow: Flow, needed: Needs, allowed: float) -> tuple[str, ...]:
         """Return the labels of the calls whose timeouts fail more of the flow's requests than `allowed`."""
-        failing = ((call, late * _share_making(call, flow, needed)) for call, late in self._late.items())
+        failing = ((call, late * _share_making(call, flow, needed)) for call, late in self._timeout_shares.items())
         return tuple(call.label for call, share in failing if exceeds(share, allowed))
 
     def worst_cost_of_overloads(self, flow: Flow, needed: Needs) -> float:
         """Return the share of time that the flow is down if each loss of `overloading` is a whole outage."""
         costs = [self._worst_downtime(lost) for lost, _ in self._moving_losses(flow, needed)]
-        costs += (self._worst_time_with_one_lost(component) for component in self._tight if component in needed)
+        costs += (self._worst_time_with_one_lost(component) for component in self._without_spare if component in needed)
         return min(1.0, sum(costs))
 
     def _worst_time_with_one_lost(self, component: Component) -> float:
@@ -117,8 +121,8 @@ class UncountedRisks:
     def _worst_downtime(self, lost: Element) -> float:
         """Return the largest share of time in which the element may be down; 1 if that is not known."""
         if isinstance(lost, Domain):
-            figure = self._analyses.outages.parts.figure_of_domain(lost)
-            return 1.0 if figure is None else 1 - figure.low
+            availability = self._analyses.outages.parts.figure_of_domain(lost)
+            return 1.0 if availability is None else 1 - availability.low
         downtime = self._times.together((lost,))
         return 1.0 if downtime is None else downtime.high
 
@@ -128,23 +132,23 @@ class UncountedRisks:
         return [(lost, overloaded) for lost, share, overloaded in overloads if exceeds(share, needed.get(lost, 0.0))]
 
     def cost_if_caches_expire(self, flow: Flow, needed: Needs) -> dict[str, float]:
-        """Return each `ttl` or `max_stale` that is not set, with the share of time lost if the hits ended at once."""
+        """Return each unset `ttl` or `max_stale` field, with the added unavailability if entries expired at once."""
         graph = self._analyses.outages.losses.graph
-        reached = reach([start_of(flow)], graph) if self._open_expiries else {}
+        reached = reach([start_of(flow)], graph) if self._caches_without_expiry else {}
         costs: dict[str, float] = {}
-        for cache in filter(reached.__contains__, self._open_expiries):
+        for cache in filter(reached.__contains__, self._caches_without_expiry):
             cost = 0.0
             for component in graph.needed_by([given(cache.backed_by)]):
-                down = self._times.together((component,))
-                hits = reached[cache].share - needed.get(component, 0.0)
-                cost += 0.0 if down is None else down.low * max(0.0, hits)
+                downtime = self._times.together((component,))
+                share_served_by_cache = reached[cache].share - needed.get(component, 0.0)
+                cost += 0.0 if downtime is None else downtime.low * max(0.0, share_served_by_cache)
             costs[f"{key_route(*cache.path)}.{expiry_field(cache)}"] = cost
         return costs
 
     def overloading(self, flow: Flow, needed: Needs) -> tuple[Overloading, ...]:
         """Return the losses that harm the flow only because the load that they move overloads a component."""
         moved = [Overloading(lost.label, overloaded) for lost, overloaded in self._moving_losses(flow, needed)]
-        tight = (component.label for component in self._tight if component in needed)
+        tight = (component.label for component in self._without_spare if component in needed)
         return (*moved, *(Overloading(f"one instance of {name}", name) for name in tight))
 
 
@@ -156,11 +160,15 @@ def _has_open_expiry(cache: Cache) -> bool:
 
 def _saturated_components(analyses: Analyses) -> dict[Element, Saturated]:
     """Return the components whose load at peak reaches their capacity, the fullest first."""
-    uses = (
-        (part, _saturated_use(part, analyses)) for part in analyses.outages.losses.components if part.kind != "topic"
-    )
-    full = sorted(((part, use) for part, use in uses if use), key=lambda pair: -pair[1].share)
-    return {part: Saturated(part.label, use.load, use.capacity, bool(use.taken)) for part, use in full}
+    uses: dict[Component, Use] = {}
+    for component in analyses.outages.losses.components:
+        if component.kind != "topic" and (use := _saturated_use(component, analyses)):
+            uses[component] = use
+    fullest_first = sorted(uses.items(), key=lambda item: -item[1].share)
+    return {
+        component: Saturated(component.label, use.load, use.capacity, _has_other_load=bool(use.taken))
+        for component, use in fullest_first
+    }
 
 
 def _saturated_use(component: Component, analyses: Analyses) -> Use | None:
@@ -179,7 +187,7 @@ def _saturated_use(component: Component, analyses: Analyses) -> Use | None:
 
 
 def _needs_resource(usage: Usage, flow: Flow, needed: Needs) -> bool:
-    """Return whether some of the flow's requests fail without this pool, bulkhead or slots."""
+    """Return whether some of the flow's requests fail when this pool, bulkhead or concurrency limit is exhausted."""
     owner = usage.element
     if isinstance(owner, Call):
         return owner.follows_request and fails_on_timeout(owner) and _share_making(owner, flow, needed) > 0
@@ -189,10 +197,16 @@ def _needs_resource(usage: Usage, flow: Flow, needed: Needs) -> bool:
 def _late_calls(analyses: Analyses) -> dict[Call, float]:
     """Return the required calls that time out, with the share of requests that do; 1 if only a mean is known."""
     calls = [call for system in analyses.systems.values() for call in system.calls]
-    calls += (call for entry in analyses.outages.losses.components for call in ways_in(entry).values())
-    needed = (call for call in calls if call.follows_request and fails_on_timeout(call))
-    late = {call: analyses.latencies.timed_out(call) for call in needed}
-    return {call: 1.0 if share is None else share for call, share in late.items() if share != 0}
+    for entry in analyses.outages.losses.components:
+        calls += ways_in(entry).values()
+    shares = {}
+    for call in calls:
+        if not call.follows_request or not fails_on_timeout(call):
+            continue
+        share = analyses.latencies.timed_out(call)
+        if share != 0:
+            shares[call] = 1.0 if share is None else share
+    return shares
 
 
 def _share_making(call: Call, flow: Flow, needed: Needs) -> float:
@@ -202,15 +216,13 @@ def _share_making(call: Call, flow: Flow, needed: Needs) -> float:
     return reached * call.share(flow) if request_makes(call, flow) is not False else 0.0
 
 
-def _tight_components(analyses: Analyses) -> list[Component]:
+def _components_without_spare(analyses: Analyses) -> list[Component]:
     """Return the components that run short if they lose one instance, in one zone or across several."""
     components = analyses.outages.losses.components
-    in_one_place = [
-        part for part in filter(may_lack_spare_instance, components) if needs_every_instance(analyses, part)
-    ]
-    spread = [component for component in without_spare_instance(analyses) if not may_lack_spare_instance(component)]
-    room = WORK_BESIDE // max(1, len(components))
-    return [*in_one_place, *(component for component, _ in instance_overloads(analyses, spread[:room]))]
+    single_zone = [part for part in filter(may_lack_spare_instance, components) if needs_every_instance(analyses, part)]
+    multi_zone = [component for component in without_spare_instance(analyses) if not may_lack_spare_instance(component)]
+    max_cascades = WORK_BESIDE // max(1, len(components))
+    return [*single_zone, *(component for component, _ in instance_overloads(analyses, multi_zone[:max_cascades]))]
 
 
 def _may_hang_unnoticed(component: Component) -> bool:

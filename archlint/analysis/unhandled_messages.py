@@ -88,10 +88,15 @@ def unhandled_in(analyses: Analyses, course: Timeline) -> list[Unhandled]:
 
     A consumer that recovers automatically counts only if a deadline comes before that.
     """
-    recovery = next((moment.after for moment in reversed(course.moments) if moment.by == "automatic"), None)
-    at_first = _unhandled_by_consume(analyses, course.moments[0].end.answers) if recovery else {}
-    too_late = {consume: messages for consume, messages in at_first.items() if _first_time(messages) < given(recovery)}
-    return sorted((too_late | _unhandled_by_consume(analyses, course.lasting.answers)).values(), key=_urgency)
+    recovery_time = next((moment.after for moment in reversed(course.moments) if moment.by == "automatic"), None)
+    before_recovery = _unhandled_by_consume(analyses, course.moments[0].end.answers) if recovery_time else {}
+    too_late = {
+        consume: messages
+        for consume, messages in before_recovery.items()
+        if _first_time(messages) < given(recovery_time)
+    }
+    lasting = _unhandled_by_consume(analyses, course.lasting.answers)
+    return sorted((too_late | lasting).values(), key=_urgency)
 
 
 def _unhandled_by_consume(analyses: Analyses, answers: FailureRates) -> dict[Consume, Unhandled]:
@@ -124,21 +129,31 @@ def _blocks_partitions(consume: Consume, topic: Topic, answers: FailureRates) ->
 def unhandled(
     analyses: Analyses, consume: Consume, topic: Topic, share: float = 1.0, *, is_running: bool = False
 ) -> Unhandled:
-    """Return what happens to the `share` of messages that a consumer leaves. One that `is_running` fails at them."""
+    """Return what happens to the `share` of messages that a consumer doesn't process.
+
+    If it `is_running`, it receives them and fails, which uses up their deliveries. Otherwise they wait in the topic.
+    """
     peak = analyses.load.of_topic(topic)
     rate = peak.value * share if isinstance(peak, Known) and peak.value else None
-    given_up = end_of_deliveries(analyses, consume, topic) if is_running or behaves(topic, "passes-on") else None
-    waiting = given_up is None or _blocks_the_others(consume, topic, given_up, rate)
-    end_of_wait = min(_limits_of_waiting(analyses, consume, topic, share, rate), key=_time, default=None)
+    delivery_deadline = (
+        end_of_deliveries(analyses, consume, topic) if is_running or behaves(topic, "passes-on") else None
+    )
+    has_backlog = delivery_deadline is None or _blocks_the_others(consume, topic, delivery_deadline, rate)
+    queue_deadline = min(_limits_of_waiting(analyses, consume, topic, share, rate), key=_seconds_until, default=None)
     # A message may be too old before its deliveries are used up.
-    if not waiting and given_up is not None and end_of_wait is not None and _time(end_of_wait) < (given_up.after or 0):
-        given_up, waiting = None, True
-    deadlines = sorted(filter(None, (given_up, end_of_wait if waiting else None)), key=_time)
+    if (
+        not has_backlog
+        and delivery_deadline is not None
+        and queue_deadline is not None
+        and _seconds_until(queue_deadline) < (delivery_deadline.after or 0)
+    ):
+        delivery_deadline, has_backlog = None, True
+    deadlines = sorted(filter(None, (delivery_deadline, queue_deadline if has_backlog else None)), key=_seconds_until)
     dead_letters = _dead_letters_of(consume, topic)
     group = consumer_usage(consume, analyses.load)
     lag = allowed_lag(consume, analyses.objectives)
     keeps_up = catch_up = limited_by = None
-    if waiting and rate and share >= 1 and group is not None and group.basis.proves_room:
+    if has_backlog and rate and share >= 1 and group is not None and group.basis.proves_room:
         drain = drain_of(consume, analyses, at_peak=True)
         keeps_up = drain.keeps_up
         limited_by = None if drain.limited_by is consume.consumer else drain.limited_by
@@ -147,20 +162,20 @@ def unhandled(
         topic=topic.label,
         consumer=consume.consumer.label,
         rate=rate,
-        waiting=waiting,
+        waiting=has_backlog,
         deadlines=tuple(deadlines),
         dead_letters=None if dead_letters is None else dead_letters.label,
         dead_letters_kept=None if dead_letters is None else _time_kept(analyses, dead_letters, rate),
         catch_up=catch_up,
         keeps_up=keeps_up,
         held_back_by=None if limited_by is None else limited_by.label,
-        max_lag=lag.seconds if lag and waiting else None,
-        missing=_missing_for_deadline(topic, end_of_wait, rate) if waiting else None,
+        max_lag=lag.seconds if lag and has_backlog else None,
+        missing=_missing_for_deadline(topic, queue_deadline, rate) if has_backlog else None,
     )
 
 
 def _missing_for_deadline(topic: Topic, end_of_wait: Deadline | None, rate: float | None) -> str | None:
-    """Return in words what to state to know for how long messages can wait; None if that is known."""
+    """Describe the fields needed to compute how long messages can wait, or return None if that is known."""
     if end_of_wait is None:
         return f"`memory` on '{topic.broker.label}'" if waits_in_memory(topic) else "its `retention` or `max_length`"
     if end_of_wait.after is not None:
@@ -178,15 +193,18 @@ def _time_kept(analyses: Analyses, dead_letters: Topic, rate: float | None) -> f
     return min(times, default=None)
 
 
-def _time(deadline: Deadline) -> float:
-    """Return the seconds of a deadline. Deliveries of unknown length may end at once, a queue may never fill."""
+def _seconds_until(deadline: Deadline) -> float:
+    """Return the seconds until a deadline.
+
+    If that is unknown, assume that deliveries run out immediately, and that a queue never fills.
+    """
     if deadline.after is None:
         return 0.0 if deadline.limit == "deliveries" else math.inf
     return deadline.after
 
 
 def _first_time(messages: Unhandled) -> float:
-    return min(map(_time, messages.deadlines), default=math.inf)
+    return min(map(_seconds_until, messages.deadlines), default=math.inf)
 
 
 def _urgency(messages: Unhandled) -> tuple[float, str, str]:
@@ -227,7 +245,7 @@ def end_of_deliveries(analyses: Analyses, consume: Consume, topic: Topic) -> Dea
 
 
 def _is_taken_once(analyses: Analyses, consume: Consume, topic: Topic) -> bool:
-    """Return whether a message counts as done before its work, and no library tries it again."""
+    """Return whether a message is acknowledged before it is processed, and no job library retries it."""
     from archlint.analysis.duplicates.redelivery import acknowledges_late, delivery_of
 
     if worker_default(consume.consumer, "max_deliveries") is not None:
@@ -240,16 +258,17 @@ def _is_taken_once(analyses: Analyses, consume: Consume, topic: Topic) -> bool:
 
 
 def _fate_when_given_up(consume: Consume, topic: Topic) -> Fate:
-    places = {consume.spec.dead_letter, topic.spec.dead_letter} - {None}
-    of_broker = dead_letters_at(topic)
-    place = None if of_broker is None else of_broker.to
-    # SQS counts deliveries only for a dead-letter queue.
-    is_implied = runs(topic, "sqs") and not places and deliveries_of(consume)
-    if places - {NONE} or place == "built-in" or is_implied:
+    """Return what happens to a message after its last delivery fails."""
+    declared_targets = {consume.spec.dead_letter, topic.spec.dead_letter} - {None}
+    broker_policy = dead_letters_at(topic)
+    broker_target = None if broker_policy is None else broker_policy.to
+    # SQS only limits deliveries when it has a dead-letter queue, so a limit implies one.
+    is_implied = runs(topic, "sqs") and not declared_targets and deliveries_of(consume)
+    if declared_targets - {NONE} or broker_target == "built-in" or is_implied:
         return "dead letters"
-    if place == "history":
+    if broker_target == "history":
         return "given up"
-    return "dropped" if places or behaves(topic, "passes-on") else "given up"
+    return "dropped" if declared_targets or behaves(topic, "passes-on") else "given up"
 
 
 def _blocks_the_others(consume: Consume, topic: Topic, given_up: Deadline, rate: float | None) -> bool:

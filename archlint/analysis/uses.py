@@ -62,18 +62,20 @@ class Uses:
     @cached_property
     def _mentioned_components(self) -> frozenset[Component]:
         """Return the components that a fallback or another field of the manifest refers to as a use."""
-        # A fallback makes an edge only where requests need it, so none at a start or for an optional call.
+        # The fallback of a start-up dependency or an optional call has no edge of its own.
         items = (edge.item for system in self._systems.values() for edge in system.dependencies)
         fallbacks = frozenset(
             fallback for item in items for fallback in getattr(item, "fallbacks", ()) if fallback is not None
         )
-        return fallbacks.union(
-            component
-            for system in self._systems.values()
-            for mention in mentions(system)
-            if not _only_describes(mention)
-            and (component := _referenced_component(system, mention.reference)) is not None
-        )
+        referenced = []
+        for system in self._systems.values():
+            for mention in mentions(system):
+                if _only_describes(mention):
+                    continue
+                component = _referenced_component(system, mention.reference)
+                if component is not None:
+                    referenced.append(component)
+        return fallbacks.union(referenced)
 
 
 @once
@@ -125,9 +127,13 @@ def _starts_own_work(service: Service) -> bool:
 def _follows_store_changes(service: Service) -> bool:
     """Return whether the service depends on a store that it does not call, and writes elsewhere."""
     called = {target for call in service.calls for target in call.targets}
-    needed = (target for need in service.depends_on if need.spec.phase == "runtime" for target in need.targets)
-    is_fed = any(isinstance(target, Datastore) and target not in called for target in needed)
-    return is_fed and any(call.writes for call in service.calls)
+    for dependency in service.depends_on:
+        if dependency.spec.phase != "runtime":
+            continue
+        for target in dependency.targets:
+            if isinstance(target, Datastore) and target not in called:
+                return any(call.writes for call in service.calls)
+    return False
 
 
 def _publishes_alone(caller: Caller) -> bool:

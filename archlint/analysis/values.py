@@ -139,12 +139,14 @@ def _split_known_and_unknown(items: Iterable[Derived[T]]) -> tuple[list[T], Basi
             sources += item.sources
             if item.basis == "default":
                 basis = "default"
-    return values, basis, tuple(dict.fromkeys(sources)) if sources else (), Unknown(*fields) if fields else None
+    unique_sources = tuple(dict.fromkeys(sources)) if sources else ()
+    unknown = Unknown(*fields) if fields else None
+    return values, basis, unique_sources, unknown
 
 
 @contextmanager
 def unless_undecided() -> Iterator[None]:
-    """End the block quietly if it misses a value or does not apply. Arithmetic with `none` is still a failure."""
+    """Suppress `Unknown` and `NotApplicable` in the block. Arithmetic on a `none` value still raises."""
     try:
         yield
     except AbsentOperand:

@@ -24,16 +24,18 @@ class CacheAges(Generic[N]):
         `below` gives the nodes that a node needs, each with the `max_age` of the cached answer between them, or 0.
         """
         self._ages = _longest_age_per_path(start, below)
-        self._classes = stated = sorted(set[float]().union(*self._ages.values()) - {0.0})
-        while len(self._classes) > 1 and self._work() > most:
-            count = len(self._classes) * 2 // 3
-            self._classes = [stated[math.ceil(len(stated) * (number + 1) / count) - 1] for number in range(count)]
-        self.is_rounded = self._classes is not stated
+        ages = sorted(set[float]().union(*self._ages.values()) - {0.0})
+        self._bucket_limits = ages
+        while len(self._bucket_limits) > 1 and self._work() > most:
+            count = len(self._bucket_limits) * 2 // 3
+            # Split the ages into `count` groups of equal size, and keep the longest of each.
+            self._bucket_limits = [ages[math.ceil(len(ages) * (number + 1) / count) - 1] for number in range(count)]
+        self.is_rounded = self._bucket_limits is not ages
         self._rounded: dict[N, Sequence[float]] = {}
 
     def rounded(self, age: float) -> float:
         """Return the age rounded up to the next age that is kept; 0 stays 0."""
-        return self._classes[bisect_left(self._classes, age)] if age else age
+        return self._bucket_limits[bisect_left(self._bucket_limits, age)] if age else age
 
     def of(self, node: N) -> Sequence[float]:
         """Return the rounded ages of the caches above a node, the shortest first."""
@@ -57,7 +59,9 @@ def _longest_age_per_path(start: N, below: Callable[[N], Iterable[tuple[N, float
         for node, ages in waiting.items():
             for child, cache_age in below(node):
                 known_ages = ages_by_node.setdefault(child, set())
-                if added_ages := ({max(age, cache_age) for age in ages} if cache_age else ages) - known_ages:
+                child_ages = {max(age, cache_age) for age in ages} if cache_age else ages
+                added_ages = child_ages - known_ages
+                if added_ages:
                     known_ages.update(added_ages)
                     new.setdefault(child, set()).update(added_ages)
     return ages_by_node

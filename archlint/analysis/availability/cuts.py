@@ -123,7 +123,7 @@ class SinglePoint:
 
     @property
     def draft(self) -> bool:
-        """Return whether the loss stops only entries that are no flows with an objective."""
+        """Return whether none of the entries that the loss takes down is a flow with an SLO."""
         return all(hit.flow is None for hit in self.hits)
 
     @property
@@ -149,19 +149,19 @@ class SinglePoint:
 
     @property
     def is_over_budget(self) -> bool:
-        """Return whether the worst hit uses more than its error budget. To use all of it meets the objective."""
+        """Return whether the worst hit exceeds its error budget. Using exactly all of it still meets the SLO."""
         return exceeds(self.exposure or 0.0, 1.0)
 
     @property
     def is_minor(self) -> bool:
-        """Return whether the stated recovery is quick, or the loss costs little and is not of the only records."""
+        """Return whether the declared recovery is quick, or the loss costs little error budget and no data."""
         if self.failure is None or self.exposure is None:
             return False
         return self.failure.shown or (self._costs_little and not self._loses_needed_records)
 
     @property
     def matters_only_for_data(self) -> bool:
-        """Return whether the loss would be minor if it were not of the only copy of records."""
+        """Return whether the loss would be minor, except that it destroys the only copy of some data."""
         return self.exposure is not None and self._loses_needed_records and self._costs_little
 
     @property
@@ -178,7 +178,7 @@ class SinglePoint:
 
     @property
     def _loses_needed_records(self) -> bool:
-        """Return whether the loss is of a store of record that a flow with an objective needs, at any share."""
+        """Return whether the lost instance holds primary data that any request of a flow with an SLO needs."""
         has_objective = any(hit.budget is not None for hit in self.hits)
         return self._is_of_store and has_objective and not behaves(self.place, "holds-derived-data")
 
@@ -246,7 +246,7 @@ class SingleFailures:
     ) -> SingleFailures:
         """Return the analysis for a time at which these edges have lost their protections.
 
-        The loss of an instance explains that of its zone only where `has_instance_loss` holds: it may be over by then.
+        A lost instance may have recovered by then, so it only hides its zone's finding if `has_instance_loss` is true.
         """
         later = SingleFailures(self.systems, self.promises, self._knowledge)
         later.losses = self.losses.with_exposed(exposed)
@@ -356,23 +356,25 @@ class SingleFailures:
         self, requirements: Requirements[Node], entry: Node, reach: Mapping[Component, Reached], solution: _Solution
     ) -> None:
         """Add a hit to `solution` for each node whose loss stops the entry."""
-        users = self._stopped_by_loss(reach)
+        stopped_by_loss = self._stopped_by_loss(reach)
         critical: dict[Node, None] = {
             component: None for component, reached in reach.items() if reached.entry is component
         }
-        critical.update(dict.fromkeys(requirements.critical_elements(entry, [*reach, *users])))
+        critical.update(dict.fromkeys(requirements.critical_elements(entry, [*reach, *stopped_by_loss])))
         hits = {
             component: Hit(reached.entry, reached.flow, reached.share, self._error_budget(reached.flow))
             for component, reached in reach.items()
         }
         for node in critical:
-            hit = hits[node] if isinstance(node, Component) else _widest_hit(users[node], hits)
+            hit = hits[node] if isinstance(node, Component) else _widest_hit(stopped_by_loss[node], hits)
             solution.hits.setdefault(node, []).append(hit)
             if isinstance(node, Domain):
-                for system, local_users in self._stopped_by_system(node, users[node], critical).items():
+                for system, stopped_in_system in self._stopped_by_system(node, stopped_by_loss[node], critical).items():
                     loss = solution.domains.setdefault((node, system), _DomainLoss([], set()))
-                    loss.hits.append(hit if local_users is users[node] else _widest_hit(local_users, hits))
-                    loss.elsewhere.update(user for user in local_users if user.system is not system)
+                    loss.hits.append(
+                        hit if stopped_in_system is stopped_by_loss[node] else _widest_hit(stopped_in_system, hits)
+                    )
+                    loss.elsewhere.update(stopped for stopped in stopped_in_system if stopped.system is not system)
         solution.used.update(dict.fromkeys(reach))
 
     def _stopped_by_loss(self, components: Iterable[Component]) -> dict[Node, list[Component]]:
@@ -391,6 +393,7 @@ class SingleFailures:
 
         Alternatives that are lost together stay together.
         """
+        # The components are in manifest order, so this means that all are in one system.
         if users[0].system is users[-1].system:
             return {users[0].system: users}
         by_system: dict[System, list[Component]] = {}
@@ -445,7 +448,8 @@ class SingleFailures:
                 if domain.kind == HOST and share.whole and (domain, component.system) in self._solution.domains:
                     by_host.setdefault((domain, component.system), []).append(component)
         # Components that share one host are lost together. The host is one loss, and explains theirs.
-        return singles.difference(*(lost for host, lost in by_host.items() if len(self._stopped_by_domain[host]) > 1))
+        on_shared_hosts = [guests for host, guests in by_host.items() if len(self._stopped_by_domain[host]) > 1]
+        return singles.difference(*on_shared_hosts)
 
     @cached_property
     def _points(self) -> dict[Instance | _DomainInSystem, SinglePoint]:
@@ -467,6 +471,7 @@ class SingleFailures:
                     critical=self.promises.matters(component),
                     best_effort=self.promises.is_best_effort(component),
                 )
+        # Domains that only matter because they may hold the same leader are merged into the first one's point.
         first_leader_domain: dict[tuple[str, tuple[Component, ...]], _DomainInSystem] = {}
         for place in self._places:
             domain = place[0]
@@ -492,9 +497,9 @@ class SingleFailures:
     def _costlier_than_explained(
         self, points: Mapping[Instance | _DomainInSystem, SinglePoint]
     ) -> Iterator[tuple[_DomainInSystem, SinglePoint]]:
-        """Yield the domains that a smaller loss explains, but that cost more than that loss.
+        """Yield the domains that were left out in favour of a smaller loss, but are more severe than that loss.
 
-        First those whose stated availability exceeds an error budget, then those that only a minor loss explains.
+        First come those whose declared availability exceeds an error budget, then those hidden by only a minor loss.
         """
         handled = {*points, *((other, point.place.system) for point in points.values() for other in point.others)}
         all_points = list(points.values())
@@ -521,42 +526,45 @@ class SingleFailures:
         members = sorted(
             (*self._stopped_by_domain[domain_in_system], *loss.elsewhere), key=self._manifest_position.__getitem__
         )
-        users = [user for user in members if user in self._used_components and losses.is_stopped(user, domain)]
-        stopped = [user for user in users if user in self._hits]
-        if stopped and already_reported is None and self._are_needed_only_by_own_objectives(stopped, users):
-            stopped = []
-        affected = (
-            [user for user in stopped if not self._is_stopped_by_smaller_loss(user, domain)] if stopped else users
-        )
-        if stopped and not affected and already_reported is None:
-            stopped, affected = [], self._needed_together([user for user in users if user not in stopped])
+        down = [member for member in members if member in self._used_components and losses.is_stopped(member, domain)]
+        required = [member for member in down if member in self._hits]
+        if required and already_reported is None and self._are_needed_only_by_own_objectives(required, down):
+            required = []
+        if required:
+            affected = [member for member in required if not self._is_stopped_by_smaller_loss(member, domain)]
+        else:
+            affected = down  # none is needed on its own, so they are alternatives that fail together
+        if required and not affected and already_reported is None:
+            affected = self._needed_together([member for member in down if member not in required])
+            required = []
         if already_reported is not None:
             affected = [
-                user
-                for user in stopped
-                if is_own(user) and user not in already_reported and user.host not in already_reported
+                member
+                for member in required
+                if is_own(member) and member not in already_reported and member.host not in already_reported
             ]
         affected = self._without_assumed_quorums(affected, domain)
+        # Leave out a hosted component, such as a topic, if its host is listed.
         hosts = set(affected)
-        affected = [user for user in affected if user.host is user or user.host not in hosts]
+        affected = [member for member in affected if member.host is member or member.host not in hosts]
         if not affected:
             return None
-        cause: Cause = "replicas" if stopped else "alternatives"
-        if any(losses.failover_targets(user, domain) for user in affected):
+        cause: Cause = "replicas" if required else "alternatives"
+        if any(losses.failover_targets(member, domain) for member in affected):
             cause = "rescuer"
-            affected.sort(key=lambda user: not losses.failover_targets(user, domain))
+            affected.sort(key=lambda member: not losses.failover_targets(member, domain))
         place = _alternative_to_move(affected) if cause == "alternatives" else affected[0]
         bystanders: tuple[Component, ...] = ()
-        if domain.kind == HOST and cause == "replicas":  # all that runs there is equal: users enter at one of them
-            place = min(affected, key=lambda user: (not user.entered_by, user.label))
-            on_host = (user for user in members if user not in hosts and user.host is user)
-            bystanders = tuple(user for user in on_host if losses.is_stopped(user, domain))
+        if domain.kind == HOST and cause == "replicas":  # everything on the host fails alike, so prefer an entry
+            place = min(affected, key=lambda member: (not member.entered_by, member.label))
+            on_host = (member for member in members if member not in hosts and member.host is member)
+            bystanders = tuple(member for member in on_host if losses.is_stopped(member, domain))
         hits = tuple(loss.hits)
         failure = self.failures.of_domain(domain)
-        if cause == "replicas" and stopped == users:
-            hits = self._limit_hits_to_stopped(stopped, hits)
+        if cause == "replicas" and required == down:
+            hits = self._limit_hits_to_stopped(required, hits)
         failure = failure and with_stated_recovery(failure, affected, domain.kind)
-        planned = is_wide(domain) and any(recovery_time(user, domain.kind) for user in users)
+        planned = is_wide(domain) and any(recovery_time(member, domain.kind) for member in down)
         return SinglePoint(
             domain,
             place,
