@@ -579,7 +579,7 @@ class SingleFailures:
         )
 
     def _without_assumed_quorums(self, lost: list[Component], domain: Domain) -> list[Component]:
-        """Leave out brokers that lose only assumed voters, if their topics show the loss from declared facts."""
+        """Drop each broker that only loses an assumed quorum, if one of its topics already shows the loss."""
         brokers = {topic.host for topic in lost if topic.host is not topic and assumed_voters(topic.host)}
         return [user for user in lost if user not in brokers or self.losses.shares(user)[domain].whole]
 
@@ -589,12 +589,16 @@ class SingleFailures:
         return is_own_entry and set(stopped) <= set(self._needed_together(lost))
 
     def _needed_together(self, lost: list[Component]) -> list[Component]:
-        """Return the lost components that together are all alternatives of an edge that an entry needs."""
-        edges = (edge for component in lost for edge in component.incoming if edge.source in self._hits)
-        broken_options = (
-            options for edge in edges if (options := alternatives(edge)) and set(lost).issuperset(options)
-        )
-        needed = {component for options in broken_options for component in options}
+        """Return the lost components that leave a required dependency with no working alternative."""
+        lost_set = set(lost)
+        needed: set[Component] = set()
+        for component in lost:
+            for edge in component.incoming:
+                if edge.source not in self._hits:
+                    continue
+                providers = alternatives(edge)
+                if lost_set.issuperset(providers):
+                    needed.update(providers)
         return [component for component in lost if component in needed]
 
     def first_to_move(self, point: SinglePoint) -> Component:
@@ -602,26 +606,35 @@ class SingleFailures:
 
         The finding stays at `place`, by which baselines and waivers identify it.
         """
-        if point.cause != "replicas" or not point.hits or (worst_share := point.spent_of(point.worst)) <= 1:
+        if point.cause != "replicas" or not point.hits:
             return point.place
-        flows = {hit.flow for hit in point.hits if point.spent_of(hit) == worst_share}
-        needed = (user for user in point.components if any(hit.flow in flows for hit in self._hits.get(user, ())))
-        return next(needed, point.place)
+        worst_share = point.spent_of(point.worst)
+        if worst_share <= 1:
+            return point.place
+        worst_flows = {hit.flow for hit in point.hits if point.spent_of(hit) == worst_share}
+        for component in point.components:
+            if any(hit.flow in worst_flows for hit in self._hits.get(component, ())):
+                return component
+        return point.place
 
     def _limit_hits_to_stopped(self, stopped: list[Component], hits: tuple[Hit, ...]) -> tuple[Hit, ...]:
         """Return the hits with their shares limited to the requests that need a stopped component."""
         # A component that fails over out of the domain stops no requests.
         shares: dict[Component | Flow, float] = {}
-        for hit in (hit for component in stopped for hit in self._hits[component]):
-            shares[hit.flow or hit.entry] = max(hit.share, shares.get(hit.flow or hit.entry, 0.0))
+        for component in stopped:
+            for hit in self._hits[component]:
+                entry = hit.flow or hit.entry
+                shares[entry] = max(hit.share, shares.get(entry, 0.0))
         return tuple(replace(hit, share=min(hit.share, shares.get(hit.flow or hit.entry, 1.0))) for hit in hits)
 
     def _is_stopped_by_smaller_loss(self, component: Component, domain: Domain) -> bool:
         """Return whether the loss of an instance, or of a zone inside the domain, already stops the component."""
-        if isinstance(component, External):  # what was measured includes its domains; a vendor is its own provider
-            is_itself = domain.kind == "provider" and len(self._stopped_by_domain[domain, component.system]) == 1
+        if isinstance(component, External):
+            # Losing a provider that has only this external is the same as losing the external.
+            is_own_provider = domain.kind == "provider" and len(self._stopped_by_domain[domain, component.system]) == 1
+            # A measured availability already includes the outages of its domains.
             is_measured = stated(component.spec, "measured.availability") is not None
-            return is_itself or (is_measured and not has_too_few_requests(component))
+            return is_own_provider or (is_measured and not has_too_few_requests(component))
         if (
             not is_own(component)
             or component in self._single_instance_components
@@ -631,7 +644,7 @@ class SingleFailures:
         if domain.kind == "zone" or self.losses.failover_targets(component, domain):
             return False
         if not is_wide(domain) and stated(component.spec, key_route("domains", domain.kind)) is not None:
-            return False  # a host or a rack is a risk of its own, also for a team that accepts its single zone
+            return False  # a host or rack is a separate risk, even if the team accepts running in one zone
         zones = (node for node in self.losses.own[component] if isinstance(node, Domain) and node.kind == "zone")
         return any((zone, component.system) in self._solution.domains for zone in zones)
 
@@ -657,34 +670,28 @@ def is_followed_with_others(size: int, entries: int) -> bool:
     return size > SMALL and size * entries > ONE_BY_ONE
 
 
-def _entries(systems: Mapping[str, System], promises: SloScope) -> tuple[tuple[Entry, Component], ...]:
+def _entries(systems: Mapping[str, System], slo_scope: SloScope) -> tuple[tuple[Entry, Component], ...]:
     """Return each entry with its first component: flows with an objective, or in a draft all that nothing calls."""
-    entries: dict[Entry, Component] = {flow: flow.entry for flow in promises.of_availability if flow.entry is not None}
-    systems_with_objective = {flow.system for flow in promises.of_availability}
+    entries: dict[Entry, Component] = {flow: flow.entry for flow in slo_scope.of_availability if flow.entry is not None}
+    systems_with_objective = {flow.system for flow in slo_scope.of_availability}
     for system in systems.values():
         if system not in systems_with_objective:
             entries.update({component: component for component in entries_of_draft(system)})
-    candidates = [*promises.critical]
-    candidates += [
-        candidate
-        for system in systems.values()
-        if system in systems_with_objective
-        for candidate in _entries_without_objective(system, promises)
-    ]
-    candidates += [
-        candidate
-        for system in systems.values()
-        for candidate in system.components.values()
-        if promises.may_be_needed(candidate)
-    ]
+    # These only become entries if no earlier entry depends on them.
+    candidates = [*slo_scope.critical]
+    for system in systems.values():
+        if system in systems_with_objective:
+            candidates += _entries_without_objective(system, slo_scope)
+    for system in systems.values():
+        candidates += filter(slo_scope.may_be_needed, system.components.values())
     candidates += [front for system in systems.values() for front in fronts_of(system)]
     needed = set(entries.values())
     if not needed.issuperset(candidates):
-        needed.update(_used_by(list(entries), promises.graph))
+        needed.update(_used_by(list(entries), slo_scope.graph))
     for component in candidates:
         if component not in needed:
             entries[component] = component
-            needed.update(promises.graph.needed_by([component], with_alternatives=True, besides=needed))
+            needed.update(slo_scope.graph.needed_by([component], with_alternatives=True, besides=needed))
     return tuple(entries.items())
 
 
@@ -696,12 +703,12 @@ def _used_by(entries: list[Entry], graph: RequestGraph) -> set[Component]:
     return used - covered.difference(graph.needed_by(entries)) if covered else used
 
 
-def _entries_without_objective(system: System, promises: SloScope) -> Iterator[Component]:
+def _entries_without_objective(system: System, slo_scope: SloScope) -> Iterator[Component]:
     """Yield the components that would be entries if the system stated no objective."""
-    if not any(map(promises.objective, system.flows.values())):  # only single services promise something
+    if not any(map(slo_scope.objective, system.flows.values())):  # no flow has an SLO, only individual services
         yield from entries_of_draft(system)
     for flow in system.flows.values():
-        if flow.entry is not None and flow.spec.slo is None and not (promises.objective(flow) or is_best_effort(flow)):
+        if flow.entry is not None and flow.spec.slo is None and not (slo_scope.objective(flow) or is_best_effort(flow)):
             yield flow.entry
 
 
@@ -718,8 +725,10 @@ def _exceeds_as_stated(point: SinglePoint) -> bool:
 
 def is_major(point: SinglePoint) -> bool:
     """Return whether the loss exceeds an error budget, or is neither minor nor of a wide or software domain."""
-    is_usual = isinstance(point.element, Domain) and (is_wide(point.element) or point.element.kind in SOFTWARE)
-    return point.is_over_budget or not (point.is_minor or is_usual)
+    is_commonly_shared = isinstance(point.element, Domain) and (
+        is_wide(point.element) or point.element.kind in SOFTWARE
+    )
+    return point.is_over_budget or not (point.is_minor or is_commonly_shared)
 
 
 def is_wide(domain: Domain) -> bool:
@@ -728,12 +737,12 @@ def is_wide(domain: Domain) -> bool:
 
 
 def _group_by_error_budget(
-    entries: Iterable[tuple[Entry, Component]], promises: SloScope
+    entries: Iterable[tuple[Entry, Component]], slo_scope: SloScope
 ) -> Iterator[list[tuple[Entry, Component]]]:
     """Yield the entries in groups with the same error budget, because a loss costs these the same."""
     groups: dict[Budget | None, list[tuple[Entry, Component]]] = {}
     for entry, component in entries:
-        budget = Budget.of(promises.objective(entry)) if isinstance(entry, Flow) else None
+        budget = Budget.of(slo_scope.objective(entry)) if isinstance(entry, Flow) else None
         groups.setdefault(budget, []).append((entry, component))
     yield from groups.values()
 

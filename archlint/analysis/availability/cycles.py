@@ -51,6 +51,7 @@ def dependency_cycles(systems: Mapping[str, System]) -> list[Cycle]:
     in_a_cycle: set[Component] = set()
     blocking_edges = _outgoing_edges_where(components, _is_blocking)
     inevitable = _edges_without_way_out(blocking_edges)
+    # Each round is an edge filter, and whether the cycles that it finds are synchronous.
     rounds: list[tuple[Callable[[Dependency], bool], bool]] = [(inevitable.__contains__, True)]
     if hard_dependencies := _outgoing_edges_where(components, lambda edge: edge.kind == "depends_on" and edge.hard):
         rounds.append((inevitable.union(hard_dependencies).__contains__, True))
@@ -82,7 +83,9 @@ def cycle_through(cycle: Cycle, wanted: Callable[[Call], bool]) -> Cycle:
         return cycle
     usable = set(group_edges)
     paths: dict[Component, tuple[Dependency, ...]] = {closing.targets[0]: ()}
-    for component in (reached := list(paths)):
+    # Search breadth-first from the closing call's target back to its caller.
+    reached = list(paths)
+    for component in reached:
         if component is closing.source:
             steps = (*paths[component], closing)
             members = tuple(step.source for step in steps)
@@ -96,7 +99,7 @@ def cycle_through(cycle: Cycle, wanted: Callable[[Call], bool]) -> Cycle:
 
 
 def further_cycles(cycle: Cycle) -> Iterator[Cycle]:
-    """Yield the cycles of the same group that are left, each after the closing edges of the earlier ones are gone."""
+    """Yield the group's remaining cycles, removing each cycle's closing edge before searching for the next."""
     group = sorted((*cycle.members, *cycle.others), key=lambda member: member.label)
     rank = {member: position for position, member in enumerate(group)}
     inevitable = _edges_without_way_out(_outgoing_edges_where(group, _is_blocking))
@@ -159,7 +162,7 @@ def _build_cycle(
     ring = shortest_cycle(_graph_of_work(edges), members) or list(members)
     edges_by_step = _edges_by_ends(edges)
     steps = [_most_used_edge(edges_by_step[step]) for step in zip(ring, (*ring[1:], ring[0]), strict=True)]
-    starts = (*range(1, len(ring)), 0)  # of the round that ends with the step
+    starts = (*range(1, len(ring)), 0)  # where the cycle starts if step i comes last
     last = min(range(len(ring)), key=lambda i: (*_usage(steps[i]), rank.get(ring[starts[i]], len(rank))))
     start = starts[last]
     path = (*ring[start:], *ring[:start])
@@ -203,15 +206,20 @@ def _operations(edge: Dependency) -> tuple[str, ...]:
 
 def _is_endless(steps: Sequence[Dependency]) -> bool:
     """Return whether every request makes each call of the cycle, and one round causes at least one more."""
-    if not all(_is_blocking(edge) for edge in steps):
+    if not all(map(_is_blocking, steps)):
         return False
-    if {"read", "write"} <= {edge.call.access for edge in steps if edge.call is not None}:
-        return False  # the read asks for something else than the request that makes the write
-    unrestricted = all(not _operations(edge) or _is_made_by_all_operations(edge) for edge in steps)
-    return unrestricted and prod(_calls_per_request(edge) for edge in steps) >= 1
+    accesses = {edge.call.access for edge in steps if edge.call is not None}
+    if "read" in accesses and "write" in accesses:
+        return False  # the read is a different request from the one that makes the write
+    for edge in steps:
+        if _operations(edge) and not _is_made_by_all_operations(edge):
+            return False
+    return prod(map(_calls_per_request, steps)) >= 1
 
 
 def _is_made_by_all_operations(edge: Dependency) -> bool:
     source = edge.source
-    operations = getattr(source.spec, "operations", None) or {} if isinstance(source, Service) else {}
+    if not isinstance(source, Service):
+        return False
+    operations = getattr(source.spec, "operations", None) or {}
     return bool(operations) and set(operations) <= set(_operations(edge))

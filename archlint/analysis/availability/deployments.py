@@ -56,7 +56,7 @@ def _lacks_standby(store: Component) -> bool:
     if has_two_failovers(store):
         return False
     if not provider_fails_over(store):
-        return behaves(store, "replaces-its-leader")  # which needs a synchronous standby
+        return behaves(store, "replaces-its-leader")  # such a provider only fails over to a synchronous standby
     return stated(store.spec, "failover") == NONE or stated(store.spec, "failover.automatic") is False
 
 

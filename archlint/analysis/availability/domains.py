@@ -31,7 +31,7 @@ class Domain:
     @property
     def label(self) -> str:
         """Return the domain as a report names it, such as "zone a"."""
-        if self.kind == "zone" and self.name.startswith("of-"):  # a draft knows only what stands in it
+        if self.kind == "zone" and self.name.startswith("of-"):  # a draft names an unknown zone after what runs in it
             return f"the zone of {self.name.removeprefix('of-')}"
         return f"{self.kind.replace('_', ' ').replace('-', ' ')} {self.name}"
 
@@ -139,10 +139,11 @@ class Topologies:
 def _domains_from_zone_name(zone: str) -> tuple[Domain, ...]:
     """Return the zone as a domain, and its region if the name of the zone shows it."""
     # AWS and Google Cloud name a zone after its region: us-east-1a, europe-west1-b.
-    match = (
-        re.fullmatch(r"([a-z]{2}(?:-[a-z]+)+-\d)[a-z]|([a-z]+-[a-z]+\d+)-[a-z]", zone) if zone.count("-") > 1 else None
-    )
-    return (Domain("zone", zone),) if match is None else (Domain("zone", zone), Domain("region", match[1] or match[2]))
+    if zone.count("-") > 1:
+        match = re.fullmatch(r"([a-z]{2}(?:-[a-z]+)+-\d)[a-z]|([a-z]+-[a-z]+\d+)-[a-z]", zone)
+        if match is not None:
+            return Domain("zone", zone), Domain("region", match[1] or match[2])
+    return (Domain("zone", zone),)
 
 
 def _placement_key(component: Component) -> Hashable:
@@ -163,19 +164,25 @@ def _hashable(value: Any) -> Hashable:
 def zone_counts(component: Component, instances: int | None) -> dict[str, int | None]:
     """Return the number of instances in each zone that holds some; a number is None if it is not stated."""
     zones = stated(component.spec, "zones")
-    members = _members_by_zone(component)
-    listed = {member.zone for member in stated(component.spec, "replication.members")} if members else set()
-    if isinstance(zones, list) and members and {*members, *listed} >= set(zones):
-        return members  # they say how many are where, and know of an arbiter elsewhere
-    if zones and members and _sum_if_all_known(list(members.values())) == stated(component.spec, "replication.factor"):
-        return members  # all copies of a record, among the nodes of more zones
+    members_by_zone = _members_by_zone(component)
+    member_zones = (
+        {member.zone for member in stated(component.spec, "replication.members")} if members_by_zone else set()
+    )
+    if isinstance(zones, list) and members_by_zone and {*members_by_zone, *member_zones} >= set(zones):
+        return members_by_zone  # more precise than `zones`: they give counts, and may include an arbiter elsewhere
+    if (
+        zones
+        and members_by_zone
+        and _sum_if_all_known(list(members_by_zone.values())) == stated(component.spec, "replication.factor")
+    ):
+        return members_by_zone  # they list every replica of a record, even if the cluster spans more zones
     if isinstance(zones, dict):
         return {zone: count for zone, count in zones.items() if count}
     if zones is not None and zones != NONE:
         if instances == 1:
             return dict.fromkeys(zones, 1)
         return {zone: share.instances for zone, share in _spread_evenly(zones, instances).items()}
-    return members
+    return members_by_zone
 
 
 def _members_by_zone(component: Component) -> dict[str, int | None]:
@@ -205,9 +212,9 @@ def places_known(component: Component) -> bool:
 def primary_stands_in(component: Component, domain: Domain, topologies: Topologies) -> bool:
     """Return whether the node that accepts writes may be in the domain; True if its zone is not stated."""
     primary = stated(component.spec, "primary") if isinstance(component, Datastore) else None
-    if primary is None or domain.kind in ("zone", "region"):
-        return primary is None or domain in topologies.around(component.system, primary)
-    return True
+    if primary is None or domain.kind not in ("zone", "region"):
+        return True
+    return domain in topologies.around(component.system, primary)
 
 
 def _spread_evenly(names: Iterable[Any], instances: int | None) -> dict[Any, Share]:
@@ -240,7 +247,7 @@ def _domains_of_places(system: System) -> dict[str, tuple[Domain, ...]]:
         for zone, spec in zones.items():
             zone_domains = _stated_domains(getattr(spec, "domains", None))
             domains = tuple(dict.fromkeys((Domain("zone", zone), *zone_domains, *region_domains)))
-            # A name that several regions use, such as 1, says only what all of them have in common.
+            # If several regions use a zone name, such as 1, keep only the domains that they share.
             earlier = domains_of_zones.get(zone, domains)
             domains_of_zones[zone] = tuple(domain for domain in domains if domain in earlier)
     return by_place | domains_of_zones

@@ -30,8 +30,8 @@ if TYPE_CHECKING:
 class Failure:
     """How often an element fails in a year, and the seconds that one failure lasts.
 
-    `basis` says in words where the figures come from. `shown`: the manifest states a recovery that is no worse than the
-    usual one. `summed`: only an availability is known, and it is divided into failures of the usual length.
+    `basis` describes where the values come from. `shown` means that the manifest declares a recovery no slower than
+    the default. `summed` means that only an availability is known, so it is split into failures of the default length.
     """
 
     per_year: float
@@ -82,7 +82,7 @@ class Budget:
 
     @classmethod
     def of_full_answers(cls, flow: Flow) -> Budget | None:
-        """Return the time for which a flow may give reduced answers, or None if it promises no `full_answers`."""
+        """Return the flow's budget for degraded responses, or None if its SLO doesn't set `full_answers`."""
         share = stated(SloScope.objective(flow), "full_answers")
         return cls(share, (1.0 - share) * YEAR, None) if isinstance(share, float) else None
 
@@ -121,9 +121,9 @@ class Failures:
 
     def of_instance(self, component: Component) -> Failure:
         """Return the failure rate and recovery time of all instances whose single loss stops the component."""
-        by_own = _by_own_availability(component, self._usual_recovery)
-        usual = self.of_instance_with_successor(component)
-        return usual if usual.summed or by_own is None else by_own
+        declared = _by_own_availability(component, self._usual_recovery)
+        per_instance = self.of_instance_with_successor(component)
+        return per_instance if per_instance.summed or declared is None else declared
 
     @property
     def _usual_recovery(self) -> float:
@@ -132,23 +132,26 @@ class Failures:
         return recovery.typical
 
     def of_instance_with_successor(self, component: Component) -> Failure:
-        """Return the failures that start a failover. An `own` figure is of all copies, and does not count these."""
-        usual = self._rates_by_kind["instance"]
+        """Return the instance failures that trigger a failover, ignoring `own`, which covers all replicas together."""
+        default_rate = self._rates_by_kind["instance"]
         recovery = self._usual_recovery
-        per_year = usual.failures_per_year.typical * _indispensable_instances(component)
-        estimate = Failure(per_year, recovery, f"default of {usual.name}")
+        per_year = default_rate.failures_per_year.typical * _indispensable_instances(component)
+        estimate = Failure(per_year, recovery, f"default of {default_rate.name}")
         if (restart := restart_time(component)) is not None:
-            basis = f"stated restart, default rate of {usual.name}"
+            basis = f"stated restart, default rate of {default_rate.name}"
             estimate = Failure(per_year, restart, basis, shown=restart <= recovery, has_stated_recovery=True)
         availability = measured_availability(component)
         bound = availability_bound(component)
+        # A measurement with no failed request is only a lower bound, so use it only if it beats the estimate.
         if bound is not None and (1 - bound) * YEAR <= estimate.downtime:
             availability = bound
         if availability is None:
             return estimate
-        measured = (1 - availability) * YEAR / recovery
-        shown = measured <= per_year and unmeasured_recovery(component, recovery) is None
-        return Failure(measured, recovery, "measured availability", shown=shown, summed=True)
+        measured_per_year = (1 - availability) * YEAR / recovery
+        is_no_worse_than_default = measured_per_year <= per_year and unmeasured_recovery(component, recovery) is None
+        return Failure(
+            measured_per_year, recovery, "measured availability", shown=is_no_worse_than_default, summed=True
+        )
 
     def of_domain(self, domain: Domain) -> Failure | None:
         """Return the failure rate and recovery time of a domain, or None if nothing is known about its kind."""
@@ -186,15 +189,22 @@ def _by_own_availability(component: Component, usual_recovery: float) -> Failure
 def unmeasured_recovery(component: Component, usual: float) -> float | None:
     """Return a stated recovery time that exceeds the `usual` seconds and the measured downtime of a year, or None."""
     availability = stated(component.spec, "measured.availability")
-    time = recovery_time(component) if isinstance(availability, float) else None
-    return time.seconds if time is not None and time.seconds > max(usual, (1 - availability) * YEAR) else None
+    if not isinstance(availability, float):
+        return None
+    time = recovery_time(component)
+    yearly_downtime = (1 - availability) * YEAR
+    if time is not None and time.seconds > max(usual, yearly_downtime):
+        return time.seconds
+    return None
 
 
 def with_stated_recovery(failure: Failure, lost: Iterable[Component], kind: str) -> Failure:
     """Return the failure with the longest recovery time that a lost component states, if that is longer."""
-    for component in () if failure.summed or failure.has_stated_rate else lost:
+    if failure.summed or failure.has_stated_rate:
+        return failure
+    for component in lost:
         time = recovery_time(component, kind)
-        # A shorter time than the usual one is only a promise.
+        # A time below the default is only a target, so it isn't trusted.
         if time is not None and time.seconds > failure.recovery:
             basis = f"stated `{time.field}`, default failure rate"
             failure = Failure(failure.per_year, time.seconds, basis, has_stated_recovery=True)
@@ -203,13 +213,19 @@ def with_stated_recovery(failure: Failure, lost: Iterable[Component], kind: str)
 
 def share_of_one_node(store: Component) -> float:
     """Return the share of requests that need a given node of a sharded store with one copy; 1 for all others."""
-    if (largest := largest_single_cause(store)) == 1 or (nodes := _indispensable_instances(store)) == 1:
+    largest_share = largest_single_cause(store)
+    if largest_share == 1:
         return 1.0
-    # Each call of a request may go to another shard.
+    nodes = _indispensable_instances(store)
+    if nodes == 1:
+        return 1.0
+    # Each of a request's calls may go to a different shard.
     calls_per_request: Counter[Component] = Counter()
-    for call in (call for served in (store, *logical_stores(store)) for call in served.incoming_calls):
-        calls_per_request[call.caller] += math.ceil(call.spec.per_request_max or call.spec.per_request)
-    return min(1.0, max(largest, 1 / nodes) * max([1, *calls_per_request.values()]))
+    for served in (store, *logical_stores(store)):
+        for call in served.incoming_calls:
+            calls_per_request[call.caller] += math.ceil(call.spec.per_request_max or call.spec.per_request)
+    share_per_call = max(largest_share, 1 / nodes)
+    return min(1.0, share_per_call * max([1, *calls_per_request.values()]))
 
 
 def _indispensable_instances(component: Component) -> int:

@@ -1,6 +1,7 @@
-"""Finds the single losses that a protection hides only at first, or only if a missing field says so.
+"""Finds the single failures that a protection hides only for a while, or only if an unset field is favourable.
 
-A cached answer expires and a buffer fills. So the single points are found again, without what ends before the recovery.
+Cached responses expire and buffers fill up. So the single points of failure are computed again, without the protections
+that run out before recovery.
 """
 
 from __future__ import annotations
@@ -46,7 +47,7 @@ class ExpiredProtection:
 
 
 class ExpiringProtections:
-    """Holds the protections of a run against the time that each single loss lasts."""
+    """Compares how long each protection lasts with how long each single failure lasts."""
 
     def __init__(self, failures: SingleFailures, time_to_fill: Callable[[Send, Topic], float | None]) -> None:
         """Prepare the analysis.
@@ -63,19 +64,20 @@ class ExpiringProtections:
         return None if point is None else self._lapse(point)
 
     def _late_instance(self, component: Component) -> SinglePoint | None:
-        if component not in self._first_ends or Instance(component) not in self._failures.losses.own[component]:
+        """Return the instance as a single point of failure at the end of its outage, or None if it isn't one."""
+        if component not in self._earliest_expiry or Instance(component) not in self._failures.losses.own[component]:
             return None
         recovery = self._failures.failure_of(component).recovery
-        if self._first_ends[component] >= recovery:
+        if self._earliest_expiry[component] >= recovery:
             return None
-        point = self._at_the_end(recovery, of_domain=False).instance(component)
+        point = self._at_end_of_outage(recovery, of_domain=False).instance(component)
         return point if isinstance(point, SinglePoint) else None
 
     def of_failover(self, store: Component, seconds: float) -> ExpiredProtection | None:
         """Return what a failover of so many seconds stops because a protection ends before it does, or None."""
-        if self._first_ends.get(store, math.inf) >= seconds:
+        if self._earliest_expiry.get(store, math.inf) >= seconds:
             return None
-        later = self._at_the_end(seconds, of_domain=False)
+        later = self._at_end_of_outage(seconds, of_domain=False)
         hits = later.hits(store)
         if not hits or not later.needs_leader(store):
             return None
@@ -87,35 +89,41 @@ class ExpiringProtections:
 
         The component is the one to change first. A domain that has a finding at another component is left out.
         """
-        own = self._failures.losses.own[component] if component in self._first_ends else ()
-        for domain in (node for node in own if isinstance(node, Domain) and not is_wide(node)):
+        if component not in self._earliest_expiry:
+            return
+        for domain in self._failures.losses.own[component]:
+            if not isinstance(domain, Domain) or is_wide(domain):
+                continue
             failure = self._failures.failures.of_domain(domain)
-            if failure is None or self._places.get((domain, component.system), component) is not component:
+            if failure is None or self._reported_at.get((domain, component.system), component) is not component:
                 continue
             recovery = with_stated_recovery(failure, [component], domain.kind).recovery
-            if self._first_ends[component] < recovery:
-                points = self._at_the_end(recovery, of_domain=True).points_at(component)
+            if self._earliest_expiry[component] < recovery:
+                points = self._at_end_of_outage(recovery, of_domain=True).points_at(component)
                 yield from (self._lapse(point) for point in points if point.element == domain)
 
     def of_full_answers(self, component: Component) -> ExpiredProtection | None:
-        """Return the flows that promise full answers, and get only reduced ones after the loss of one instance."""
+        """Return the flows with a `full_answers` target that are degraded when one instance is lost, or None."""
         failures = self._without_reduced_answers
         point = None if failures is None or not failures.hits(component) else failures.instance(component)
         return self._of_reduced_answers(point) if isinstance(point, SinglePoint) else None
 
     def of_full_answers_in_domains(self, component: Component) -> Iterator[ExpiredProtection]:
-        """Yield the same for the loss of a zone, host or rack, unless that has a finding at another component."""
+        """Yield the zone, host and rack failures that degrade flows with a `full_answers` target.
+
+        A domain that has a finding at another component is left out.
+        """
         failures = self._without_reduced_answers
         for point in () if failures is None else failures.points_at(component):
             domain = point.element
             if not isinstance(domain, Domain) or is_wide(domain):
                 continue
-            place = self._places.get((domain, component.system), component)
+            place = self._reported_at.get((domain, component.system), component)
             if place is component and (lapse := self._of_reduced_answers(point)):
                 yield lapse
 
     def _of_reduced_answers(self, point: SinglePoint) -> ExpiredProtection | None:
-        """Return the loss with only the flows that promise full answers, and that it does not stop altogether."""
+        """Narrow the loss to the flows with a `full_answers` target that it degrades but doesn't take down."""
         stopped = {hit.flow for lost in point.components for hit in self._failures.hits(lost)}
         hits = tuple(
             replace(hit, budget=budget)
@@ -130,7 +138,7 @@ class ExpiringProtections:
 
     @cached_property
     def _without_reduced_answers(self) -> SingleFailures | None:
-        """Return the single points if only full answers count; None if no flow promises these."""
+        """Return the analysis in which a degraded response is a failure, or None if no flow sets `full_answers`."""
         flows = (flow for system in self._failures.systems.values() for flow in system.flows.values())
         if not any(map(Budget.of_full_answers, flows)):
             return None
@@ -142,18 +150,24 @@ class ExpiringProtections:
         return self._failures.with_exposed(exposed)
 
     def in_doubt(self, component: Component) -> tuple[list[SinglePoint], list[Missing]]:
-        """Return the component's single points that only undecided protections hide, and their missing fields."""
-        own = self._failures.losses.own[component] if self._missing else ()
-        if not any(isinstance(lost, Instance) or (isinstance(lost, Domain) and not is_wide(lost)) for lost in own):
+        """Return the single points of failure that only incompletely declared protections hide, and what to set."""
+        if not self._missing_fields:
             return [], []
-        missing = [field for edge in _edges_above(component) for field in self._missing.get(edge, ())]
+        losses = self._failures.losses.own[component]
+        has_local_loss = any(
+            isinstance(lost, Instance) or (isinstance(lost, Domain) and not is_wide(lost)) for lost in losses
+        )
+        if not has_local_loss:
+            return [], []
+        missing = [field for edge in _edges_above(component) for field in self._missing_fields.get(edge, ())]
         if not missing:
             return [], []
-        known = {point.element for point in self._failures.points_at(component)}
-        return [point for point in self._undecided.points_at(component) if point.element not in known], missing
+        certain = {point.element for point in self._failures.points_at(component)}
+        doubtful = [point for point in self._undecided.points_at(component) if point.element not in certain]
+        return doubtful, missing
 
     def shortfall_at(self, point: SinglePoint) -> Shortfall | None:
-        """Return why the protection that is nearest to a loss does not help from its start, if one is stated."""
+        """Return why the protection closest to a loss doesn't help even at first, or None if none is declared."""
         failure = point.failure
         is_measured = failure is not None and failure.summed and isinstance(point.element, Instance)
         if failure and is_measured and (recovery := unmeasured_recovery(point.place, failure.recovery)):
@@ -161,14 +175,18 @@ class ExpiringProtections:
         return shortfall_of_nodes(point.place) or self._shortfall(point, self._failures, 0.0)
 
     def _lapse(self, point: SinglePoint) -> ExpiredProtection:
+        """Split the point's outage into the time that protections cover and the rest."""
         failure = given(point.failure)
-        later = self._at_the_end(failure.recovery, of_domain=isinstance(point.element, Domain))
-        bridged = self._bridged(point, later, failure.recovery)
-        rest = replace(failure, recovery=failure.recovery - bridged)
-        return ExpiredProtection(replace(point, failure=rest), bridged, self._shortfall(point, later, failure.recovery))
+        later = self._at_end_of_outage(failure.recovery, of_domain=isinstance(point.element, Domain))
+        covered_seconds = self._protected_seconds(point, later, failure.recovery)
+        uncovered = replace(failure, recovery=failure.recovery - covered_seconds)
+        return ExpiredProtection(
+            replace(point, failure=uncovered), covered_seconds, self._shortfall(point, later, failure.recovery)
+        )
 
-    def _bridged(self, point: SinglePoint, later: SingleFailures, recovery: float) -> float:
+    def _protected_seconds(self, point: SinglePoint, later: SingleFailures, recovery: float) -> float:
         """Return the seconds until no protection is left on some path from the worst hit's entry to the loss."""
+        # Dijkstra's algorithm towards the callers. A path is protected for as long as its longest-lasting protection.
         order = count()
         queue = [(0.0, next(order), component) for component in point.components]
         seen: set[Component] = set()
@@ -178,13 +196,13 @@ class ExpiringProtections:
                 return seconds
             for edge in () if component in seen else component.incoming:
                 if later.losses.providers(edge):
-                    ends = (end for end in self._times.get(edge, ()) if end < recovery)
+                    ends = (end for end in self._expiry_times.get(edge, ()) if end < recovery)
                     heapq.heappush(queue, (max([seconds, *ends]), next(order), edge.source))
             seen.add(component)
-        return 0.0  # it is before the entry
+        return 0.0  # the lost component is upstream of the entry
 
     def _shortfall(self, point: SinglePoint, failures: SingleFailures, seconds: float) -> Shortfall | None:
-        """Return the first shortfall in an outage of this length: of a failover, or on an edge that flows need."""
+        """Return the first reason why a failover or an upstream protection fails in an outage of `seconds`, or None."""
 
         def stops(component: Component) -> bool:
             requirements = failures.losses.requirements
@@ -211,16 +229,21 @@ class ExpiringProtections:
         return {edge: covers for edge in edges if not edge.is_timer and (covers := self._covers_of(edge))}
 
     def _covers_of(self, edge: Dependency) -> tuple[Cover, ...]:
+        """Return the edge's protections: a publisher's buffer, or its alternative targets and fallbacks."""
         item = edge.item
         if isinstance(item, Publish):
-            return (self._cover_of_buffer(item),) if item.is_buffered and not (edge.hard or item.is_relayed) else ()
+            if not item.is_buffered or edge.hard or item.is_relayed:
+                return ()
+            return (self._cover_of_buffer(item),)
         if edge.hard and edge.kind != "backed_by" and not getattr(item, "fallbacks", None):
             return _other_targets(edge)
         covers = [self._until_full(cover, item) for cover in covers_of(edge)]
-        return (*_other_targets(edge), *covers) if covers or edge.hard else ()
+        if not covers and not edge.hard:
+            return ()
+        return (*_other_targets(edge), *covers)
 
     def _until_full(self, cover: Cover, user: Element) -> Cover:
-        """Return the cover, with no more time than the call takes to fill a queue that it needs."""
+        """Return the cover, shortened to the time that the call takes to fill its fallback queue, if it has one."""
         queue = next((needed for needed in cover.needs if isinstance(needed, Topic)), None)
         seconds = self._time_to_fill(user, queue) if queue and isinstance(user, Send) else None
         return cover if seconds is None else replace(cover, lasts=min(cover.lasts, seconds))
@@ -231,39 +254,39 @@ class ExpiringProtections:
         return Cover(name, missing=Missing(publish, "buffer")) if seconds is None else Cover(name, lasts=seconds)
 
     @cached_property
-    def _times(self) -> dict[Dependency, list[float]]:
+    def _expiry_times(self) -> dict[Dependency, list[float]]:
         """Return, for each edge that has some, the seconds after which its protections end."""
         times = ((edge, [cover.lasts for cover in covers]) for edge, covers in self._covers.items())
         return {edge: seconds for edge, seconds in times if min(seconds) < math.inf}
 
     @cached_property
-    def _missing(self) -> dict[Dependency, list[Missing]]:
+    def _missing_fields(self) -> dict[Dependency, list[Missing]]:
         """Return, for each edge that has some, the fields that its protections lack."""
         fields = ((edge, [cover.missing for cover in covers if cover.missing]) for edge, covers in self._covers.items())
         return {edge: missing for edge, missing in fields if missing}
 
     @cached_property
-    def _places(self) -> Mapping[object, Component]:
+    def _reported_at(self) -> Mapping[object, Component]:
         """Return where each loss that stops flows at once is reported, by what is lost and by system."""
         points = self._failures.points
         return {(lost, point.place.system): point.place for point in points for lost in (point.element, *point.others)}
 
     @cached_property
-    def _first_ends(self) -> dict[Component, float]:
+    def _earliest_expiry(self) -> dict[Component, float]:
         """Return, for each component below a protection that ends, the seconds after which the first one does."""
-        ends = {edge: min(times) for edge, times in self._times.items()}
+        ends = {edge: min(times) for edge, times in self._expiry_times.items()}
         below = _first_edge_above(sorted(ends, key=ends.__getitem__))
         return {component: ends[edge] for component, edge in below.items()}
 
     @cached_property
     def _protected(self) -> Container[Component]:
-        """Return the components below an edge that states a protection. Only for these is one searched."""
+        """Return the components downstream of a protected edge, to skip searching for the protections of others."""
         return _first_edge_above(self._covers)
 
-    def _at_the_end(self, recovery: float, *, of_domain: bool) -> SingleFailures:
+    def _at_end_of_outage(self, recovery: float, *, of_domain: bool) -> SingleFailures:
         """Return the single points at the end of an outage of an instance or a domain that lasts so many seconds."""
         if (recovery, of_domain) not in self._by_outage:
-            ended = (edge for edge, times in self._times.items() if min(times) < recovery)
+            ended = (edge for edge, times in self._expiry_times.items() if min(times) < recovery)
             exposed = {edge: reliance_on(edge, self._covers[edge], Outage(recovery)) for edge in ended}
             later = self._failures.with_exposed(exposed, self._outlasts_its_protections if of_domain else None)
             self._by_outage[recovery, of_domain] = later
@@ -279,14 +302,14 @@ class ExpiringProtections:
     def _undecided(self) -> SingleFailures:
         """Return the single points if no protection with a missing field helps."""
         exposed: dict[Dependency, Reliance] = {}
-        for edge in self._missing:
+        for edge in self._missing_fields:
             decided = [cover for cover in self._covers[edge] if cover.missing is None]
             exposed[edge] = reliance_on(edge, decided, Outage())
         return self._failures.with_exposed(exposed)
 
 
 def _other_targets(edge: Dependency) -> tuple[Cover, ...]:
-    """Return the targets of an `any_of` that stand in for the first, and a bypass of it that is of no use."""
+    """Return a cover for each `any_of` target after the first, and for the first one's bypass if that is flawed."""
     bypass = cover_of_bypass(edge, edge.targets[0])
     others = [_cover_of_alternative(target) for target in edge.targets[1:]]
     return (*others, bypass) if bypass is not None and bypass.flaw else tuple(others)
@@ -298,7 +321,7 @@ def _cover_of_alternative(target: Component) -> Cover:
 
 
 def _first_edge_above(edges: Iterable[Dependency]) -> dict[Component, Dependency]:
-    """Return each component that the edges lead to, also over others, with the first of them that does."""
+    """Map each component downstream of the edges to the first edge that reaches it."""
     first: dict[Component, Dependency] = {}
     for edge in edges:
         below = list(providers(edge, edge.fallbacks))
@@ -310,5 +333,5 @@ def _first_edge_above(edges: Iterable[Dependency]) -> dict[Component, Dependency
 
 
 def _edges_above(*components: Component) -> Iterable[Dependency]:
-    """Return the edges that lead to the components, also over others, the nearest first."""
+    """Return the edges that lead to the components, directly or indirectly, nearest first."""
     return (edge for caller in with_callers(components) for edge in caller.incoming)

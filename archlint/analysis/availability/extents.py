@@ -47,7 +47,7 @@ class Extents:
         self._entering = Counter(entries)
         self._bits_of_entries = 0
         self._next_bit = _RESTRICTED.bit_length()
-        self._joined: dict[Component, int] = {}
+        self._connected_entry_bits: dict[Component, int] = {}
         self._below = Closures[Component](self._edges_for_all_flows, self._bits_of_component)
         self.of = cache(self._compute_extent)
 
@@ -59,9 +59,11 @@ class Extents:
         bits = self._below.of(
             starts, lambda component: self._edges_to_needs(component, flow, entered=component is first)
         )
+        # The bitset has one bit per connected entry, one per unit of size, and the `_RESTRICTED` flag.
         entries = (bits & self._bits_of_entries).bit_count()
         restricted = bits & _RESTRICTED
-        return Extent(bits.bit_count() - entries - restricted, max(1, entries), bool(restricted))
+        size = bits.bit_count() - entries - restricted
+        return Extent(size, max(1, entries), bool(restricted))
 
     def _edges_for_all_flows(self, component: Component) -> Edges[Component] | None:
         """Return the edges to what the component may need, or None if they differ between flows."""
@@ -73,13 +75,17 @@ class Extents:
 
     def _bits_of_component(self, component: Component) -> int:
         """Return the bits of a component: for its size, for its connected entries, and for restricted calls."""
-        if component not in self._joined:
+        if component not in self._connected_entry_bits:
             members = postorder([component], _neighbours_in_its_system)
             entries = self._new_bits(sum(self._entering[member] for member in members))
             self._bits_of_entries |= entries
-            self._joined.update(dict.fromkeys(members, entries))
+            self._connected_entry_bits.update(dict.fromkeys(members, entries))
         size_bits = self._new_bits(1 + len(component.outgoing) // EDGES_OF_ONE)
-        return size_bits | self._joined[component] | (0 if self._graph.are_for_all(component) else _RESTRICTED)
+        return (
+            size_bits
+            | self._connected_entry_bits[component]
+            | (0 if self._graph.are_for_all(component) else _RESTRICTED)
+        )
 
     def _new_bits(self, count: int) -> int:
         """Reserve `count` unused bits and return their mask."""
@@ -99,11 +105,9 @@ def _possible_providers(edge: Dependency) -> tuple[Component, ...]:
     """Return the targets and fallbacks that may have to serve the edge; empty if the edge is optional."""
     if edge.hard:
         return alternatives(edge)
-    return (
-        providers(edge, edge.fallbacks)
-        if alternatives(edge) or full_alternatives(edge) or _has_cached_fallback(edge)
-        else ()
-    )
+    if alternatives(edge) or full_alternatives(edge) or _has_cached_fallback(edge):
+        return providers(edge, edge.fallbacks)
+    return ()
 
 
 def _has_cached_fallback(edge: Dependency) -> bool:

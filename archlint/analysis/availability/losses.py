@@ -95,16 +95,20 @@ def bridge_of(edge: Dependency, *, fully: bool = False) -> StaleCacheFallback | 
 
     Returns None if nothing expires, or another fallback always answers. With `fully`, only full answers count.
     """
-    if (edge.hard and edge.kind != "backed_by") or edge.kind == "through" or edge.is_timer:
+    if edge.hard and edge.kind != "backed_by":
         return None
-    covers = [cover for cover in covers_of(edge) if not fully or cover.step is None or answers_fully(cover.step)]
+    if edge.kind == "through" or edge.is_timer:
+        return None
+    covers = list(covers_of(edge))
+    if fully:
+        covers = [cover for cover in covers if cover.step is None or answers_fully(cover.step)]
     ages = [cover.lasts for cover in covers if _expires(cover)]
     if not ages:
         return None
     max_age = max(ages)
     just_after = math.nextafter(max_age, math.inf) if max_age else 1e-3  # the next number after 0 cannot be printed
-    others = reliance_on(edge, covers, Outage(just_after)).providers
-    return StaleCacheFallback(max_age, others) if others else None
+    needed_after_expiry = reliance_on(edge, covers, Outage(just_after)).providers
+    return StaleCacheFallback(max_age, needed_after_expiry) if needed_after_expiry else None
 
 
 def _expires(cover: Cover) -> bool:
@@ -218,20 +222,22 @@ class Losses:
     @cached_property
     def read_groups(self) -> dict[Component, tuple[Group[Node], ...]]:
         """Return, for each store that serves reads without a leader, the groups of losses that stop its reads."""
-        return {
-            component: tuple(self._losses_of(component, Known(replace(size.value, leader=False))))
-            for component in self.components
-            if replicas_serve_reads(component, size := self.redundancy(component)) and isinstance(size, Known)
-        }
+        groups = {}
+        for component in self.components:
+            size = self.redundancy(component)
+            if replicas_serve_reads(component, size) and isinstance(size, Known):
+                leaderless = Known(replace(size.value, leader=False))
+                groups[component] = tuple(self._losses_of(component, leaderless))
+        return groups
 
     def _losses_of(self, component: Component, copies: Known[Redundancy] | Unknown) -> Iterator[Group[Node]]:
         """Yield one group of alternatives for each loss of an instance or domain that may stop the component."""
-        # Others run an external, so only the domains count that it may share with its fallback.
+        # Someone else runs an external, so only its domains count, which it may share with its fallback.
         if not is_own(component):
             for domain in self.shares(component) if isinstance(component, External) else ():
                 yield Group((domain,))
             return
-        # What a provider spreads over zones is lost with its one region, or with the one zone that it is given.
+        # A service that its provider spreads over zones only fails with a region or zone that holds all of it.
         if spreads_itself(component):
             for domain, share in self.shares(component).items() if component.host is component else ():
                 if domain.kind in ("zone", "region") and share.whole:
@@ -282,7 +288,7 @@ class Losses:
 
     @staticmethod
     def _has_unstated_zones(component: Component) -> bool:
-        """Return whether the component runs in zones that are not stated. A single instance is in a zone too."""
+        """Return whether the component's zones matter but aren't declared. Even a single instance runs in a zone."""
         if component.host is not component or places_known(component):
             return False
         count = least_instances(component)
@@ -373,7 +379,7 @@ class Losses:
         )
 
     def with_leaders(self, edge: Dependency, found: tuple[Component, ...]) -> tuple[Component | StoreLeader, ...]:
-        """Return the components, with a store replaced by its leader if the edge needs that and reads do not."""
+        """Return the providers, replacing each store that can serve reads alone by its leader if the edge needs one."""
         if not self.read_groups or not needs_leader(edge):
             return found
         return tuple(StoreLeader(component) if component in self.read_groups else component for component in found)
@@ -396,10 +402,13 @@ class Losses:
     def is_stopped(self, component: Component, domain: Domain) -> bool:
         """Return whether the loss of the domain stops the component, because nothing takes over."""
         groups = [group.alternatives for group in self.groups[component] if domain in group.alternatives]
-        return (domain,) in groups or any(
-            all(node == domain or self.requirements.critical_elements(node, [domain]) for node in nodes)
-            for nodes in groups
-        )
+        if (domain,) in groups:
+            return True
+        # It has failover targets, so it only goes down if the domain takes those down too.
+        for nodes in groups:
+            if all(node == domain or self.requirements.critical_elements(node, [domain]) for node in nodes):
+                return True
+        return False
 
 
 def _has_standby_elsewhere(store: Component) -> bool:

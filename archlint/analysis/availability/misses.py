@@ -29,7 +29,7 @@ Estimate: TypeAlias = Literal["published SLAs", "default failure rates"]
 
 
 def availability_range(solved: FlowAvailability) -> tuple[float, float]:
-    """Return the lowest and highest availability. Parts without figures count from "as bad as may be" to perfect."""
+    """Return the lowest and highest availability. Unknown parts range from their worst case to perfect."""
     usual = solved.at("usual")
     return (solved.at("doubtful").low if solved.missing else usual.low), usual.high
 
@@ -42,13 +42,15 @@ def bounded_range(solved: FlowAvailability) -> tuple[float, float]:
 
 def is_met(expected: tuple[float, float], objective: float) -> bool | None:
     """Return whether a range of availability meets the objective, or None if the objective lies inside it."""
-    if not exceeds(1 - expected[0], 1 - objective):
+    lowest, highest = expected
+    error_budget = 1 - objective
+    if not exceeds(1 - lowest, error_budget):
         return True
-    return False if exceeds(1 - expected[1], 1 - objective) else None
+    return False if exceeds(1 - highest, error_budget) else None
 
 
 def is_certain_miss(flow: FlowAvailability, budget: Budget, owners: BudgetOwners) -> bool:
-    """Return whether the flow misses its objective even with every contract kept, and no default failure rate."""
+    """Return whether the flow misses its SLO even in the best case, where parts with default rates never fail."""
     return over(flow.at("high", owners.with_default_rates(flow)).high, budget)
 
 

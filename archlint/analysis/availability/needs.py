@@ -85,7 +85,7 @@ class Needs:
         """
         self._fully = fully
         self._losses = losses
-        self._figures = figures
+        self._estimates = figures
         self._parts = parts
         self._flow = flow
         self._shared_groups = known
@@ -100,12 +100,12 @@ class Needs:
 
     @cached_property
     def changes(self) -> tuple[Change, ...]:
-        """Return the classes of changes with figures; none if the entry is measured, which includes their cost."""
-        return () if self._figures.stated(self._entry) is not None else self.felt
+        """Return the quantified classes of changes, or none if the entry's measured availability includes them."""
+        return () if self._estimates.stated(self._entry) is not None else self.felt
 
     @cached_property
     def felt(self) -> tuple[Change, ...]:
-        """Return the classes of changes with figures that reach the flow, even if the entry is measured."""
+        """Return the quantified classes of changes that affect the flow, even if the entry is measured."""
         system = self._flow.system
         outcomes = [
             change(system, name, self._entry) for name, spec in classes_of(system).items() if self._is_reached_by(spec)
@@ -218,7 +218,7 @@ class Needs:
         nearest = list(dict.fromkeys((self._entry, *passed_by(self._flow))))
         seen = set(nearest)
         for count, component in enumerate(nearest):
-            if self._figures.stated(component) is not None:
+            if self._estimates.stated(component) is not None:
                 continue
             needed = may_need(self._losses.graph, component, self._flow, entered=count == 0)
             if count > self._most_followed and needed:
@@ -235,8 +235,9 @@ class Needs:
         """
         domains_by_component = self._parts.measured_places
         needed = dict.fromkeys((self._entry, *passed_by(self._flow)))
-        for component in (queue := list(needed) if domains_by_component else []):
-            if self._figures.stated(component) is not None or len(needed) > self._most_followed:
+        queue = list(needed) if domains_by_component else []
+        for component in queue:
+            if self._estimates.stated(component) is not None or len(needed) > self._most_followed:
                 continue
             for edge in self._losses.graph.out_of(component, self._flow, entered=component is self._entry):
                 providers = self._losses.provider_components(edge, fully=self._fully)
@@ -261,10 +262,10 @@ class Needs:
         self, component: Component, *, entered: bool, followed: bool = True
     ) -> list[Group[Node]]:
         """Return what a component needs: itself, its domains, and one alternative of each edge of a request."""
-        if self._figures.stated(component) is not None:
-            return self._groups_of_overall_figure(component)
+        if self._estimates.stated(component) is not None:
+            return self._groups_of_overall_estimate(component)
         if isinstance(component, External | Outside):
-            return [*self._groups_of_overall_figure(component), *self._domain_groups_of_external(component)]
+            return [*self._groups_of_overall_estimate(component), *self._domain_groups_of_external(component)]
         groups: list[Group[Node]] = []
         targets = failover_targets(component)
         if targets:
@@ -274,7 +275,7 @@ class Needs:
         return [*groups, *self._edge_groups(component, entered=entered)] if followed else groups
 
     def _groups_until_failover(self, component: Component) -> Iterator[Group[Node]]:
-        """Yield groups by which each outage of the component lasts until its standby has taken over."""
+        """Yield the groups that count the component as down from each failure until its standby takes over."""
         time = failover_time(component)
         if time is None or not time.seconds:
             return
@@ -283,8 +284,8 @@ class Needs:
             if isinstance(part, Own | Instance | Domain) and self._parts.of(part) is not None:
                 yield Group((*group.alternatives, Switched(part, 0.0, time.seconds)))
 
-    def _groups_of_overall_figure(self, component: Component) -> list[Group[Node]]:
-        """Return the groups of a component with one overall figure: the component, and each domain it includes."""
+    def _groups_of_overall_estimate(self, component: Component) -> list[Group[Node]]:
+        """Return the groups of a component with an overall availability: itself, and each domain that it includes."""
         service = self._parts.regional_service(component)
         first = component if service is None else self._first_of_service.setdefault(service, component)
         # The domains are separate parts, because other components may share them.
@@ -298,10 +299,10 @@ class Needs:
 
     def _groups_of_copies_and_domains(self, component: Component, without: frozenset[Component]) -> list[Group[Node]]:
         """Return the groups for the component's copies and domains, leaving out the alternatives in `without`."""
-        has_own = bool(self._parts.apart_from_own(component))  # and domains that count in addition
-        if self._figures.promised(component) is not None and not has_own:
-            return self._groups_of_overall_figure(component)
-        if isinstance(component, Topic) and self._figures.in_promise(component):
+        has_own = bool(self._parts.apart_from_own(component))  # `own` is set, and excludes some domains
+        if self._estimates.promised(component) is not None and not has_own:
+            return self._groups_of_overall_estimate(component)
+        if isinstance(component, Topic) and self._estimates.in_promise(component):
             return []
         redundancy = self._losses.redundancy(component)
         read_groups = self._losses.read_groups.get(component)
@@ -311,11 +312,12 @@ class Needs:
             element = group.alternatives[0]
             others = tuple(node for node in group.alternatives[1:] if node not in without)
             # The copies already include the loss of an instance, unless it is the leader.
-            if (isinstance(element, Instance) and not has_leader) or (
-                has_own and element not in self._parts.domains_beside(component)
-            ):
+            if isinstance(element, Instance) and not has_leader:
+                continue
+            if has_own and element not in self._parts.domains_beside(component):
                 continue
             if isinstance(element, Undecided) and element.scope == "instance" and not has_leader:
+                # The undecided loss stands in for the replicas.
                 groups.remove(Group((Own(component),)))
             if isinstance(element, Domain) and not self._domain_counts(element):
                 continue
@@ -333,7 +335,7 @@ class Needs:
                 yield group  # type: ignore[misc]
 
     def _domain_counts(self, domain: Domain) -> bool:
-        """Return whether the domain has an availability figure that no measurement already includes."""
+        """Return whether the domain has a known availability that no measurement already includes."""
         return domain not in self._measured_domains and self._parts.figure_of_domain(domain) is not None
 
     def _edge_groups(self, component: Component, *, entered: bool) -> Iterator[Group[Node]]:
@@ -355,11 +357,11 @@ class Needs:
         call = edge.call
         if call is None or (target := call.target) is None:
             return ()
-        figure = self._figures.stated(target)
+        estimate = self._estimates.stated(target)
         # A measured share of failed requests may be outages or single failures, unless a time to repair is stated.
-        if figure is None or figure.basis != "measured" or figure.usual == 1 or repair_of(target) is not None:
+        if estimate is None or estimate.basis != "measured" or estimate.usual == 1 or repair_of(target) is not None:
             return ()
-        chance = repaired_share(call, 1 - figure.usual)
+        chance = repaired_share(call, 1 - estimate.usual)
         return (Retried(call, target, chance),) if chance else ()
 
 

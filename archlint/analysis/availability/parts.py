@@ -49,7 +49,7 @@ from archlint.system.elements import (
 
 @dataclass(frozen=True, slots=True)
 class Own:
-    """A component without its dependencies: its copies, or the whole component if one figure is known for it."""
+    """A component without its dependencies: its replicas, or all of it if it has an overall availability."""
 
     of: Component
 
@@ -99,7 +99,7 @@ def skipping(edge: Dependency, share: float) -> tuple[Idle, ...]:
     """Return the event that a request skips an edge that this share of requests takes; nothing if all take it."""
     if share >= 1:
         return ()
-    # The caller's own read of the cache misses is the same event as a miss, not a second one.
+    # A caller reads the store exactly when the cache misses, so both are the same event.
     cache = None if edge.call is None else cache_missed_before(edge.call)
     return (Idle(edge.item, share),) if cache is None else (Idle(cache, miss_share(cache)),)
 
@@ -115,7 +115,7 @@ FalliblePart: TypeAlias = Failing | Idle | Retried | Brief | Change
 
 @dataclass(frozen=True, slots=True)
 class Whole:
-    """The model of a part that has one availability figure."""
+    """The model of a part that has a single availability estimate."""
 
     figure: Figure
     domain: Domain | None = None
@@ -164,7 +164,7 @@ class Parts:
 
     def __init__(self, losses: Losses, figures: ElementAvailabilities) -> None:
         self._losses = losses
-        self._figures = figures
+        self._estimates = figures
         self._models_by_component: dict[Component, Whole | Copies | None] = {}
         self._models_by_part: dict[FalliblePart, Whole | Copies | None] = {}
         self._fatal_pairs: dict[Component, list[tuple[Domain, Domain]]] = {}
@@ -186,17 +186,17 @@ class Parts:
         return self._models_by_component[component]
 
     def figure_of_whole(self, part: FalliblePart) -> Figure | None:
-        """Return the availability figure of a part, or None if that follows from the figures of single copies."""
+        """Return a part's overall availability, or None if it must be computed from individual replicas."""
         model = self.of(part)
         if model is None:
             return None
         return model.together if isinstance(model, Copies) else model.figure
 
     def is_whole(self, component: Component) -> bool:
-        """Return whether the component has one overall figure or objective, or its instances are unknown."""
+        """Return whether the component is a black box: it has an SLO, an overall availability or unknown instances."""
         return (
             stated(component.spec, "slo.availability") is not None
-            or self._figures.whole(component) is not None
+            or self._estimates.whole(component) is not None
             or self._has_unknown_instances(component)
         )
 
@@ -205,22 +205,22 @@ class Parts:
 
         Components with the same key fail together.
         """
-        figure = self._figures.promised(component) if isinstance(component, Broker | Datastore) else None
-        if figure is None or figure.basis == "stated" or not spreads_itself(component) or component.is_replica:
+        estimate = self._estimates.promised(component) if isinstance(component, Broker | Datastore) else None
+        if estimate is None or estimate.basis == "stated" or not spreads_itself(component) or component.is_replica:
             return None
         # A component that replaces another is assumed to be somewhere else.
         if any(edge.kind == "failover_to" or len(edge.targets) > 1 or edge.fallbacks for edge in component.incoming):
             return None
-        return component.system, figure, stated(component.spec, "billing.region"), *self._losses.shares(component)
+        return component.system, estimate, stated(component.spec, "billing.region"), *self._losses.shares(component)
 
     def figure_of_domain(self, domain: Domain) -> Figure | None:
         """Return the availability of a domain, or None if nothing is known about its kind."""
-        usual = self._figures.domain(domain)
+        usual = self._estimates.domain(domain)
         if usual is None or domain.kind != "provider":
             return usual
         # A provider fails no more often than an external whose `own` figure includes it.
-        own_figures = filter(None, map(self._figures.alone, self._externals_by_provider.get(domain, ())))
-        best = max((figure.usual for figure in own_figures), default=0.0)
+        own_estimates = filter(None, map(self._estimates.alone, self._externals_by_provider.get(domain, ())))
+        best = max((estimate.usual for estimate in own_estimates), default=0.0)
         return usual if best <= usual.usual else Figure(best, best, max(best, usual.high), "default")
 
     @cached_property
@@ -238,23 +238,23 @@ class Parts:
         }
 
     def repair(self, part: Failing) -> float | None:
-        """Return the mean seconds of one outage of the part, or None if only its owner can tell."""
+        """Return the part's mean time to recovery in seconds, or None if it is unknown."""
         if isinstance(part, Domain):
             repair_times = [repair_of(external) for external in self._externals_by_provider.get(part, ())]
             if repair_times and None not in repair_times:
                 return max(filter(None, repair_times), default=0.0)
-            return self._figures.usual_repair(part.kind)
+            return self._estimates.usual_repair(part.kind)
         if isinstance(part, Undecided):
             return None
         if isinstance(part, Leader) or (isinstance(part, Own) and has_standby(part.of)):
-            return self._figures.takeover_time(part.of)
-        overall = self._figures.whole(part.of)
+            return self._estimates.takeover_time(part.of)
+        overall = self._estimates.whole(part.of)
         if overall is not None and overall.basis == "default":
-            return self._figures.interruption(part.of)
+            return self._estimates.interruption(part.of)
         stated_repair = repair_of(part.of)
         if stated_repair is not None or overall is not None or self._has_unknown_instances(part.of):
             return stated_repair
-        return self._figures.instance_recovery(part.of) or self._figures.usual_repair("instance")
+        return self._estimates.instance_recovery(part.of) or self._estimates.usual_repair("instance")
 
     def _chance_outage_is_brief(self, brief: Brief) -> Figure:
         """Return the probability that an outage ends within the span, so that a cached answer covers it."""
@@ -262,16 +262,17 @@ class Parts:
         span = brief.until - brief.since
         repair = self.repair(part)
         if repair is not None:
+            # Recovery times are exponentially distributed.
             covered = -math.expm1(-span / repair) if repair else 1.0
             return Figure(covered, covered, covered, "stated")
-        if brief.until >= self._figures.usual_repair("zone", longest=True):
+        if brief.until >= self._estimates.usual_repair("zone", longest=True):
             return PERFECT
         # Outages of unknown length may all be covered, or be as long as those of a zone.
         assert not isinstance(part, Domain)
         model = self.of(part)
         if isinstance(model, Whole) and not model.figure.usual:
             return Figure(0.0, 0.0, 1.0, "unknown", (_field_route(part.of, "own.repair"),))
-        covered = -math.expm1(-span / self._figures.usual_repair("zone"))
+        covered = -math.expm1(-span / self._estimates.usual_repair("zone"))
         missing = part.fields if isinstance(part, Undecided) else ("own.repair",)
         return Figure(covered, covered, 1.0, "unknown", tuple(_field_route(part.of, field) for field in missing))
 
@@ -287,25 +288,27 @@ class Parts:
         if isinstance(part, Brief):
             return Whole(self._chance_outage_is_brief(part))
         if isinstance(part, Domain):
-            figure = self.figure_of_domain(part)
-            return None if figure is None else Whole(figure, part)
+            estimate = self.figure_of_domain(part)
+            return None if estimate is None else Whole(estimate, part)
         if isinstance(part, Instance):
-            return Whole(self._figures.instance(part.of))
+            return Whole(self._estimates.instance(part.of))
         if isinstance(part, Leader):
-            return Whole(self._leader_figure(part.of))
+            return Whole(self._leader_estimate(part.of))
         if isinstance(part, Idle):
             idle = 1.0 - part.share
             return Whole(Figure(idle, idle, idle, "stated"))
         if isinstance(part, Change):
             return Whole(of_change(part))
-        return Whole(self._undecided_figure(part))
+        return Whole(self._undecided_estimate(part))
 
     def _build_component_model(self, component: Component) -> Whole | Copies | None:
-        """Return the model of a component without its dependencies: one figure, its copies, or None."""
-        overall = self._figures.whole(component)
+        """Return the availability model of a component without its dependencies, or None if it has none."""
+        overall = self._estimates.whole(component)
         if overall is not None:
-            return self._copies_with_own_figure(component) or Whole(self._figure_without_domains(component, overall))
-        if isinstance(component, Topic) and (self._figures.in_promise(component) or spreads_itself(component)):
+            return self._copies_with_own_estimate(component) or Whole(
+                self._estimate_without_domains(component, overall)
+            )
+        if isinstance(component, Topic) and (self._estimates.in_promise(component) or spreads_itself(component)):
             return None  # as available as its broker
         if self._has_unknown_instances(component):
             return Whole(Figure(0.0, 0.0, 1.0, "unknown", (_field_route(component, "measured.availability"),)))
@@ -320,15 +323,15 @@ class Parts:
         copies = self._copies_model(component, redundancy.value)
         return self._unique_copies.setdefault(copies, copies)  # equal ones are solved once
 
-    def _copies_with_own_figure(self, component: Component) -> Copies | None:
+    def _copies_with_own_estimate(self, component: Component) -> Copies | None:
         """Return the model of copies that have an `own` figure and run in domains with a stated availability.
 
         Such copies are lost when too many of these domains are. Returns None for any other component.
         """
-        own_figure = self._figures.alone(component)
+        own_estimate = self._estimates.alone(component)
         redundancy = self._losses.redundancy(component)
         if (
-            own_figure is None
+            own_estimate is None
             or not self.apart_from_own(component)
             or not is_own(component)
             or spreads_itself(component)
@@ -336,7 +339,7 @@ class Parts:
             return None
         if not isinstance(redundancy, Known) or not redundancy.value.copies:
             return None
-        together = self._figure_without_domains(component, own_figure)
+        together = self._estimate_without_domains(component, own_estimate)
         copies = replace(
             self._copies_model(component, redundancy.value), copy=PERFECT, takeover=PERFECT, together=together
         )
@@ -354,43 +357,42 @@ class Parts:
         apart = 1.0 - (USUAL_COMMON_CAUSE if share is None else float(share))
         common = _USUALLY_APART if share is None else Figure(apart, apart, apart, "stated")
         return Copies(
-            self._figures.instance(component).to_the(share_of_one_node(component)),
+            self._estimates.instance(component).to_the(share_of_one_node(component)),
             common,
             self._placement(component, redundancy),
-            self._takeover_figure(component, redundancy),
+            self._takeover_estimate(component, redundancy),
         )
 
-    def _takeover_figure(self, component: Component, redundancy: Redundancy) -> Figure:
-        """Return the availability that is left by the time to replace a failed leader or remove a dead instance."""
+    def _takeover_estimate(self, component: Component, redundancy: Redundancy) -> Figure:
+        """Return the availability after subtracting the time to replace a failed leader or remove a dead instance."""
         if isinstance(component, Service) and not has_standby(component):
-            return self._figures.rotation(component, redundancy.copies)
-        needs_failover = (
-            not self._serves_reads_without_leader(component)
-            if redundancy.leader
-            else redundancy.copies > 1 and has_standby(component)
-        )
-        return self._leader_figure(component) if needs_failover else PERFECT
+            return self._estimates.rotation(component, redundancy.copies)
+        if redundancy.leader:
+            needs_failover = not self._serves_reads_without_leader(component)
+        else:
+            needs_failover = redundancy.copies > 1 and has_standby(component)
+        return self._leader_estimate(component) if needs_failover else PERFECT
 
-    def _leader_figure(self, store: Component) -> Figure:
-        overall = self._figures.whole(store)
+    def _leader_estimate(self, store: Component) -> Figure:
+        overall = self._estimates.whole(store)
         if overall is not None and overall.basis == "default":
             return PERFECT  # the estimate for a service without nodes already counts its failovers
-        return self._figures.takeover(store, lacks_successor=self._losses.lacks_successor(store))
+        return self._estimates.takeover(store, lacks_successor=self._losses.lacks_successor(store))
 
     def _serves_reads_without_leader(self, component: Component) -> bool:
         return component in self._losses.read_groups
 
     @once
     def whole_domains(self, component: Component) -> tuple[Domain, ...]:
-        """Return the domains whose failures are included in the component's overall availability figure.
+        """Return the domains whose failures are included in the component's overall availability.
 
-        These hold the whole component, and together are more available than that figure.
+        Each holds the whole component, and together they are more available than it is.
         """
-        overall = self._figures.whole(component)
+        overall = self._estimates.whole(component)
         separate = self.apart_from_own(component)
         enclosing = (domain for domain, share in self._losses.shares(component).items() if share.whole)
         candidates = tuple(
-            domain for domain in enclosing if self._figures.domain(domain) is not None and domain not in separate
+            domain for domain in enclosing if self._estimates.domain(domain) is not None and domain not in separate
         )
         if overall is not None and self._joint_availability(candidates).usual > overall.usual:
             return candidates
@@ -399,14 +401,16 @@ class Parts:
 
     @cached_property
     def measured_places(self) -> dict[Component, list[Domain]]:
-        """Return, for each component measured to be better than the defaults of its domains, these domains."""
+        """Map each component whose measured availability beats its domains' defaults to those domains."""
         by_component: dict[Component, list[Domain]] = {}
         for component in self._losses.components:
-            if (figure := self._figures.stated(component)) is not None and figure.basis == "measured":
-                enclosing = (domain for domain, share in self._losses.shares(component).items() if share.whole)
-                with_defaults = [domain for domain in enclosing if self._losses.topologies.availability(domain) is None]
-                if with_defaults and not self.whole_domains(component) and not failover_targets(component):
-                    by_component[component] = with_defaults
+            estimate = self._estimates.stated(component)
+            if estimate is None or estimate.basis != "measured":
+                continue
+            enclosing = (domain for domain, share in self._losses.shares(component).items() if share.whole)
+            with_defaults = [domain for domain in enclosing if self._losses.topologies.availability(domain) is None]
+            if with_defaults and not self.whole_domains(component) and not failover_targets(component):
+                by_component[component] = with_defaults
         return by_component
 
     def apart_from_own(self, component: Component) -> tuple[Domain, ...]:
@@ -414,18 +418,18 @@ class Parts:
 
         An `own` figure includes only domains with a default availability. Empty without an `own` figure.
         """
-        shares = self._losses.shares(component) if self._figures.alone(component) is not None else ()
+        shares = self._losses.shares(component) if self._estimates.alone(component) is not None else ()
         places = (domain for domain in shares if domain.kind != "provider" or not isinstance(component, External))
         return tuple(domain for domain in places if self._losses.topologies.availability(domain) is not None)
 
     def includes_failover(self, component: Component) -> bool:
         """Return whether the component has a failover target, and a measured or contractual figure for both."""
-        return self._figures.stated(component) is not None and bool(failover_targets(component))
+        return self._estimates.stated(component) is not None and bool(failover_targets(component))
 
     @once
     def beyond_contract(self, component: Component) -> tuple[Domain, ...]:
         """Return the places that hold the whole component, and fail more often than its SLA or estimate includes."""
-        overall = self._figures.whole(component)
+        overall = self._estimates.whole(component)
         if overall is None or overall.basis not in ("contract", "default") or self.includes_failover(component):
             return ()
         enclosing = (domain for domain, share in self._losses.shares(component).items() if share.whole)
@@ -438,11 +442,11 @@ class Parts:
 
     def domains_beside(self, component: Component) -> tuple[Domain, ...]:
         """Return the component's domains whose failures count in addition to those of `own(component)`."""
-        if self._figures.whole(component) is None:
+        if self._estimates.whole(component) is None:
             return tuple(self._losses.shares(component))
         return *self.whole_domains(component), *self.apart_from_own(component), *self.beyond_contract(component)
 
-    def _figure_without_domains(self, component: Component, overall: Figure) -> Figure:
+    def _estimate_without_domains(self, component: Component, overall: Figure) -> Figure:
         """Return the overall figure of the component without the failures of the domains that it includes."""
         return overall.without(self._joint_availability(self.whole_domains(component)))
 
@@ -450,10 +454,10 @@ class Parts:
         """Return the probability that all these domains are up."""
         low = usual = high = 1.0
         for domain in domains:
-            figure = self.figure_of_domain(domain) or PERFECT
-            low = low * figure.low
-            usual = usual * figure.usual
-            high = high * figure.high
+            estimate = self.figure_of_domain(domain) or PERFECT
+            low = low * estimate.low
+            usual = usual * estimate.usual
+            high = high * estimate.high
         return Figure(low, usual, high, "default")
 
     def _placement(self, component: Component, redundancy: Redundancy) -> Placement:
@@ -470,16 +474,17 @@ class Parts:
         Zones and lists of domains are filled evenly.
         """
         shares = self._losses.shares(component)
-        split = {domain for domain, share in shares.items() if self._holds_some_copies(domain, share)}
-        runs, cycles = self._places_of_copies(component.host, copies)
-        period = math.lcm(*map(len, cycles))
-        cells: dict[frozenset[object], int] = {}
-        for zone_domains, copies_there in runs:
+        partial_domains = {domain for domain, share in shares.items() if self._holds_some_copies(domain, share)}
+        zone_ranges, round_robins = self._places_of_copies(component.host, copies)
+        # Round-robin placement repeats every `period` replicas, so visit one period and count the repeats.
+        period = math.lcm(*map(len, round_robins))
+        counts: dict[frozenset[object], int] = {}
+        for zone_domains, copies_there in zone_ranges:
             for number in range(copies_there.start, min(copies_there.start + period, copies_there.stop)):
-                places = (zone_domains, *(cycle[number % len(cycle)] for cycle in cycles))
-                domains = frozenset(domain for place in places for domain in place if domain in split)
-                cells[domains] = cells.get(domains, 0) + len(range(number, copies_there.stop, period))
-        return tuple(cells.items())
+                places = (zone_domains, *(rotation[number % len(rotation)] for rotation in round_robins))
+                domains = frozenset(domain for place in places for domain in place if domain in partial_domains)
+                counts[domains] = counts.get(domains, 0) + len(range(number, copies_there.stop, period))
+        return tuple(counts.items())
 
     def leaves_too_few(self, component: Component, lost: Set[object]) -> bool:
         """Return whether the loss of these domains together leaves fewer copies than the component needs."""
@@ -504,42 +509,43 @@ class Parts:
         return tuple(Domain("zone", zone) for zone in zones) if len(zones) > 1 else ()
 
     def _holds_some_copies(self, domain: Domain, share: Share) -> bool:
-        """Return whether the domain has an availability figure, and holds only a part of the component."""
-        return not share.whole and self._figures.domain(domain) is not None
+        """Return whether the domain has a known availability, and holds only part of the component."""
+        return not share.whole and self._estimates.domain(domain) is not None
 
     def _places_of_copies(self, host: Component, copies: int) -> tuple[list[tuple[_Place, range]], list[list[_Place]]]:
-        """Return where the copies run: places for ranges of copy numbers, and lists of places filled in turn.
+        """Return where the replicas run, as zone ranges and round-robin lists.
 
-        Zones with a number of copies make ranges. Zones and domains in a list are filled in turn.
+        If the zones' counts add up to `copies`, each zone gets a range of replica numbers. Otherwise the zones are
+        filled round-robin, as is each list under `domains`.
         """
         count = least_instances(host)
         zones = zone_counts(host, count.value if isinstance(count, Known) else None)
         zone_domains = {zone: self._losses.topologies.around(host.system, zone) for zone in zones}
         counted_zones = {zone: number for zone, number in zones.items() if number}
-        ends = list(itertools.accumulate(counted_zones.values(), initial=0))
-        runs: list[tuple[_Place, range]] = [((), range(copies))]
-        cycles = [list(zone_domains.values())] if zone_domains else []
-        if ends[-1] == copies:
-            spans = zip(counted_zones, itertools.pairwise(ends), strict=True)
-            runs = [(zone_domains[zone], range(*span)) for zone, span in spans]
-            cycles = []
+        boundaries = list(itertools.accumulate(counted_zones.values(), initial=0))
+        zone_ranges: list[tuple[_Place, range]] = [((), range(copies))]
+        round_robins = [list(zone_domains.values())] if zone_domains else []
+        if boundaries[-1] == copies:
+            spans = zip(counted_zones, itertools.pairwise(boundaries), strict=True)
+            zone_ranges = [(zone_domains[zone], range(*span)) for zone, span in spans]
+            round_robins = []
         stated_domains = stated(host.spec, "domains")
         for kind, names in stated_domains.items() if isinstance(stated_domains, dict) else ():
             if isinstance(names, list):
-                cycles.append([(Domain(kind, str(name)),) for name in dict.fromkeys(names)])
-        return runs, cycles
+                round_robins.append([(Domain(kind, str(name)),) for name in dict.fromkeys(names)])
+        return zone_ranges, round_robins
 
-    def _undecided_figure(self, part: Undecided) -> Figure:
+    def _undecided_estimate(self, part: Undecided) -> Figure:
         """Return the range of availability for an undecided loss: at best harmless, at worst it stops the part."""
         missing = tuple(_field_route(part.of, field) for field in part.fields)
-        worst = self._figure_if_loss_stops(part)
+        worst = self._estimate_if_loss_stops(part)
         return Figure(worst.low, worst.usual, 1.0, "unknown", missing)
 
-    def _figure_if_loss_stops(self, part: Undecided) -> Figure:
+    def _estimate_if_loss_stops(self, part: Undecided) -> Figure:
         """Return the availability of the component if the undecided loss does stop it."""
         if part.scope == "instance":
             count = least_instances(part.of)
-            return self._figures.instance(part.of).to_the(max(1, count.value) if isinstance(count, Known) else 1)
+            return self._estimates.instance(part.of).to_the(max(1, count.value) if isinstance(count, Known) else 1)
         if part.scope in ("zone", "region"):
             return self._default_zone_and_region[part.scope]
         domains = self._losses.shares(part.of)
@@ -548,7 +554,7 @@ class Parts:
     @cached_property
     def _default_zone_and_region(self) -> dict[str, Figure]:
         """Return the default availability of a zone and of a region."""
-        return {kind: self._figures.domain(Domain(kind, "")) or PERFECT for kind in ("zone", "region")}
+        return {kind: self._estimates.domain(Domain(kind, "")) or PERFECT for kind in ("zone", "region")}
 
 
 def _is_topic_on_single_node(component: Component) -> bool:

@@ -135,28 +135,35 @@ class DataPath:
         """Return the crossing if requests wait on this edge for the control plane without a lasting fallback."""
         if len(edge.targets) != 1 or (edge.kind not in _REQUEST_EDGE_KINDS and not _is_locked_by_requests(edge)):
             return None
-        if (age := _age_of_polled_copy(edge)) is not None:
-            return Crossing(edge, "copy", flow, self.promises.concern(edge.source), False, age, "fallback.max_age")
+        age = _age_of_polled_copy(edge)
+        if age is not None:
+            return Crossing(
+                edge, "copy", flow, self.promises.concern(edge.source), max_age=age, field="fallback.max_age"
+            )
         if not _is_made_for_requests(edge, self._flows_by_name):
             return None
         at_request = edge.phase == "runtime" and is_control(edge.targets[0])
         if not (at_request or _is_control_at_request(edge)) or not _is_waited_for(edge):
             return None
-        bridge, max_age, field = _substitute_for_target(edge, promised=self.promises.concern(edge.source))
+        bridge, max_age, field = _substitute_for_target(edge, has_slo=self.promises.concern(edge.source))
         if bridge is None:
             return None
         names = _restricting_names(edge.item)
         flows_by_name = self._flows_by_name(edge.source.system)
-        flow = self._flow_that_takes(edge, next((flows_by_name[name] for name in names if name in flows_by_name), flow))
-        promised = self.promises.concern(edge.source) and (not names or flow in self.promises.flows)
-        return Crossing(edge, bridge, flow, promised, _is_for_control_operations(edge), max_age, field)
+        named_flow = next((flows_by_name[name] for name in names if name in flows_by_name), flow)
+        flow = self._flow_that_takes(edge, named_flow)
+        has_slo = self.promises.concern(edge.source) and (not names or flow in self.promises.flows)
+        return Crossing(edge, bridge, flow, has_slo, _is_for_control_operations(edge), max_age, field)
 
     def _flow_that_takes(self, edge: Dependency, likely: Flow | None) -> Flow | None:
         """Return a flow whose own requests take the edge, or else `likely`."""
-        # Flows with the same entry may ask for different operations.
-        flows = (likely, *self.promises.of_availability, *likely.system.flows.values()) if likely is not None else ()
-        on_path = (flow for flow in flows if is_on_path(edge, flow, entered=flow.entry is edge.source))
-        return next((flow for flow in on_path if edge.source in self._needed_by_flow(flow)), likely)
+        if likely is None:
+            return None
+        # Flows with the same entry may request different operations.
+        for flow in (likely, *self.promises.of_availability, *likely.system.flows.values()):
+            if is_on_path(edge, flow, entered=flow.entry is edge.source) and edge.source in self._needed_by_flow(flow):
+                return flow
+        return likely
 
 
 def _caller_label(crossing: Crossing) -> str:
@@ -210,16 +217,16 @@ def _is_made_by_most_requests(item: Call | Publish) -> bool:
     operations = item.owner.operations
     if getattr(item.spec, "phase", None) == "control" or any(flow.spec.operation for flow in owner.entered_by):
         return False
-    if isinstance(item, Call) and {call.operation for call in item.caller.calls if call.targets == item.targets} >= {
-        *operations
-    }:
-        return True
+    if isinstance(item, Call):
+        calling_operations = {call.operation for call in item.caller.calls if call.targets == item.targets}
+        if calling_operations.issuperset(operations):
+            return True
     share = operations[item.operation].share
     return len(operations) == 1 if share is None else bool(share > 0.5)
 
 
 def _is_control_at_request(edge: Dependency) -> bool:
-    """Return whether requests make a call of the phase `control`, because it states which or how many do."""
+    """Return whether requests make this `control` call, as implied by its operations, `share` or `per_request`."""
     item = edge.item
     if not isinstance(item, Call) or edge.kind != "call" or edge.phase != "control":
         return False
@@ -256,7 +263,7 @@ def _is_waited_for(edge: Dependency) -> bool:
     return edge.hard or edge.kind == "backed_by"
 
 
-def _substitute_for_target(edge: Dependency, *, promised: bool) -> tuple[Bridge | None, float | None, str]:
+def _substitute_for_target(edge: Dependency, *, has_slo: bool) -> tuple[Bridge | None, float | None, str]:
     """Return what answers when the edge's target is down, for how many seconds, and the field that decides it.
 
     The first item is None for a fallback without a time limit.
@@ -266,10 +273,10 @@ def _substitute_for_target(edge: Dependency, *, promised: bool) -> tuple[Bridge 
     fallback = getattr(edge.item.spec, "fallback", None)
     if fallback is None or fallback == NONE or fallback.use == NONE:
         field = _REMEDY_FIELDS.get(edge.kind, "fallback")
-        # Clients of a coordination store usually keep a copy, unless the call says what a request does there.
+        # A coordination store's clients typically cache its data, unless the call describes per-request use.
         may_copy = fallback is None and edge.kind == "call" and edge.phase == "runtime"
         is_repeated = may_copy and edge.call is not None and edge.call.spec.per_request > 1
-        is_described = promised and (
+        is_described = has_slo and (
             is_repeated or any(stated(edge.item.spec, name) is not None for name in ("access", "timeout"))
         )
         may_have_copy = may_copy and not is_described and stated(edge.targets[0].spec, "plane") is None

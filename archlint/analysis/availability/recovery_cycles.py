@@ -111,7 +111,7 @@ class RecoveryCycles:
         self.needs = tuple(need for needs in self._needs_by_component.values() for need in needs)
 
     def is_stated(self, system: System) -> bool:
-        """Return whether the system states, for any component, a need that is no request."""
+        """Return whether any of the system's components declares a dependency other than a request."""
         return any(
             getattr(component.spec, field, None) is not None
             or any(need.why.kind != "request" for need in self._needs_by_component.get(component, ()))
@@ -165,18 +165,16 @@ class RecoveryCycles:
         repairing = [
             need for need in full_needs if need.why.kind in _NEEDED_TO_REPAIR or need.why.kind in _NEEDED_TO_SERVE
         ]
-        groups = (
-            _needs_by_only_target(needs, _NEEDED_TO_REPAIR).items() for needs in _needs_by_cyclic_group(repairing)
-        )
-        for target, needs in (pair for group in groups for pair in islice(group, MOST_TARGETS)):
-            sources = [need.source for need in needs]
-            critical = {target, *(serving.critical_elements(target, sources) if target in serving else ())}
-            lost = sorted(
-                (repair_need for repair_need in needs if repair_need.source in critical),
-                key=lambda need: self._rank[need.source],
-            )
-            if lost:
-                yield self._shortest_repair_cycle(lost, target, serving)
+        for group in _needs_by_cyclic_group(repairing):
+            needs_by_repairer = _needs_by_only_target(group, _NEEDED_TO_REPAIR)
+            for repairer, needs in islice(needs_by_repairer.items(), MOST_TARGETS):
+                critical = {repairer}
+                if repairer in serving:
+                    critical.update(serving.critical_elements(repairer, [need.source for need in needs]))
+                circular = [need for need in needs if need.source in critical]
+                if circular:
+                    circular.sort(key=lambda need: self._rank[need.source])
+                    yield self._shortest_repair_cycle(circular, repairer, serving)
 
     def _shortest_repair_cycle(
         self, lost: Sequence[ComponentNeed], target: Component, serving: Requirements[Component]
@@ -274,12 +272,18 @@ class RecoveryCycles:
 
 def _calls_guest_for_own_work(host: Component, guest: Component) -> bool:
     """Return whether the host calls its guest for its own users or output, and not in order to run its guests."""
-    callers = (call.caller for call in host.incoming_calls if call.caller is not guest)
-    has_users = host.entered_by or any(callers) or (isinstance(host, Service) and host.consumes)
-    request_edges = [edge for edge in host.outgoing if edge.kind != "depends_on" and _kind_of_need(edge) == "request"]
-    called = [target.host for edge in request_edges if has_users or edge.kind == "publish" for target in edge.targets]
+    has_other_callers = any(call.caller is not guest for call in host.incoming_calls)
+    is_consumer = isinstance(host, Service) and host.consumes
+    has_users = host.entered_by or has_other_callers or is_consumer
+    called = []
+    for edge in host.outgoing:
+        is_request = edge.kind != "depends_on" and _kind_of_need(edge) == "request"
+        if is_request and (has_users or edge.kind == "publish"):
+            called += [target.host for target in edge.targets]
+    if guest in called:
+        return True
     hosts_of_called = (edge.targets[0] for target in called for edge in target.outgoing if edge.kind == "runs_on")
-    return guest in called or guest in hosts_of_called
+    return guest in hosts_of_called
 
 
 def _has_rto(component: Component, kind: str) -> bool:
@@ -370,7 +374,7 @@ def _alternatives_without_requests(edge: Dependency) -> tuple[Component, ...]:
 
 
 def _is_call_to_manage_target(edge: Dependency) -> bool:
-    """Return whether the call is how the source recovers or controls its target, so that it is no need."""
+    """Return whether the source makes this call to recover or control its target, and so doesn't depend on it."""
     if not isinstance(edge.item, Call) or edge.phase == "startup":
         return False
     # A control plane does not need the components that it sends changes to. Only a call for control to a control plane

@@ -124,12 +124,14 @@ def _covers_calls(sla: Limit, component: Component) -> bool:
 
 def _matching_sla(slas: list[Limit], setting: Setting, deployment: Deployment | None) -> Limit | None:
     """Return the SLA that certainly applies, or None. A declared tier overrides the one that the deployment implies."""
-    slas = [sla for sla in slas if _redundancy(sla.deployment) <= _redundancy(deployment)]
-    matching = [sla for sla in slas if sla.condition.holds(setting)]
-    if deployment is not None and not any(sla.condition.tier for sla in matching):
-        implied = [setting._replace(tier=tier) for tier in _TIERS_BY_DEPLOYMENT[deployment]]
-        matching = [sla for sla in slas if any(map(sla.condition.holds, implied))]
-    return max(matching, key=_precedence, default=None)
+    eligible = [sla for sla in slas if _redundancy(sla.deployment) <= _redundancy(deployment)]
+    matching = [sla for sla in eligible if sla.condition.holds(setting)]
+    if deployment is None or any(sla.condition.tier for sla in matching):
+        return max(matching, key=_precedence, default=None)
+    # No SLA matches a declared tier, so try the tier names that providers use for this deployment.
+    implied_settings = [setting._replace(tier=tier) for tier in _TIERS_BY_DEPLOYMENT[deployment]]
+    matching_implied = [sla for sla in eligible if any(map(sla.condition.holds, implied_settings))]
+    return max(matching_implied, key=_precedence, default=None)
 
 
 def _precedence(sla: Limit) -> tuple[bool, bool, int, float]:

@@ -63,14 +63,15 @@ def fate_in(
         # Scaled to 0 while idle: requests start new instances, unless the domain holds all that it may have.
         has_no_place = share.whole and share.total != 0
         return fate_of_total_loss(component, reach_of(domain)) if has_no_place else SURVIVES
-    lost = _copies_in(size.value, share)
-    leader = size.value.needs_promotion and primary_stands_in(component, domain, topologies)
-    if leader and holds_too_many_voters(size.value, share):
+    lost_replicas = _copies_in(size.value, share)
+    loses_leader = size.value.needs_promotion and primary_stands_in(component, domain, topologies)
+    if loses_leader and holds_too_many_voters(size.value, share):
         return fate_of_total_loss(component, reach_of(domain))
-    rule = (
-        size.value if leader == size.value.needs_promotion else Redundancy(size.value.copies, size.value.needed, leader)
-    )
-    fate = _fate_after_losing(component, rule, lost, reach_of(domain))
+    rule = size.value
+    if rule.needs_promotion and not loses_leader:
+        # The leader is outside the domain, so only the number of surviving replicas matters.
+        rule = Redundancy(rule.copies, rule.needed, leader=False)
+    fate = _fate_after_losing(component, rule, lost_replicas, reach_of(domain))
     if fate.unknown == ("failover.scope",):  # no scope helps where the controller is lost too
         for controller in failover_controllers(component):
             if _loses_too_many(controller, domain, topologies):
@@ -103,7 +104,7 @@ def _loses_too_many(component: Component, domain: Domain, topologies: Topologies
 
 
 def reach_of(domain: Domain) -> int:
-    """Return the size of the domain's loss, in REACH."""
+    """Return the rank in `REACH` of the failover scope that is needed to survive the domain's loss."""
     # To a failover, a lost host or rack is a lost instance: a copy in the same zone can take over.
     if domain.kind in HOSTS or domain.kind in SOFTWARE:
         return REACH["instance"]

@@ -27,7 +27,7 @@ class UnionBounds:
 
     def __init__(self, losses: Losses, figures: ElementAvailabilities, parts: Parts) -> None:
         self._losses = losses
-        self._figures = figures
+        self._estimates = figures
         self._parts = parts
         self._bits = Bits[Component | Domain]()
         self._unavailabilities: list[float] = []
@@ -41,16 +41,15 @@ class UnionBounds:
             (entry, *passed_by(flow)),
             lambda component: self._edges_to_first_alternatives(component, flow, entered=component is entry),
         )
+        # `_unavailabilities` is indexed by bit. Extend it to the elements that just got one.
         new_members = self._bits.members[len(self._unavailabilities) :]
-        self._unavailabilities += (
-            self._unavailability_of_domain(member)
-            if isinstance(member, Domain)
-            else self._unavailability_of_component(member)
-            for member in new_members
-        )
-        return math.fsum(
-            [*(1.0 - of_change(change).at("doubtful") for change in changes), *chosen(self._unavailabilities, bits)]
-        )
+        for member in new_members:
+            if isinstance(member, Domain):
+                self._unavailabilities.append(self._unavailability_of_domain(member))
+            else:
+                self._unavailabilities.append(self._unavailability_of_component(member))
+        from_changes = [1.0 - of_change(change).at("doubtful") for change in changes]
+        return math.fsum([*from_changes, *chosen(self._unavailabilities, bits)])
 
     def _edges_for_all_flows(self, component: Component) -> Edges[Component] | None:
         """Return the edges to the component's first alternatives, or None if they differ between flows."""
@@ -64,12 +63,12 @@ class UnionBounds:
         self, component: Component, flow: Flow | None, *, entered: bool
     ) -> Edges[Component]:
         """Yield an edge to the first alternative of each need. If all of these work, the component works."""
-        if self._figures.stated(component) is None:
+        if self._estimates.stated(component) is None:
             for edge in self._losses.graph.out_of(component, flow, entered=entered):
                 bridge = self._losses.bridges.get(edge)
-                yield from (
-                    (1.0, alternative) for alternative in (alternatives(edge) if bridge is None else bridge.others)[:1]
-                )
+                providers = alternatives(edge) if bridge is None else bridge.others
+                if providers:
+                    yield 1.0, providers[0]
 
     def _bits_of_component(self, component: Component) -> int:
         """Return the bits of the component and of its failure domains."""
@@ -79,7 +78,7 @@ class UnionBounds:
         """Return the unavailability of a component without its dependencies."""
         model = self._parts.own(component)
         lost = 0.0 if model is None else 1.0 - model.works("doubtful", frozenset())
-        for group in self._losses.groups.get(component, ()) if self._figures.alone(component) is None else ():
+        for group in self._losses.groups.get(component, ()) if self._estimates.alone(component) is None else ():
             element = group.alternatives[0]
             if isinstance(element, Undecided) or (isinstance(element, Instance) and self._has_leader(component)):
                 lost += 1.0 - self._availability_of_part(element)
@@ -93,9 +92,9 @@ class UnionBounds:
         return isinstance(size, Known) and size.value.leader
 
     def _availability_of_part(self, element: Instance | Undecided | Leader) -> float:
-        figure = self._parts.figure_of_whole(element)
-        return 1.0 if figure is None else figure.at("doubtful")
+        estimate = self._parts.figure_of_whole(element)
+        return 1.0 if estimate is None else estimate.at("doubtful")
 
     def _unavailability_of_domain(self, domain: Domain) -> float:
-        figure = self._figures.domain(domain)
-        return 0.0 if figure is None else 1.0 - figure.at("doubtful")
+        estimate = self._estimates.domain(domain)
+        return 0.0 if estimate is None else 1.0 - estimate.at("doubtful")
