@@ -125,31 +125,33 @@ class FailureRates:
         self._losses = losses
         self._parts = parts
         self._lost = lost
-        self._refused = refused
+        self._rejected = refused
         self._fully = fully
         self._failing: dict[Asked, float] = {}
 
     def failing(self, asked: Asked) -> float:
         """Return the share of the requests to a flow or a component that get no answer."""
         if asked not in self._failing:
-            self._failing[asked] = failing = self._solve_failing_share(asked)
+            share = self._solve_failing_share(asked)
             if not isinstance(asked, AnyOf) and asked in self._late:
-                self._failing[asked] += (1 - failing) * self._late[asked]
+                share += (1 - share) * self._late[asked]
+            self._failing[asked] = share
         return self._failing[asked]
 
     def failing_messages(self, consume: Consume, flow: Flow | None = None) -> float:
-        """Return the share of the messages of a flow that the consumer fails at; without one, of all its messages."""
+        """Return the share of a flow's messages that the consumer fails to process, or of all messages if no flow."""
         consumer = consume.consumer
         if consumer not in self.touched or not self._flow_specific_components:
             return self.failing(consumer)
         if flow is not None:
             return _failing_share(self.message_root(consume, flow))
         units = units_of(consume.system)
-        work = units.work_at(Unit(consumer, consume))
-        flows = units.flows_in(work)
+        origin_bits = units.work_at(Unit(consumer, consume))
+        flows = units.flows_in(origin_bits)
         shares = [(self.failing_messages(consume, flow), flow.spec.peak) for flow in flows]
-        if work & NO_FLOW or not flows:
+        if origin_bits & NO_FLOW or not flows:
             shares.append((_failing_share(self.message_root(consume, None)), None))
+        # Weight each flow by its peak rate. If a rate is unknown, use the worst flow.
         if not all(peak for _, peak in shares):
             return max(share for share, _ in shares)
         return sum(share * given(peak) for share, peak in shares) / sum(given(peak) for _, peak in shares)
@@ -161,13 +163,13 @@ class FailureRates:
         return _failing_share(self.root_in_flow(component, flow))
 
     def root(self, subject: Asked) -> Root:
-        """Return the root for all requests to a flow or a component."""
+        """Return the solver and its node for all requests to a flow or component."""
         if isinstance(subject, Flow) and self._needs_own_solution(subject):
             return self._solver(subject), _NodeForFlow(subject, subject)
         return self._solver(None), subject
 
     def message_root(self, consume: Consume, flow: Flow | None) -> Root:
-        """Return the root for the messages that a flow sends to a consumer."""
+        """Return the solver and its node for the messages that a flow sends to a consumer."""
         consumer = consume.consumer
         if not self._flow_specific_components:
             return self.root(consumer)
@@ -175,7 +177,7 @@ class FailureRates:
         return self.root_in_flow(Message(consumer, edges), flow)
 
     def root_in_flow(self, node: Component | Message, flow: Flow | None) -> Root:
-        """Return the root for a node as one flow uses it; without a flow, as any flow does."""
+        """Return the solver and the node as one flow uses it, or as any flow does if `flow` is None."""
         if flow is None:
             return self._solver(None), node
         component = node.consumer if isinstance(node, Message) else node
@@ -187,7 +189,7 @@ class FailureRates:
 
     def is_down(self, component: Component) -> bool:
         """Return whether the component itself answers nothing, regardless of its dependencies."""
-        return self._refused.get(component, 0.0) >= 1 or component in self.down_with_domains
+        return self._rejected.get(component, 0.0) >= 1 or component in self.down_with_domains
 
     def has_no_leader(self, store: Component) -> bool:
         """Return whether the store waits for a failover. Its replicas may still answer reads."""
@@ -253,18 +255,20 @@ class FailureRates:
             component for component in self._losses.components if self._lost and self._is_in_lost_domain(component)
         )
         starving = (call.caller for call, _ in self._starved)
-        return with_callers((*in_domains, *self._refused, *self._pending, *starving), follows)
+        return with_callers((*in_domains, *self._rejected, *self._pending, *starving), follows)
 
     def _is_in_lost_domain(self, component: Component) -> bool:
         return not self._lost.isdisjoint(self._losses.shares(component))
 
     def _solve_failing_share(self, subject: Asked) -> float:
         """Return the share of requests to `subject` that fail, without the late answers of `subject` itself."""
-        starts = (
-            subject.members
-            if isinstance(subject, AnyOf)
-            else (subject.entry if isinstance(subject, Flow) else subject,)
-        )
+        starts: tuple[Component | None, ...]
+        if isinstance(subject, AnyOf):
+            starts = subject.members
+        elif isinstance(subject, Flow):
+            starts = (subject.entry,)
+        else:
+            starts = (subject,)
         is_network_hit = isinstance(subject, Flow) and any(network in self.touched for network in passed_by(subject))
         if not is_network_hit and any(start is not None and start not in self.touched for start in starts):
             return 0.0
@@ -300,12 +304,14 @@ class FailureRates:
     def _own_availability(self, node: Node) -> float | None:
         """Return the share of requests for which the node works, or None if it fails only through other nodes."""
         if isinstance(node, Refusal):
-            return 1.0 - self._refused[node.of]
+            return 1.0 - self._rejected[node.of]
         if isinstance(node, Connection):
             return 1.0 - node.refused
         if isinstance(node, InTime):
             return 1.0 - self._late[node.of]
-        return 1.0 - node.share if isinstance(node, Idle) else 0.0 if node is GONE else None
+        if isinstance(node, Idle):
+            return 1.0 - node.share
+        return 0.0 if node is GONE else None
 
     def _needed_groups(self, node: Node) -> Sequence[Group[Node]]:
         """Return the groups that the node needs. For a flow's node, the alternatives are specific to that flow."""
@@ -317,10 +323,10 @@ class FailureRates:
             component = alternative.of if isinstance(alternative, StoreLeader | Alone) else alternative
             if not isinstance(component, Component) or component not in self.differing:
                 return alternative
-            return _NodeForFlow(
-                node.flow if self._flows_with_late_calls else self._losses.graph.same.first(node.flow, component),
-                alternative,
-            )
+            if self._flows_with_late_calls:
+                return _NodeForFlow(node.flow, alternative)
+            # Flows that use the component in the same way share one node.
+            return _NodeForFlow(self._losses.graph.same.first(node.flow, component), alternative)
 
         return [Group(tuple(map(for_flow, group.alternatives))) for group in self._groups(node.node, node.flow)]
 
@@ -350,6 +356,7 @@ class FailureRates:
         else:
             yield from self._own_failure_groups(component, failover_targets(component))
         for edge in self._losses.graph.out_of(component, flow, entered=entered) if chosen is None else chosen:
+            # An in-process queue needs its service to be running, but not that service's calls.
             if edge.kind == "runs_on" and isinstance(component, Broker) and isinstance(edge.targets[0], Service):
                 yield Group((_process_of(edge.targets[0]),))
                 continue
@@ -367,11 +374,13 @@ class FailureRates:
         needs_by_provider = list[list[Node]]()
         for provider in providers:
             component = provider.of if isinstance(provider, StoreLeader) else provider
-            needs_by_provider.append([provider] if component in self.touched else [])
+            needs: list[Node] = [provider] if component in self.touched else []
             if self._starved and isinstance(call, Call) and (call, component) in self._starved:
-                needs_by_provider[-1].append(self._starved[call, component])
-            if not needs_by_provider[-1]:
-                return
+                needs.append(self._starved[call, component])
+            if not needs:
+                return  # the loss doesn't affect this provider, so the edge always works
+            needs_by_provider.append(needs)
+        # Convert "some provider has all that it needs" into groups that each need one alternative.
         yield from (Group((*chosen, *idle)) for chosen in product(*needs_by_provider))
         if self._late and isinstance(call, Call):
             timed = (flow, call) if flow is not None and (flow, call) in self._late else call
@@ -380,7 +389,7 @@ class FailureRates:
 
     def _own_failure_groups(self, component: Component, without: tuple[Component, ...]) -> Iterator[Group[Node]]:
         """Yield the groups for the component's own failures: refused requests, and lost domains."""
-        if self._refused.get(component):
+        if self._rejected.get(component):
             yield Group((Refusal(component),))
         yield from self._lost_domain_groups(component, without)
 
@@ -390,7 +399,8 @@ class FailureRates:
         The components in `without` do not count as alternatives.
         """
         losses = self._losses
-        if component in self._refused and lost_shards(component, self._lost, losses.topologies):
+        # Lost shards already count in the share of requests that the component rejects.
+        if component in self._rejected and lost_shards(component, self._lost, losses.topologies):
             return
         read_groups = losses.read_groups.get(component)
         for group in losses.groups.get(component, ()) if read_groups is None else read_groups:
@@ -436,7 +446,7 @@ def _may_be_needed(edge: Dependency) -> bool:
 
 
 def _share_of_using_flows(edge: Dependency) -> float:
-    """Return the share of all peak requests that belongs to the only flows that use the edge; 1 if unknown."""
+    """Return the share of the system's peak load that comes from the flows that use the edge, or 1 if unknown."""
     item = edge.item
     if not isinstance(item, Send) or not restriction_of(item):
         return 1.0

@@ -100,7 +100,9 @@ def cascade(figures: OutageModel, loss: Loss, *, follow: bool = True, unstated: 
     """
     refused = refused_at_first(figures, loss)
     state = Cascade(loss, refused, answers_after(figures, loss, refused), unstated=unstated)
-    for _ in range(ROUNDS if follow else 0):
+    if not follow:
+        return state
+    for _ in range(ROUNDS):
         if not _next_round(figures, state):
             break
         state.answers = answers_after(figures, loss, refused, pools=state.full_pools)
@@ -119,8 +121,8 @@ def _next_round(figures: OutageModel, state: Cascade) -> bool:
     changed |= _keep_fullest(state.full_pools, (*state.full_servers.values(), *service_pools))
     failing: tuple[Overloaded | OutOfSlots | Ejected, ...] = (
         *overloads,
-        *_out_of_slots(state.occupancies.items()),
-        *_out_of_slots(contention.networks(hanging_in(figures, state)).items()),
+        *_out_of_workers(state.occupancies.items()),
+        *_out_of_workers(contention.networks(hanging_in(figures, state)).items()),
         *_find_ejections(figures, state),
     )
     for failure in failing:
@@ -138,18 +140,18 @@ def _next_round(figures: OutageModel, state: Cascade) -> bool:
 
 def _after_shedding(figures: OutageModel, state: Cascade) -> tuple[Contention, list[Overloaded]]:
     """Return this round's load and overloads. Rejected requests never reach a component's dependencies."""
-    shed: dict[Component, float] = {}
+    previously_rejected: dict[Component, float] = {}
     for _ in range(SHEDDERS_IN_A_ROW):
-        contention = Contention(figures, state.loss, state.answers, state.refused | shed)
+        contention = Contention(figures, state.loss, state.answers, state.refused | previously_rejected)
         overloads = list(_find_overloads(figures, state, contention))
         rejected = {
             overload.component: overload.refused
             for overload in overloads
             if state.refused.get(overload.component, 0.0) + SETTLED < overload.refused < 1
         }
-        if rejected == shed:
+        if rejected == previously_rejected:
             return contention, overloads
-        shed = rejected
+        previously_rejected = rejected
     # In a call cycle, shedding lowers a component's own load, so the shares may not settle. Assume the worst.
     contention = Contention(figures, state.loss, state.answers, state.refused)
     return contention, list(_find_overloads(figures, state, contention))
@@ -204,7 +206,7 @@ def uses_in(figures: OutageModel, state: Cascade) -> dict[Component, Use]:
 
 
 def _serves_requests(figures: OutageModel, state: Cascade, component: Component) -> bool:
-    """Return whether the component works, and has a load that cannot wait as messages can."""
+    """Return whether the component is up and serves requests, rather than only messages that can wait."""
     load = figures.capacity.load
     if component not in load.solution.handled or state.answers.is_down(component):
         return False
@@ -250,7 +252,7 @@ def _has_grown(now: Amount, before: Amount | None) -> bool:
     )
 
 
-def _out_of_slots(occupancies: Iterable[tuple[Component, Occupancy]]) -> Iterator[OutOfSlots]:
+def _out_of_workers(occupancies: Iterable[tuple[Component, Occupancy]]) -> Iterator[OutOfSlots]:
     """Yield the components whose slots are all in use."""
     for service, occupancy in occupancies:
         if occupancy.is_full and occupancy.slots is not None:
@@ -261,11 +263,15 @@ def _out_of_slots(occupancies: Iterable[tuple[Component, Occupancy]]) -> Iterato
 
 def _find_ejections(figures: OutageModel, state: Cascade) -> Iterator[Ejected]:
     """Yield the services whose balancers eject healthy instances because requests wait for the slow part."""
-    if state.loss.slow and (ejectable := [caller for caller in state.answers.callers if ejecting(caller)]):
-        delays = delays_in(figures, state)
-        for service in ejectable:
-            if count := instances_left(figures, state.loss, service, strained=False):
-                yield from ejected(service, count, delays, figures.capacity.load)
+    if not state.loss.slow:
+        return
+    ejectable = [caller for caller in state.answers.callers if ejecting(caller)]
+    if not ejectable:
+        return
+    delays = delays_in(figures, state)
+    for service in ejectable:
+        if count := instances_left(figures, state.loss, service, strained=False):
+            yield from ejected(service, count, delays, figures.capacity.load)
 
 
 def has_capacity(component: Component) -> bool:
@@ -303,7 +309,8 @@ def strained(figures: OutageModel, end: Cascade) -> list[Component]:
 def _loses_capacity(figures: OutageModel, loss: Loss, component: Component) -> bool:
     if isinstance(component, Service):
         return True
-    after, before = (use_after(figures, case, component, lambda _: _PROBE_LOAD) for case in (loss, Loss()))
+    after = use_after(figures, loss, component, lambda _: _PROBE_LOAD)
+    before = use_after(figures, Loss(), component, lambda _: _PROBE_LOAD)
     return after != before
 
 
@@ -329,26 +336,22 @@ def if_hanging(figures: OutageModel, end: Cascade) -> Cascade:
     contention = Contention(figures, end.loss, end.answers, end.refused)
     hanging = Hanging()
     occupancies = (*contention.occupancies(hanging).values(), *contention.networks(hanging).values())
-    fills = any(occupancy.is_full or occupancy.pools for occupancy in occupancies) or any(
-        contention.connections(hanging)
-    )
-    return cascade(figures, replace(end.loss, slow=True)) if fills else end
+    is_exhausted = any(occupancy.is_full or occupancy.pools for occupancy in occupancies)
+    if is_exhausted or any(contention.connections(hanging)):
+        return cascade(figures, replace(end.loss, slow=True))
+    return end
 
 
 def hanging_in(figures: OutageModel, state: Cascade) -> Hanging:
     """Return what makes calls wait in this state: hung components and instances, and full pools."""
-    counts = (
-        (component, hung, figures.capacity.most_at_peak(component))
-        for component, hung in state.loss.instances
-        if state.loss.slow
-    )
-    shares = {
-        component: hung / count.value
-        for component, hung, count in counts
-        if isinstance(count, Known) and state.refused[component]
-    }
-    own_pools = by_call(pool for pool in state.full_pools.values() if pool.server is None)
-    return Hanging(state.loss.slow, shares, own_pools, state.unstated, state.full_servers)
+    hung_shares = {}
+    if state.loss.slow:
+        for component, hung in state.loss.instances:
+            count = figures.capacity.most_at_peak(component)
+            if isinstance(count, Known) and state.refused[component]:
+                hung_shares[component] = hung / count.value
+    client_pools = by_call(pool for pool in state.full_pools.values() if pool.server is None)
+    return Hanging(state.loss.slow, hung_shares, client_pools, state.unstated, state.full_servers)
 
 
 def delays_in(figures: OutageModel, end: Cascade) -> Delays:

@@ -53,9 +53,8 @@ class CommonCauses:
         """Return the extra failing share for each component's instances, and for each kind of failure domain."""
         figures = self._figures
         added = dict[object, float]()
-        by_placement: dict[
-            tuple[int, int], list[tuple[str | None, float]]
-        ] = {}  # equal copies in equal places add the same
+        # Components with the same replicas in the same domains share one result.
+        by_placement: dict[tuple[int, int], list[tuple[str | None, float]]] = {}
         for component in filter(needed.__contains__, counted):
             placed = id(figures.parts.own(component)), id(figures.losses.shares(component))
             if placed not in by_placement:
@@ -96,25 +95,20 @@ def _extra_downtime_of_copies(
     Domains are keyed by kind, because one cause hits the zones of all components. The stated `causes` are already part
     of the availability.
     """
-    model = figures.parts.own(component)
+    replicas = figures.parts.own(component)
     downtime = time_lost(figures, component)
-    if not isinstance(model, Copies) or downtime is None:
+    if not isinstance(replicas, Copies) or downtime is None:
         return
     yield None, downtime.high - downtime.low
-    spread = [domain for domain in figures.losses.shares(component) if domain in model.domains]
+    spread = [domain for domain in figures.losses.shares(component) if domain in replicas.domains]
     for kind in dict.fromkeys(domain.kind for domain in spread):
         group: tuple[Domain, ...] = tuple(domain for domain in spread if domain.kind == kind)
-        counted = max(needed.get(domain, 0.0) for domain in group)
+        already_failing = max(needed.get(domain, 0.0) for domain in group)
         if len(group) > 1:
             stated_cause = max((cause for domains, cause in causes.items() if domains.issuperset(group)), default=0.0)
-            yield (
-                kind,
-                (1 - counted)
-                * (
-                    _extra_downtime_of_group(figures, group, 1 - model.common.low)
-                    - _extra_downtime_of_group(figures, group, stated_cause)
-                ),
-            )
+            worst_case = _extra_downtime_of_group(figures, group, 1 - replicas.common.low)
+            declared = _extra_downtime_of_group(figures, group, stated_cause)
+            yield kind, (1 - already_failing) * (worst_case - declared)
 
 
 def _extra_downtime_of_group(figures: OutageModel, group: tuple[Element, ...], cause: float) -> float:

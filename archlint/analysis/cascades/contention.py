@@ -46,7 +46,6 @@ from archlint.system.elements import (
     Network,
     Publish,
     Service,
-    given,
     present,
     stated,
 )
@@ -57,7 +56,7 @@ POOLS_IN_A_ROW = 8
 
 
 class Contention:
-    """The load and its use of slots and pools after a loss, given who answers and who refuses which share."""
+    """The load after a loss, and its use of workers and pools, given the requests that fail or are rejected."""
 
     def __init__(
         self, figures: OutageModel, loss: Loss, answers: FailureRates, refused: Mapping[Component, float]
@@ -118,19 +117,20 @@ class Contention:
     def connections(self, hanging: Hanging) -> Iterator[FullPool]:
         """Yield the calls for which a pooler or a store has too few connections after the loss, as full pools."""
         concerned = (*self._answers.callers, *self.added)
-        if not (
-            servers := [candidate for candidate in servers_used(concerned) if not self._answers.is_down(candidate)]
-        ):
+        servers = [server for server in servers_used(concerned) if not self._answers.is_down(server)]
+        if not servers:
             return
-        delays = self._delays(replace(hanging, pools={}, servers={}))  # who waits for a connection holds none
+        delays = self._delays(replace(hanging, pools={}, servers={}))  # a queued request holds no connection
         for server in servers:
             calls = (call for call in calls_sharing(server) if not self._answers.is_down(call.caller))
             uses = {call: self._connection_use(call, delays) for call in calls}
-            nodes = usual = stated(server.spec, "shards") or 1
             if isinstance(server, Network):
-                usual = serving_nodes(server)
+                healthy_nodes = serving_nodes(server)
                 nodes = serving_nodes(server, self._instances_left(server))
-            yield from short_of_connections(server, nodes, uses, self._instances_left, strained=nodes < usual)
+            else:
+                healthy_nodes = stated(server.spec, "shards") or 1
+                nodes = healthy_nodes
+            yield from short_of_connections(server, nodes, uses, self._instances_left, strained=nodes < healthy_nodes)
 
     def _connection_use(self, call: Call, delays: Delays) -> ConnectionUse:
         """Return the call's rate, and the connections that it keeps busy now and before the loss."""
@@ -167,25 +167,34 @@ class Contention:
         return {network: self._network_occupancy(network, delays, hanging) for network in networks}
 
     def _network_occupancy(self, network: Network, delays: Delays, hanging: Hanging) -> Occupancy:
+        """Return the requests in flight in a network, from the calls and flows that pass through it."""
         waiting_by_call = dict[Call, float]()
-        usual_slots = 0.0
-        for call in (call for call in calls_at(network) if call.spec.phase == "runtime"):
-            rate = 0.0 if self._answers.is_down(call.caller) else self._call_rates(call.caller)[0][call]
-            waiting_by_call[call], usual_slots = (
-                self._waiting_requests(call, rate, delays),
-                usual_slots + rate * hold_time((call, call.targets[0])),
-            )
+        healthy_in_flight = 0.0
+        for call in calls_at(network):
+            if call.spec.phase != "runtime":
+                continue
+            rate = 0.0
+            if not self._answers.is_down(call.caller):
+                rates, _ = self._call_rates(call.caller)
+                rate = rates[call]
+            waiting_by_call[call] = self._waiting_requests(call, rate, delays)
+            healthy_in_flight += rate * hold_time((call, call.targets[0]))
         for entry in dict.fromkeys(flow.entry for flow in network.system.flows.values() if flow.entry is not None):
             hangs = hanging.down and self._answers.is_down(entry)
-            for entry_call in (entry_call for entry_call in ways_in(entry).values() if network in entry_call.through):
+            for entry_call in ways_in(entry).values():
+                if network not in entry_call.through:
+                    continue
                 limit = min(PATIENCE, *map(longest_wait, entry_call.through))
-                for flow in (flow for flow in causes_of(entry_call).flows if flow.spec.peak):
+                for flow in causes_of(entry_call).flows:
+                    peak = flow.spec.peak
+                    if not peak:
+                        continue
                     wait = {limit: 1.0} if hangs else delays.for_flow(flow).wait(entry)
-                    seconds = math.fsum(min(time, limit) * share for time, share in wait.items())
-                    waiting_by_call[entry_call] = waiting_by_call.get(entry_call, 0.0) + given(flow.spec.peak) * seconds
-                    usual_slots += given(flow.spec.peak) * (usual_time(entry) or 0.0)
+                    mean_wait = math.fsum(min(time, limit) * share for time, share in wait.items())
+                    waiting_by_call[entry_call] = waiting_by_call.get(entry_call, 0.0) + peak * mean_wait
+                    healthy_in_flight += peak * (usual_time(entry) or 0.0)
         waiting = {call: count for call, count in waiting_by_call.items() if count}
-        return Occupancy(_concurrency_limit(network), waiting, usual_slots, ())
+        return Occupancy(_concurrency_limit(network), held=waiting, other=healthy_in_flight, pools=())
 
     def _instances_left(self, caller: Component) -> int | None:
         """Return the caller's number of instances after the loss, or None if that is unknown."""
@@ -240,11 +249,12 @@ class Contention:
     def _awaited_publish_rates(self, service: Service, requests: float) -> Iterator[tuple[Call, float]]:
         """Yield each publish that requests wait for, as a call, with the requests a second that make it."""
         for edge in service.outgoing:
-            if isinstance(item := edge.item, Publish) and (call := self._figures.losses.graph.awaited_on(edge)):
-                yield (
-                    call,
-                    self._send_rate(item, requests) / max(1.0, item.spec.per_request or 1.0, item.spec.batch or 1),
-                )
+            publish = edge.item
+            if not isinstance(publish, Publish):
+                continue
+            if call := self._figures.losses.graph.awaited_on(edge):
+                messages_per_request = max(1.0, publish.spec.per_request or 1.0, publish.spec.batch or 1)
+                yield call, self._send_rate(publish, requests) / messages_per_request
 
     def _send_rate(self, call: Call | Publish, requests: float) -> float:
         """Return the rate of a call or publish before its owner refuses any requests, or 0 if it is unknown."""
@@ -256,9 +266,9 @@ class Contention:
         return rate.value if periodic_rate(call) is not None else rate.value / self._traffic.serving(call.owner)
 
     def _share_not_counted_by_cache(self, call: Call) -> float:
-        """Return the share of the call that counts: 1, or only the part beyond misses if a cache before it is down.
+        """Return the share of a call to a store that isn't already counted as bypassing a failed cache.
 
-        The reads for a cache's misses are among the reads that pass the cache while it is down.
+        While a cache is down, all its reads go to the store, and they include the misses that this call stands for.
         """
         beyond = beyond_misses(call)
         return beyond if beyond < 1 and any(map(self._answers.is_down, _caches_before(call))) else 1.0
@@ -271,9 +281,9 @@ class Contention:
         if any(seconds and restriction_of(call) for call, seconds in waits.items()):
             weighted: dict[Call, list[tuple[float, float]]] = {}
             for system in figures.losses.systems.values():
-                for flow in (
-                    candidate for candidate in system.flows.values() if candidate.entry in self._answers.callers
-                ):
+                for flow in system.flows.values():
+                    if flow.entry not in self._answers.callers:
+                        continue
                     for call, wait in delays.for_flow(flow).of_call.items():
                         weighted.setdefault(call, []).append((float(flow.spec.peak or 1.0), mean(wait)))
             for call, pairs in weighted.items():
@@ -300,10 +310,10 @@ class Contention:
 
 
 def has_slots_or_pools(service: Service) -> bool:
-    """Return whether the service states slots or a pool that waiting calls can fill."""
-    slots = getattr(service.spec.capacity, "concurrency", None)
-    waits = bool(service.calls or service.publishes)
-    return (waits and slots is not None) or any(call.spec.pool is not None for call in service.calls)
+    """Return whether the service declares a concurrency limit or a pool that waiting calls can exhaust."""
+    concurrency = getattr(service.spec.capacity, "concurrency", None)
+    has_dependencies = bool(service.calls or service.publishes)
+    return (has_dependencies and concurrency is not None) or any(call.spec.pool is not None for call in service.calls)
 
 
 def _concurrency_limit(network: Network) -> float | None:
@@ -321,7 +331,7 @@ def networks_before(components: Iterable[Component]) -> list[Network]:
 
 
 def can_fill(components: Collection[Component]) -> bool:
-    """Return whether waiting calls of these components can fill any stated slots, pool, server or network."""
+    """Return whether these components' waiting calls can exhaust any declared workers, pool, server or network."""
     has_own = any(isinstance(component, Service) and has_slots_or_pools(component) for component in components)
     return has_own or bool(servers_used(components)) or any(map(_concurrency_limit, networks_before(components)))
 

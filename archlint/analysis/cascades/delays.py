@@ -78,7 +78,7 @@ class Delays:
     ) -> None:
         self._hanging = hanging or Hanging()
         self._answers = answers
-        self._ways = ways
+        self._graph = ways
         self._capacity = capacity
         self._retries = retries
         self.flow = flow
@@ -87,16 +87,15 @@ class Delays:
         self.of_component: dict[Component, Wait] = {}
         self.of_call: dict[Call, Wait] = {}
         self.unknown: list[Call] = []
-        for component in postorder(
-            self._without_shared(answers.callers if self._entry is None else (self._entry,)), self._next_to_solve
-        ):
+        starts = answers.callers if self._entry is None else (self._entry,)
+        for component in postorder(self._without_shared(starts), self._next_to_solve):
             self.of_component[component] = self._compute_wait(component)
 
     def for_flow(self, flow: Flow | None) -> Delays:
         """Return the waits of one flow, which reuse these waits of any flow. For None, return these waits."""
         if flow is None:
             return self
-        return Delays(self._answers, self._ways, self._capacity, self._retries, flow, self, self._hanging)
+        return Delays(self._answers, self._graph, self._capacity, self._retries, flow, self, self._hanging)
 
     def wait(self, component: Component) -> Wait:
         """Return how long the requests to the component wait, as shares by seconds."""
@@ -114,12 +113,10 @@ class Delays:
         """Yield the calls that a request to the component may have to wait for, each with its edge."""
         if self._answers.is_down(component):
             return
-        for edge in self._ways.out_of(component, self.flow, entered=component is self._entry):
-            if (call := self._ways.awaited_on(edge)) is None or not holds_a_slot(call):
+        for edge in self._graph.out_of(component, self.flow, entered=component is self._entry):
+            if (call := self._graph.awaited_on(edge)) is None or not holds_a_slot(call):
                 continue
-            may_wait = any(
-                component_on_path in self._answers.callers for component_on_path in (*edge.targets, *call.through)
-            )
+            may_wait = any(hop in self._answers.callers for hop in (*edge.targets, *call.through))
             is_queued = call in self._hanging.pools or call in self._hanging.servers
             if (may_wait or is_queued) and not is_bounded(call, self._capacity):
                 yield call, edge
@@ -139,7 +136,7 @@ class Delays:
 
     def _hosts_and_hard_dependencies(self, component: Component) -> Iterator[Component]:
         """Yield what the component runs on or depends on without a call, unless something takes over for that."""
-        for edge in self._ways.out_of(component, None, entered=False):
+        for edge in self._graph.out_of(component, None, entered=False):
             if edge.kind in ("runs_on", "depends_on") and edge.hard and len(edge.targets) == 1:
                 yield from (host for host in edge.targets if not self._answers.taking_over(host))
 
@@ -148,16 +145,19 @@ class Delays:
         if self.hangs(call):
             return self._wait_of_hung_call(call)
         wait = _add_pool_wait(self._wait_from_targets(call), self._hanging.servers.get(call))
-        hung = max((self._hung_share(call, target) for target in (*call.targets, *call.through)), default=0.0)
+        hung_share = max((self._hung_share(call, target) for target in (*call.targets, *call.through)), default=0.0)
+        # Without outlier ejection, each hung target keeps getting its share of the calls.
         if self._hanging.down and len(call.targets) > 1 and not works(call.spec.outlier_ejection):
-            hung = max(hung, sum(map(self._is_hung, call.targets)) / len(call.targets))
-        if not hung:
+            hung_share = max(hung_share, sum(map(self._is_hung, call.targets)) / len(call.targets))
+        if not hung_share:
             return wait
-        (longest,) = self._wait_of_hung_call(call)
-        per_try = try_limit(call)
-        if isinstance(per_try, Known) and hung < 1:  # the next try may be answered
-            longest = min(longest, per_try.value * rounds(call) / (1 - hung))
-        return _merge_waits([(longest, hung), *((seconds, share * (1 - hung)) for seconds, share in wait.items())])
+        (hung_wait,) = self._wait_of_hung_call(call)
+        attempt_timeout = try_limit(call)
+        if isinstance(attempt_timeout, Known) and hung_share < 1:  # the next try may be answered
+            hung_wait = min(hung_wait, attempt_timeout.value * rounds(call) / (1 - hung_share))
+        return _merge_waits(
+            [(hung_wait, hung_share), *((seconds, share * (1 - hung_share)) for seconds, share in wait.items())]
+        )
 
     def _hung_share(self, call: Call, target: Component) -> float:
         """Return the share of tries that the target never answers: at hung instances or, for a cache, as misses."""
@@ -183,11 +183,18 @@ class Delays:
             return _wait_of_share(self.wait(component.backed_by), self._miss_share(component))
         waits: dict[Call, Wait] = {}
         for call, edge in self.calls(component):
-            wait = self.of_call[call] = self.of_admitted(call)
+            wait = self.of_admitted(call)
+            self.of_call[call] = wait
             waits[call] = _wait_of_share(_add_pool_wait(wait, self._hanging.pools.get(call)), self.share(edge))
         total = NO_WAIT
-        for wait in (max((waits[call] for call in stage), key=mean) for stage in stages(waits)):
-            total = _merge_waits((earlier + later, p * q) for earlier, p in total.items() for later, q in wait.items())
+        # A stage's calls run in parallel, so its slowest one counts. The stages' waits add up.
+        for stage in stages(waits):
+            slowest = max((waits[call] for call in stage), key=mean)
+            total = _merge_waits(
+                (elapsed + seconds, elapsed_share * share)
+                for elapsed, elapsed_share in total.items()
+                for seconds, share in slowest.items()
+            )
         return total
 
     def _wait_of_hung_call(self, call: Call) -> Wait:
@@ -207,28 +214,26 @@ class Delays:
         return {seconds: 1.0}
 
     def _wait_from_targets(self, call: Call) -> Wait:
-        """Return the wait that the call inherits from its targets. A wait longer than one try uses up all tries."""
-        per_try = try_limit(call)
+        """Return the wait that the call inherits from its targets. If one attempt times out, all of them do."""
+        attempt_timeout = try_limit(call)
         total_limit = time_waited(call, self._retries)
-        limit = per_try.value if isinstance(per_try, Known) else math.inf
+        limit = attempt_timeout.value if isinstance(attempt_timeout, Known) else math.inf
         longest = total_limit.value if isinstance(total_limit, Known) else limit * rounds(call)
         working = [target for target in call.targets if not self._answers.is_down(target)]
         if not working or not _waits_for_misses(call):
             return NO_WAIT
-        return _merge_waits(
-            (
-                longest
-                if min(seconds, target_limit) > limit
-                else min(longest, min(seconds, target_limit) * rounds(call)),
-                share / len(working),
-            )
-            for target, target_limit in zip(working, map(request_limit, working), strict=True)
-            for seconds, share in self.wait(target).items()
-        )
+        waits = []
+        for target in working:
+            target_limit = request_limit(target)
+            for seconds, share in self.wait(target).items():
+                one_attempt = min(seconds, target_limit)
+                waited = longest if one_attempt > limit else min(longest, one_attempt * rounds(call))
+                waits.append((waited, share / len(working)))
+        return _merge_waits(waits)
 
 
 def _waits_for_misses(call: Call) -> bool:
-    """Return False for a call to a cache whose store the caller reads with a separate call, and else True."""
+    """Return whether the call also waits for cache misses. It doesn't if the caller reads the store itself."""
     cache = call.target
     return not isinstance(cache, Cache) or not any(cache.backed_by in sibling.targets for sibling in call.caller.calls)
 
@@ -254,6 +259,7 @@ def _merge_waits(parts: Iterable[tuple[float, float]]) -> Wait:
         if share > 0:
             shares[seconds] += share
     if len(shares) > MOST_TIMES:
+        # Merge the longest waits into one, at their mean.
         longest = {seconds: shares.pop(seconds) for seconds in sorted(shares)[MOST_TIMES - 1 :]}
         shares[mean(longest) / sum(longest.values())] += sum(longest.values())
     return shares

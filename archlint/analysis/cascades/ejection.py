@@ -14,7 +14,7 @@ from archlint.analysis.timing.balancers import Balancer, balancer_of
 from archlint.analysis.timing.proxies import passes_on
 from archlint.analysis.values import Known
 from archlint.records import dataclass
-from archlint.system.elements import Call, Component, Flow, given
+from archlint.system.elements import Call, Component, Flow
 
 NOTICEABLE = 0.01
 """Ejection counts if all instances are out for at least this share of the time."""
@@ -67,23 +67,26 @@ def _late_request_rate(
         and arrival.caller.entered_by
         and not arrival.caller.incoming_calls
     ):
+        # The caller only forwards its flows' requests, so add up those flows.
         flows = (flow for flow in arrival.caller.entered_by if request_makes(arrival, flow) is not False)
         return math.fsum(
             arrival.share(flow) * _late_request_rate(flow, component, limit, delays_of, load) for flow in flows
         )
     if isinstance(arrival, Flow):
         return (arrival.spec.peak or 0.0) * _share_waiting_longer(limit, delays_of(arrival).wait(component))
-    rate = calls.value if isinstance(calls := load.of_call(arrival), Known) else 0.0
-    flows = (
-        flow for flow in arrival.system.flows.values() if flow.spec.peak and request_makes(arrival, flow) is not False
-    )
-    flow_waits = ((given(flow.spec.peak), delays_of(flow).of_component.get(component)) for flow in flows)
-    waits = [(peak, wait) for peak, wait in flow_waits if wait is not None] or [(1.0, delays_of(None).wait(component))]
-    return (
-        rate
-        * math.fsum(peak * _share_waiting_longer(limit, wait) for peak, wait in waits)
-        / sum(peak for peak, _ in waits)
-    )
+    call_rate = load.of_call(arrival)
+    rate = call_rate.value if isinstance(call_rate, Known) else 0.0
+    # Weight each flow's wait by its peak rate.
+    waits: list[tuple[float, Wait]] = []
+    for flow in arrival.system.flows.values():
+        if flow.spec.peak and request_makes(arrival, flow) is not False:
+            wait = delays_of(flow).of_component.get(component)
+            if wait is not None:
+                waits.append((flow.spec.peak, wait))
+    if not waits:
+        waits = [(1.0, delays_of(None).wait(component))]
+    late_peak = math.fsum(peak * _share_waiting_longer(limit, wait) for peak, wait in waits)
+    return rate * late_peak / sum(peak for peak, _ in waits)
 
 
 def _share_waiting_longer(limit: float, wait: Wait) -> float:

@@ -66,15 +66,12 @@ class Timely:
         """Record the entry's waits, its late answers, and where its answers expire first."""
         (start, flow) = start_of(entry)
         answers = self._end.answers
-        delays = self.of_entry[entry] = self.delays.for_flow(flow)
+        delays = self.delays.for_flow(flow)
+        self.of_entry[entry] = delays
         if flow is not None:
             expired_by_call = {expired.call: expired for expired in _expired_calls(delays, answers)}
-            self._late.update(
-                {
-                    (flow, call): expired_by_call[call].share if call in expired_by_call else 0.0
-                    for call in delays.of_call
-                }
-            )
+            for call in delays.of_call:
+                self._late[flow, call] = expired_by_call[call].share if call in expired_by_call else 0.0
             deepest = _first_expiry_by_component(delays, expired_by_call.values(), deepest)
         expired_for_users = _late_answers(delays, answers, None, start)
         if expired_for_users is not None:
@@ -87,14 +84,14 @@ def _first_expiry_by_component(
     delays: Delays, expired: Iterable[Expired], shared: Mapping[Component, Expired | None]
 ) -> Mapping[Component, Expired | None]:
     """Return for each component where its answers expire first: below it, or else at one of its own calls."""
+    # Reversed, so that each caller keeps its first expired call.
     by_caller: dict[Component, Expired] = {
         expiry.call.caller: expiry for expiry in reversed(list(expired)) if expiry.call is not None
     }
     first_expiry = ChainMap(dict.fromkeys(delays.of_component), shared)  # type: ignore[arg-type]
     for component in delays.of_component:
-        first_expiry[component] = next(
-            filter(None, map(first_expiry.get, delays.called(component))), by_caller.get(component)
-        )
+        downstream_expiries = filter(None, map(first_expiry.get, delays.called(component)))
+        first_expiry[component] = next(downstream_expiries, by_caller.get(component))
     return first_expiry
 
 
@@ -114,29 +111,39 @@ def _late_answers(delays: Delays, answers: FailureRates, call: Call | None, targ
     limit = _user_deadline(target, delays.flow) if call is None else _caller_deadline(call)
     if (target_limit := request_limit(target)) < (limit or math.inf):
         limit = target_limit
+    # Without a limit, only an infinite wait is too late.
     longest = sys.float_info.max / 2 if limit is None else limit
     late_waits = {time: share for time, share in delays.wait(target).items() if exceeds(time, longest)}
     if not late_waits:
         return None
     # Requests that fail have waited too: they must not count twice.
     failing = answers.failing(target) if call is not None or delays.flow is None else answers.failing(delays.flow)
-    if not exceeds(sum(late_waits.values()), failing):
+    late_share = sum(late_waits.values())
+    if not exceeds(late_share, failing):
         return None
-    return Expired(call, target, max(late_waits), limit, min(1.0, (sum(late_waits.values()) - failing) / (1 - failing)))
+    share_of_successes = min(1.0, (late_share - failing) / (1 - failing))
+    return Expired(call, target, max(late_waits), limit, share_of_successes)
 
 
 def _user_deadline(start: Component, flow: Flow | None) -> float | None:
     """Return the seconds that the most patient client waits, or a proxy before the flow if that is less."""
-    calls = (edge.item for edge in start.incoming if isinstance(edge.source, Client))
-    limits = [_caller_deadline(call) for call in calls if isinstance(call, Call)]
-    client_limit = None if None in limits else max(filter(None, limits), default=None)
-    proxies = (
-        annotated_wait(network, (start,)) or longest_wait(network) for network in (() if flow is None else flow.through)
-    )
-    return min((limit for limit in (client_limit, *proxies) if limit and limit < math.inf), default=None)
+    client_deadlines = [
+        _caller_deadline(edge.item)
+        for edge in start.incoming
+        if isinstance(edge.source, Client) and isinstance(edge.item, Call)
+    ]
+    limits: list[float | None] = []
+    if None not in client_deadlines:  # None is a client that waits forever
+        limits.append(max(filter(None, client_deadlines), default=None))
+    if flow is not None:
+        limits += [annotated_wait(proxy, (start,)) or longest_wait(proxy) for proxy in flow.through]
+    return min((limit for limit in limits if limit and limit < math.inf), default=None)
 
 
 def _caller_deadline(call: Call) -> float | None:
     """Return the seconds until the caller, or a proxy on the way, gives up; None without a limit."""
     end = given_up_after(call)
-    return end[0] if end is not None and end[0] < math.inf else None
+    if end is None:
+        return None
+    seconds = end[0]
+    return seconds if seconds < math.inf else None

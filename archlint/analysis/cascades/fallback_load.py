@@ -37,7 +37,7 @@ class TakenOver:
 
 
 @dataclass(slots=True)
-class _Added:
+class _AddedLoad:
     amount: Amount = field(default_factory=Amount)
     calls: list[Call] = field(default_factory=list)
 
@@ -50,19 +50,18 @@ def taken_over(component: Component, load: Load) -> list[TakenOver]:
     usual = load.solution.handled.get(component)
     if usual is None:
         return []
-    added: dict[Component, _Added] = {}
+    added: dict[Component, _AddedLoad] = {}
     for lost, call, rate in _redirected_calls(component, load):
-        extra = added.setdefault(lost, _Added())
+        extra = added.setdefault(lost, _AddedLoad())
         extra.amount.add(RunningSum(rate), call.access)
         extra.calls.append(call)
     for edge in component.incoming:
-        if (
-            edge.kind == "failover_to"
-            and (source_load := load.solution.handled.get(edge.source))
-            and source_load.total.value
-        ):
-            # Its stated load, flows and cache misses move too, not only calls.
-            added.setdefault(edge.source, _Added()).amount = source_load
+        if edge.kind != "failover_to":
+            continue
+        source_load = load.solution.handled.get(edge.source)
+        if source_load and source_load.total.value:
+            # A failover moves the declared load, flows and cache misses too, not only calls.
+            added.setdefault(edge.source, _AddedLoad()).amount = source_load
     cases = []
     for lost, extra in added.items():
         after = Amount(sources=1)
@@ -84,17 +83,17 @@ def taking(
 
     With `load`, a topic shares its broker with the other topics.
     """
-    others = {} if load is None else load.solution.handled
-    use = fullest_use(component, lambda part: after if part is component else others.get(part, NOTHING), load=load)
+    other_loads = {} if load is None else load.solution.handled
+    use = fullest_use(component, lambda part: after if part is component else other_loads.get(part, NOTHING), load=load)
     use = use or _estimated_use(component, after)
     if use is None:
         return None
-    refuses = serves_under_overload(component)
+    rejects_excess = serves_under_overload(component)
     # The load before must be of the same kind: reads or writes, or the messages of all of a broker's topics.
     if not isinstance(component, Datastore | Cache):
-        return TakenOver(lost, calls, use.load - after.total.value + usual.total.value, use, refuses)
+        return TakenOver(lost, calls, use.load - after.total.value + usual.total.value, use, rejects_excess)
     before = next(kind for kind in capacity_usages(component, lambda _: usual) if kind.field == use.field)
-    return TakenOver(lost, calls, before.peak, use, refuses, before.available)
+    return TakenOver(lost, calls, before.peak, use, rejects_excess, before.available)
 
 
 def _estimated_use(component: Component, load: Amount) -> Use | None:
@@ -117,18 +116,17 @@ def _redirected_calls(component: Component, load: Load) -> Iterator[tuple[Compon
             if not (isinstance(lost, Cache) and lost.backed_by is component):  # PRM112 reports what a cold cache sends
                 yield lost, call, rate.value
         elif component in edge.targets and len(edge.targets) > 1:
-            share = 1 / (len(edge.targets) - 1) - 1 / len(edge.targets)
-            yield from (
-                (other_target, call, rate.value * share)
-                for other_target in edge.targets
-                if other_target is not component
-            )
+            # The load is spread over one target fewer.
+            added_share = 1 / (len(edge.targets) - 1) - 1 / len(edge.targets)
+            for lost in edge.targets:
+                if lost is not component:
+                    yield lost, call, rate.value * added_share
     for edge in component.incoming:
         if edge.kind == "failover_to" and component in failover_targets(edge.source):
             for other_edge in edge.source.incoming:
                 source_call = other_edge.item
-                call_rate = (
-                    load.of_call(source_call) if other_edge.kind == "call" and isinstance(source_call, Call) else None
-                )
-                if isinstance(source_call, Call) and isinstance(call_rate, Known):
+                if other_edge.kind != "call" or not isinstance(source_call, Call):
+                    continue
+                call_rate = load.of_call(source_call)
+                if isinstance(call_rate, Known):
                     yield edge.source, source_call, call_rate.value / len(other_edge.targets)

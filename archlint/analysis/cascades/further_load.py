@@ -62,8 +62,11 @@ def _substitutes_of(call: Call) -> list[Component]:
     # PRM112 reports the load of a lost cache on its store.
     backing_stores = {target.backed_by for target in call.targets if isinstance(target, Cache)}
     substitutes = [fallback for fallback in call.fallbacks if fallback is not None and fallback not in backing_stores]
-    substitutes += (standby for target in call.targets for standby in failover_targets(target))
-    return [*substitutes, *call.targets] if len(call.targets) > 1 else substitutes
+    for target in call.targets:
+        substitutes += failover_targets(target)
+    if len(call.targets) > 1:  # `any_of` targets stand in for each other
+        substitutes += call.targets
+    return substitutes
 
 
 class _AllAtOnce(TrafficMap):
@@ -116,8 +119,12 @@ def _candidate_losses(
     losses: dict[System, dict[Component, list[Call]]] = {system: {} for system in by_system}
     for call, call_substitutes in substitutes.items():
         systems = {system for substitute in call_substitutes for system in leads_to.get(substitute, ())}
-        for lost in _needed_by(call) if systems else ():
-            for system in () if isinstance(lost, Cache) and lost.backed_by else systems:
+        if not systems:
+            continue
+        for lost in _needed_by(call):
+            if isinstance(lost, Cache) and lost.backed_by:
+                continue  # PRM112 reports the load of a lost cache on its store
+            for system in systems:
                 losses[system].setdefault(lost, []).append(call)
     return losses
 
@@ -157,14 +164,11 @@ def _first_overloads(
         for component in _with_downstream(substitutes, load)
         if (overload := _overload(component, lost, calls, load, now))
     }
-    hidden = set(
-        _with_downstream((target for component in overloads for target in load.downstream.get(component, ())), load)
-    )
-    yield from (
-        (component, overload)
-        for component, overload in overloads.items()
-        if component not in hidden and answers.failing(component) < 1
-    )
+    next_hops = [target for component in overloads for target in load.downstream.get(component, ())]
+    behind_overload = set(_with_downstream(next_hops, load))
+    for component, overload in overloads.items():
+        if component not in behind_overload and answers.failing(component) < 1:
+            yield component, overload
 
 
 def _overload(

@@ -50,7 +50,9 @@ class Use:
     @property
     def share(self) -> float:
         """Return the utilisation, load / capacity. It is infinite for a load without capacity."""
-        return self.load / self.capacity if self.capacity else float("inf") if self.load else 0.0
+        if self.capacity:
+            return self.load / self.capacity
+        return math.inf if self.load else 0.0
 
 
 def fullest_use(
@@ -65,6 +67,7 @@ def fullest_use(
         return None
     usage = fullest(usages)
     if isinstance(usage.element, Broker) and usage.unit == "B/s":
+        # Convert the broker's limit in bytes into messages per second.
         messages = sum(amounts(topic).total.value for topic in usage.element.topics.values())
         return Use(messages, messages / usage.used if usage.used else math.inf, field=usage.field)
     return Use(usage.peak, max(0.0, usage.available), taken=usage.taken, field=usage.field)

@@ -101,15 +101,18 @@ class LostTimes:
             down = time_lost(self._figures, cause)
             weighted.append((0.0 if down is None else down.low, 1.0 - brief.usual))
         total = math.fsum(down for down, _ in weighted)
-        return math.fsum(down * part for down, part in weighted) / total if total else weighted[0][1]
+        if not total:
+            _, share_of_element = weighted[0]
+            return share_of_element
+        return math.fsum(down * late_share for down, late_share in weighted) / total
 
     def _downtime_with_domains(self, element: Element) -> Ends | None:
         """Return the element's share of downtime, including that of the domains which contain nothing else."""
         downtime = time_lost(self._figures, element)
         if downtime is None or isinstance(element, Domain):
             return downtime
-        domain_figures = map(self._figures.parts.figure_of_domain, self._exclusive_domains(element))
-        up = math.prod(figure.usual for figure in domain_figures if figure is not None)
+        domain_estimates = map(self._figures.parts.figure_of_domain, self._exclusive_domains(element))
+        up = math.prod(figure.usual for figure in domain_estimates if figure is not None)
         up *= self._leader_availability(element) * self._topic_availability(element)
         return Ends(1 - (1 - downtime.low) * up, 1 - (1 - downtime.high) * up)
 
@@ -144,8 +147,8 @@ class LostTimes:
         component = elements[0]
         if len(elements) > 1 or isinstance(component, Domain):
             return ()
-        in_own_figure = self._figures.parts.whole_domains(component)
-        return tuple(domain for domain in self._exclusive_domains(component) if domain not in in_own_figure)
+        already_included = self._figures.parts.whole_domains(component)
+        return tuple(domain for domain in self._exclusive_domains(component) if domain not in already_included)
 
     def _exclusive_domains(self, component: Component) -> list[Domain]:
         """Return the domains that contain only this component and have a known availability."""

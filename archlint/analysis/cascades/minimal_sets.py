@@ -127,8 +127,10 @@ def failure_sets(figures: OutageModel, entries: Sequence[Flow | Component]) -> F
         _add_stops(stops_by_set, [entry], singles)
         if not is_complete:
             too_large.append(entry)
-    for _, (first, *same) in groupby(entries, key=lambda entry: id(pairs[entry])):  # they may share ten thousand
-        _add_stops(stops_by_set, [first, *same], pairs[first])
+    # Entries may share one mapping of ten thousand pairs, so process it once for all of them.
+    for _, group in groupby(entries, key=lambda entry: id(pairs[entry])):
+        sharing_pairs = list(group)
+        _add_stops(stops_by_set, sharing_pairs, pairs[sharing_pairs[0]])
     for store in figures.losses.read_groups:
         if stops := stops_by_set.get((store,)):
             part = sets.times.share_for_reads(store)
@@ -150,7 +152,7 @@ def _for_reader(stop: Stops, part: float) -> Stops:
 
 
 def _add_failovers(figures: OutageModel, sets: MinimalSets, stops_by_set: dict[_LossSet, list[Stops]]) -> None:
-    """Let a loss count only until its failover ends, and add the places whose loss makes people fail over."""
+    """Count each loss only until its failover ends, and add the domains whose loss needs a manual failover."""
     for component in [component for component in figures.losses.components if (component,) in stops_by_set]:
         stops = stops_by_set[(component,)]
         targets = failover_targets(component)
@@ -196,13 +198,16 @@ def _add_stops(
     """Add to `stops_by_set` the effect of each of the sets on each of the entries."""
     stops: dict[_Impact, list[Stops]] = {}
     for elements, impact in sets.items():
-        stops_by_set[elements] += stops.get(impact) or stops.setdefault(
-            impact, [_make_stops(entry, impact) for entry in entries]
-        )
+        if impact not in stops:
+            stops[impact] = [_make_stops(entry, impact) for entry in entries]
+        stops_by_set[elements] += stops[impact]
 
 
 def _make_stops(entry: Entry, impact: _Impact) -> Stops:
-    return Stops(entry, impact[0], None, *impact[1:]) if isinstance(impact, tuple) else Stops(entry, impact)
+    if not isinstance(impact, tuple):
+        return Stops(entry, impact)
+    share, least, uncovered = impact
+    return Stops(entry, share, least=least, uncovered=uncovered)
 
 
 def _with_shared_tuples(stops_by_set: Mapping[_LossSet, list[Stops]]) -> Iterator[tuple[_LossSet, tuple[Stops, ...]]]:
@@ -228,8 +233,8 @@ class MinimalSets:
         self._work = work
         self._cached = CachedAnswers(figures.losses)
         self._later: dict[float, Stopping] = {}
-        self._from = cache(partial(_impact_after, self.times))  # many entries ask the same
-        self._alone: Callable[[Element], _LossSet] = cache(lambda element: (element,))
+        self._cached_impact_after = cache(partial(_impact_after, self.times))
+        self._singleton: Callable[[Element], _LossSet] = cache(lambda element: (element,))
 
     def singles(self, entry: Entry) -> dict[Element, float]:
         """Return the elements whose loss alone stops requests of the entry at once, each with the largest share."""
@@ -259,10 +264,11 @@ class MinimalSets:
         is_large = len(ages) * len(exposed_at) > self._work
         for age in ages[-1:] if is_large else ages:
             later = self._sets_at(self._stopping_after(age if age < ages[-1] else math.inf), entry)
-            since = (exposed_at, ages[0]) if is_large else ({}, age)
+            reached_at = exposed_at if is_large else {}
+            default_time = ages[0] if is_large else age
             sets = _EntrySets(
-                self._merge_later_sets(sets.singles, later.singles, *since),
-                self._merge_later_sets(sets.pairs, later.pairs, *since),
+                self._merge_later_sets(sets.singles, later.singles, reached_at, default_time),
+                self._merge_later_sets(sets.pairs, later.pairs, reached_at, default_time),
                 sets.is_complete and later.is_complete,
             )
         return sets
@@ -282,14 +288,16 @@ class MinimalSets:
             return early
         merged = dict(early)
         for elements, impact in later.items():
-            if (early_impact := merged.get(elements)) is not None and _full_impact(early_impact)[0] >= _full_impact(
-                impact
-            )[0]:
-                continue
+            early_impact = merged.get(elements)
+            if early_impact is not None:
+                early_share, _, _ = _full_impact(early_impact)
+                later_share, _, _ = _full_impact(impact)
+                if early_share >= later_share:
+                    continue
             since = exposed_at.get(elements[0], age)
             if len(elements) > 1:
                 since = max(since, exposed_at.get(elements[1], age))
-            if (stop := self._from(elements, impact, since)) is not None:
+            if (stop := self._cached_impact_after(elements, impact, since)) is not None:
                 merged[elements] = stop if early_impact is None else _combine_impacts(_full_impact(early_impact), stop)
         return merged
 
@@ -305,7 +313,7 @@ class MinimalSets:
         """Return the single losses and pairs that stop the entry at the moment that `stopping` describes."""
         widest = stopping.singles(entry)
         pairs = stopping.pairs(entry, widest)
-        singles = dict(zip(map(self._alone, widest), widest.values(), strict=True))
+        singles = dict(zip(map(self._singleton, widest), widest.values(), strict=True))
         sets = _EntrySets(singles, pairs or {}, pairs is not None)
         if not self._needs_exact_shares(stopping, entry, len(sets.singles) + len(sets.pairs)):
             return sets
@@ -313,7 +321,7 @@ class MinimalSets:
         return _EntrySets(dict(exact(sets.singles)), dict(exact(sets.pairs)), sets.is_complete)
 
     def _needs_exact_shares(self, stopping: Stopping, entry: Entry, sets: int) -> bool:
-        """Return whether the widest path may not be the share that fails, and the budget allows computing that."""
+        """Return whether calls with a `share` make the widest path inexact, and the budget allows exact shares."""
         reached = {} if sets**2 > self._work else reach([start_of(entry)], stopping.figures.losses.graph)
         return any(share_of(edge, None) < 1 for component in reached for edge in component.outgoing)
 
@@ -392,9 +400,9 @@ def failing_between(
     The ends differ because the same or different requests may make the calls with a `share`. `shared` caches results
     for other entries that ask for the same elements.
     """
-    usual = failing_without(figures, entry, elements)
-    if not 0 < usual < 1:
-        return Ends(usual, usual)
+    independent = failing_without(figures, entry, elements)
+    if not 0 < independent < 1:
+        return Ends(independent, independent)
     answers = figures.without[loss_of(elements)]
     (start, flow) = start_of(entry)
     stopped: _Stopped = dict(shared or {})
@@ -421,11 +429,13 @@ def failing_between(
         )
         is_gone = answers.is_down(node) and answers.failing(node) >= 1
         stopped[node] = {None: (1.0, 1.0)} if is_gone else all_stopped(edge_shares)
-        below = (provider for providers, _ in needs(node) for provider in providers)
-        if shared is not None and node not in answers.differing and all(map(shared.__contains__, below)):
-            shared[node] = stopped[node]  # never a cycle: each entry cuts it at another place
-    least, most = stopped[start].get(None, (usual, usual))
-    return Ends(usual, usual) if most - least < RARE else Ends(min(least, usual), max(most, usual))
+        dependencies = (provider for providers, _ in needs(node) for provider in providers)
+        if shared is not None and node not in answers.differing and all(map(shared.__contains__, dependencies)):
+            shared[node] = stopped[node]  # never caches a cycle, which each entry cuts at a different point
+    least, most = stopped[start].get(None, (independent, independent))
+    return (
+        Ends(independent, independent) if most - least < RARE else Ends(min(least, independent), max(most, independent))
+    )
 
 
 def _add_cascades(
@@ -505,8 +515,8 @@ def _split_by_budget(figures: OutageModel, fates: SharedFate, work: int) -> tupl
         if isinstance(fates.of(domain), Domain)
     )
     elements: list[Element] = [*domains, *sorted(components, key=lambda component: not _moves_load(component))]
-    room = work // max(1, len(components))
-    return elements[:room], elements[room:]
+    max_losses = work // max(1, len(components))
+    return elements[:max_losses], elements[max_losses:]
 
 
 def _immediate_share(stop: Stops | None) -> float:

@@ -120,27 +120,31 @@ class Occupancy:
 
 def occupancy(demand: Demand) -> Occupancy:
     """Return the slots that the demand needs, and the pools that are too small for the demand."""
-    usual = _tries_in_flight(_rates_by_route(demand.rates))
-    busy = _tries_in_flight(demand.answered)
+    healthy = _attempts_in_flight(_rates_by_route(demand.rates))
+    busy = _attempts_in_flight(demand.answered)
     waiting = {call: _waiting_requests(call, seconds, demand) for call, seconds in demand.waits.items()}
-    slower = [
+    slow_calls = [
         call
         for call in dict.fromkeys((*demand.calls, *waiting))
-        if waiting.get(call) or exceeds(busy.get(call, 0.0), usual.get(call, 0.0))
+        if waiting.get(call) or exceeds(busy.get(call, 0.0), healthy.get(call, 0.0))
     ]
-    held_slots = {call: waiting.get(call, 0.0) + busy.get(call, 0.0) / max(1, call.spec.parallel) for call in slower}
+    held_slots = {
+        call: waiting.get(call, 0.0) + busy.get(call, 0.0) / max(1, call.spec.parallel) for call in slow_calls
+    }
     pools = []
-    for calls, pool in _full_pools(demand, waiting, slower):
+    for calls, pool in _full_pools(demand, waiting, slow_calls):
         pools.append(pool)
+        # A full pool holds one worker per connection, plus those queued for one. Count them once, at its busiest call.
         held_slots.update(dict.fromkeys(calls, 0.0))
         held_slots[pool.call] = min(pool.size + pool.rate * pool.wait, _bulkhead_places(calls, demand.count))
     held_slots = {call: slots for call, slots in held_slots.items() if call.follows_request}
-    replaced = in_sequence({call: usual.get(call, 0.0) / max(1, call.spec.parallel) for call in held_slots})
+    # The healthy duration of these calls is part of the service time, so don't count it twice.
+    counted_twice = in_sequence({call: healthy.get(call, 0.0) / max(1, call.spec.parallel) for call in held_slots})
     slots_per_instance = stated(demand.service.spec, "capacity.concurrency")
     return Occupancy(
         None if slots_per_instance is None else float(slots_per_instance) * demand.count,
         {call: slots for call, slots in held_slots.items() if slots},
-        max(0.0, demand.requests * slot_time(demand.service) - replaced),
+        max(0.0, demand.requests * slot_time(demand.service) - counted_twice),
         tuple(pools),
     )
 
@@ -191,12 +195,14 @@ def slot_time(service: Service) -> float:
 def _time_by_flows(service: Service) -> float:
     """Return the mean latency of the operations that the service's flows name, weighted by their peaks."""
     rates = [(flow.spec.peak or 0.0, service.operations.get(flow.spec.operation or "")) for flow in service.entered_by]
-    busy = sum(
+    in_flight: float = sum(
         rate * (stated(operation, "latency.mean") or stated(operation, "latency.p50") or 0.0)
         for rate, operation in rates
         if operation
     )
-    return busy and busy / sum(rate for rate, _ in rates)
+    if not in_flight:
+        return 0.0
+    return in_flight / sum(rate for rate, _ in rates)
 
 
 def carrier(route: Route) -> Call | None:
@@ -210,6 +216,7 @@ def carrier(route: Route) -> Call | None:
     siblings = [
         sibling for sibling in call.caller.calls if target in sibling.targets and sibling.spec.phase == "runtime"
     ]
+    # Prefer a call with the same kind of access, then one that declares a pool.
     return min(siblings, key=lambda sibling: (sibling.access != call.access, sibling.spec.pool is None), default=None)
 
 
@@ -227,7 +234,10 @@ def hold_time(route: Route) -> float:
     """Return the mean seconds for which a healthy try holds a connection, or 0 if nothing states that."""
     call = carrier(route)
     hold = None if call is None else present(stated(call.spec, "pool.hold"))
-    return float((usual_time(route[1]) or 0.0) if hold is None else hold)
+    if hold is not None:
+        return float(hold)
+    _, target = route
+    return float(usual_time(target) or 0.0)
 
 
 def _rates_by_route(rates: Mapping[Call, float]) -> dict[Route, float]:
@@ -235,7 +245,7 @@ def _rates_by_route(rates: Mapping[Call, float]) -> dict[Route, float]:
     return {(call, target): rate / len(call.targets) for call, rate in rates.items() for target in call.targets}
 
 
-def _tries_in_flight(rates: Mapping[Route, float]) -> dict[Call, float]:
+def _attempts_in_flight(rates: Mapping[Route, float]) -> dict[Call, float]:
     """Return the mean number of tries in flight, by the call whose connections they use."""
     in_flight: defaultdict[Call, float] = defaultdict(float)
     for route, rate in rates.items():
@@ -252,7 +262,7 @@ def _waiting_requests(call: Call, seconds: float, demand: Demand) -> float:
 def _bulkhead_places(calls: Collection[Call], count: int) -> float:
     """Return how many requests the bulkheads of these calls admit on `count` instances, or infinity.
 
-    A bulkhead that is as large as the slots limits nothing.
+    A bulkhead that admits as many requests as there are workers limits nothing.
     """
     return math.fsum(limit_in_flight(call) if limits_calls(call) else math.inf for call in calls) * count
 
@@ -262,18 +272,21 @@ def _full_pools(
 ) -> Iterator[tuple[list[Call], FullPool]]:
     """Yield each pool that the demand overfills, with the calls that share the pool.
 
-    A pool that is too small on any day is not reported here.
+    A pool that is too small even without a failure isn't reported here.
     """
     slots = stated(demand.service.spec, "capacity.concurrency") or math.inf
     for calls in _pools_with_a_size(demand.calls):
         per_instance = connections_of_one(calls[0], stated(calls[0].spec, "pool.size"))
         siblings = dict.fromkeys(sibling for call in calls for sibling in made_while_kept(call))
         held_for_others = math.fsum(waiting.get(sibling, 0.0) for sibling in siblings)
-        if per_instance >= slots or not (demand.strained or held_for_others or any(call in slower for call in calls)):
+        if per_instance >= slots:
+            continue  # every worker can have its own connection
+        is_affected = demand.strained or held_for_others or any(call in slower for call in calls)
+        if not is_affected:
             continue
         routes = {route: rate for route, rate in demand.answered.items() if rate and carrier(route) in calls}
         hanging = _rates_by_route({call: demand.rates[call] for call in calls if waiting.get(call)})
-        busy = _tries_in_flight(routes)
+        busy = _attempts_in_flight(routes)
         used = {call: waiting.get(call, 0.0) + busy.get(call, 0.0) for call in calls}
         needed = math.fsum(used.values()) + held_for_others
         size = per_instance * demand.count
@@ -282,13 +295,14 @@ def _full_pools(
             routes = routes | hanging
             limit = stated(busiest.spec, "pool.acquire_timeout")
             wait = min(limit if isinstance(limit, float | int) else math.inf, request_limit_on(busiest))
-            refused = 1.0 if wait == _bulkhead_places(calls, demand.count) == math.inf else 1.0 - size / needed
+            is_queue_unbounded = wait == _bulkhead_places(calls, demand.count) == math.inf
+            refused = 1.0 if is_queue_unbounded else 1.0 - size / needed
             yield calls, FullPool(busiest, tuple(routes), math.fsum(routes.values()), needed, size, wait, refused)
 
 
 @once
 def _pools_with_a_size(calls_of_service: tuple[Call, ...]) -> list[list[Call]]:
-    """Return the calls, grouped by shared pool. Only pools with a size count, and its call is first."""
+    """Return the calls grouped by shared pool, for pools with a size. The call that sets the size comes first."""
     by_pool: dict[object, list[Call]] = {}
     for call in calls_of_service:
         if call.spec.phase == "runtime" and is_stated(call.spec.pool):

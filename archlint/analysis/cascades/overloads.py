@@ -43,7 +43,7 @@ def with_last_loads(
 ) -> dict[Component, Overloaded]:
     """Return the overloads with their loads in the cascade's last round, so that all describe the same moment."""
     load = figures.capacity.load
-    # These still receive and pass on requests, and only answer too late. A cache's readers then ask its store.
+    # A collapsed component still forwards requests but responds too late. A collapsed cache is bypassed instead.
     collapsed = {part for part, overload in overloads.items() if overload.refused >= 1}
     rejecting = {**refused, **{part: 0.0 for part in collapsed if not isinstance(part, Cache)}}
 

@@ -58,12 +58,14 @@ class FailingPaths:
         components = list(map(component_of, group.alternatives))
         first = components[0]
         # A cache that is down is not to blame if requests would bypass it.
-        if first and (store := store_for_misses(first)) and store in components and self._answers.is_down(first):
+        store = store_for_misses(first) if first else None
+        if first and store and store in components and self._answers.is_down(first):
             return group.alternatives[components.index(store)], store
         return group.alternatives[0], first
 
 
 def _without_loops(path: list[Component]) -> list[Component]:
+    """Return the path with each detour that returns to an earlier component cut out."""
     kept: dict[Component, None] = {}
     for component in path:
         while component in kept:
@@ -73,7 +75,7 @@ def _without_loops(path: list[Component]) -> list[Component]:
 
 
 class SlowPaths:
-    """From an entry to what its requests wait for longest. `shared`: the waits of any flow."""
+    """The paths from entries to what their requests wait for longest. `shared` has the waits common to all flows."""
 
     def __init__(self, shared: Delays) -> None:
         self._shared = shared
@@ -81,12 +83,12 @@ class SlowPaths:
 
     def of(self, entry: Entry, delays: Delays) -> list[Component]:
         """Return the path from an entry to the component that it waits for longest. `delays` are the entry's own."""
-        of_entry = {
-            part: _longest_first(delays, part) for part in (() if delays is self._shared else delays.of_component)
-        }
-        return _follow_path(
-            start_of(entry)[0], self._for_all | of_entry if of_entry else self._for_all, self._shared_targets
-        )
+        ranked_targets = self._for_all
+        if delays is not self._shared and delays.of_component:
+            flow_specific = {component: _longest_first(delays, component) for component in delays.of_component}
+            ranked_targets = ranked_targets | flow_specific
+        start, _ = start_of(entry)
+        return _follow_path(start, ranked_targets, self._shared_targets)
 
     def _shared_targets(self, component: Component) -> list[Component]:
         """Return and cache the targets of a component's calls, by the waits that all flows share, the longest first."""
@@ -110,7 +112,8 @@ def _follow_path(
     while True:
         for other in known[last] if last in known else ranked(last):
             if other not in path:
-                path[last := other] = None
+                path[other] = None
+                last = other
                 break
         else:
             return list(path)

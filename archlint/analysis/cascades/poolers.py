@@ -40,7 +40,7 @@ class ConnectionUse:
 
 
 @dataclass(frozen=True, slots=True)
-class _Limit:
+class _ConnectionLimit:
     """The connections of one node for these calls. A call waits `wait` seconds for one; 0 refuses only new ones.
 
     With `counts_idle`, an open connection counts whether it is busy or not.
@@ -64,7 +64,7 @@ def poolers_used(components: Iterable[Component]) -> list[Component]:
 
 
 def servers_used(components: Collection[Component]) -> list[Component]:
-    """Return the poolers that these components use, and the stores that may refuse them a new connection.
+    """Return the poolers that these components use, and the stores that may deny them a new connection.
 
     The stores are among the components, or are called by them.
     """
@@ -84,18 +84,20 @@ def calls_sharing(server: Component) -> list[Call]:
     return list(dict.fromkeys(call for limit in _connection_limits(server) for call in limit.calls))
 
 
-def _connection_limits(server: Component) -> Iterator[_Limit]:
+def _connection_limits(server: Component) -> Iterator[_ConnectionLimit]:
     if is_pooler(server):
         for calls, size in server_pools(server):
-            yield _Limit(calls, size, wait_for_a_connection(server), keeps_sessions(server))
+            yield _ConnectionLimit(calls, size, wait_for_a_connection(server), keeps_sessions(server))
         calls = calls_at(server)
-        most = stated(server.spec, "connections.clients")
+        max_connections = stated(server.spec, "connections.clients")
     else:
         direct = (call for store in (server, *server.hosted) for call in calls_to(store, at_the_primary=True))
         calls = [call for call in direct if pooler_of(call) is None]
-        most = stated(server.spec, "connections.max")
-    if present(most):
-        yield _Limit([call for call in calls if call.spec.phase == "runtime"], most, 0.0, counts_idle=True)
+        max_connections = stated(server.spec, "connections.max")
+    if present(max_connections):
+        yield _ConnectionLimit(
+            [call for call in calls if call.spec.phase == "runtime"], max_connections, 0.0, counts_idle=True
+        )
 
 
 def short_of_connections(
@@ -106,9 +108,9 @@ def short_of_connections(
     *,
     strained: bool,
 ) -> Iterator[FullPool]:
-    """Yield a full pool for each call that waits for a connection of the server, or is refused one.
+    """Yield a full pool for each call that waits for a connection of the server, or is denied one.
 
-    A limit that is too small on any day counts only if the loss adds to its use. `strained` means that the server has
+    A limit that is already too small counts only if the loss adds to its use. `strained` means that the server has
     lost nodes. `instances` gives a caller's number of instances, or None if unknown.
     """
     for limit in _connection_limits(server):
@@ -122,7 +124,7 @@ def short_of_connections(
         for call in connections if exceeds(needed, size) else ():
             if limit.wait or strained or connects_on_demand(call):
                 gives_up = min(call.timeout or math.inf, request_limit_on(call))
-                # Where the caller gives up first, each call in the queue gets too old.
+                # If the caller gives up before the server does, every queued call times out.
                 refused = 1.0 - size / needed if limit.wait < gives_up else 1.0
                 routes = tuple((call, target) for target in call.targets)
                 yield FullPool(call, routes, uses[call].rate, needed, size, min(limit.wait, gives_up), refused, server)

@@ -1,4 +1,4 @@
-"""Judges what a retry storm does to the component that it reaches: nothing, much work, or a lasting overload."""
+"""Classifies a retry storm's effect on its target: harmless, a lot of extra work, or a lasting overload."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from archlint.records import dataclass
 from archlint.system.elements import NONE, Cache, Component, Datastore, Service, stated
 
 MUCH = 4.0
-"""The number of tries for one request above which a storm counts as "many tries"."""
+"""The number of attempts per request above which a storm gets the verdict `many tries`."""
 
 Verdict = Literal["trapped", "by chance", "many tries"]
 """The component does not recover, it recovers only by chance, or one request becomes very many."""
@@ -53,28 +53,29 @@ class Hit:
 
 
 def judge(target: Component, storm: Storm, amplification: Amplification) -> Hit:
-    """Return how much harm a retry storm does to a target.
+    """Return how harmful a retry storm is to a target.
 
-    It does none if work that was given up ends, if the queue is short, or if all tries are served with ease.
+    It is harmless if abandoned work is cancelled, the queue is short, or the target can easily serve all attempts.
     """
     if ends_given_up_work(storm.call) and _has_deadline_or_cancellation(storm, amplification):
         return Hit(target, storm, None)
-    many_tries: Verdict | None = "many tries" if storm.tries > MUCH else None
-    derived_overload = combine(Overload, *_overload_figures(target, amplification))
-    if adapts(storm.call) and not (
-        isinstance(derived_overload, Known) and overrun([storm.call], derived_overload.value.capacity)
-    ):
-        return Hit(target, storm, None)
+    verdict_by_count: Verdict | None = "many tries" if storm.tries > MUCH else None
+    derived_overload = combine(Overload, *_overload_inputs(target, amplification))
+    if adapts(storm.call):
+        is_overrun = isinstance(derived_overload, Known) and overrun([storm.call], derived_overload.value.capacity)
+        if not is_overrun:
+            return Hit(target, storm, None)
     if isinstance(derived_overload, Unknown):
-        is_decisive = many_tries is None and isinstance(target, Service | Datastore | Cache)
-        return Hit(target, storm, many_tries, missing=derived_overload.fields if is_decisive else ())
+        is_decisive = verdict_by_count is None and isinstance(target, Service | Datastore | Cache)
+        return Hit(target, storm, verdict_by_count, missing=derived_overload.fields if is_decisive else ())
     overload = derived_overload.value
+    # The target is saturated even without retries.
     if overload.load >= overload.capacity:
-        return Hit(target, storm, many_tries, overload)
+        return Hit(target, storm, verdict_by_count, overload)
     if overload.longest_wait <= overload.timeout or overload.demand <= BUSY * overload.capacity:
         return Hit(target, storm, None, overload)
     if overload.recovers:
-        return Hit(target, storm, many_tries, overload)
+        return Hit(target, storm, verdict_by_count, overload)
     return Hit(target, storm, "trapped" if overload.is_trapped else "by chance", overload)
 
 
@@ -83,8 +84,8 @@ def _has_deadline_or_cancellation(storm: Storm, amplification: Amplification) ->
     return storm.call.spec.cancellation is True or deadline != Known(math.inf, "derived")
 
 
-def _overload_figures(target: Component, amplification: Amplification) -> tuple[Derived[float], ...]:
-    """Return the fields of an Overload: first attempts, tries of each, capacity, longest wait and timeout."""
+def _overload_inputs(target: Component, amplification: Amplification) -> tuple[Derived[float], ...]:
+    """Return the arguments of `Overload`: load, attempts per request, capacity, longest wait and timeout."""
     load = amplification.capacity.load.requests(target)
     tries = amplification.tries_at(target)
     server = with_capacity(target)

@@ -34,10 +34,10 @@ class ShiftedTraffic(TrafficMap):
         is_down: Callable[[Component], bool] | None = None,
     ) -> None:
         super().__init__(systems)
-        self._refused = refused or {}
+        self._rejected = refused or {}
         self._answers = answers
         self._is_down = is_down or answers.is_down
-        self._tries = tries
+        self._attempts = tries
         self._reached: dict[Call, list[tuple[Component, float]]] = {}
         self._calls: set[Call] | None = None
 
@@ -48,34 +48,38 @@ class ShiftedTraffic(TrafficMap):
         """
         self.links = load.traffic.links
         calls = {call: None for component in self._answers.touched for call in _calls_reaching(component)}
-        repeated = (
+        retried_entries = (
             component
             for component in self._answers.touched
             if any(self._balancer_retries(flow) for flow in component.entered_by)
         )
-        moved = dict.fromkeys((*refusing, *repeated))
+        changed = dict.fromkeys((*refusing, *retried_entries))
         for call in calls:
             now = self.reached(call)
             before = super().reached(call)
-            moved.update((component, None) for component, _ in (*now, *before) if now != before)
-            moved.update((component, None) for component in call.through if self.sent(call) > 1)
-        for component in (to_visit := list(moved)):
-            downstream = {
-                component: None for component in self._receivers_of(component, load) if component not in moved
-            }
-            moved.update(downstream)
-            to_visit.extend(downstream)
-        self._calls = {*calls, *(call for component in moved for call in _calls_reaching(component))}
-        self.systems = self._systems_sending_to(moved)
-        return {component: traffic for component, traffic in self.collect().items() if component in moved}
+            changed.update((component, None) for component, _ in (*now, *before) if now != before)
+            changed.update((component, None) for component in call.through if self.sent(call) > 1)
+        to_visit = list(changed)
+        for component in to_visit:
+            for receiver in self._receivers_of(component, load):
+                if receiver not in changed:
+                    changed[receiver] = None
+                    to_visit.append(receiver)
+        self._calls = {*calls, *(call for component in changed for call in _calls_reaching(component))}
+        self.systems = self._systems_sending_to(changed)
+        return {component: traffic for component, traffic in self.collect().items() if component in changed}
 
     def _systems_sending_to(self, components: Collection[Component]) -> dict[str, System]:
         """Return the systems that affect the load of these components. The others can be skipped."""
-        stores = [store for component in components for store in (component, *component.hosted)]
-        senders = {sender.system for sender in (*stores, *(self._calls or ()))}
-        senders.update(edge.source.system for store in stores for edge in store.incoming)
-        entering = (flow for flows in self._entering.values() for flow in flows)
-        senders.update(flow.system for flow in entering if any(network in components for network in flow.through))
+        senders = {call.system for call in self._calls or ()}
+        for component in components:
+            for receiver in (component, *component.hosted):
+                senders.add(receiver.system)
+                senders.update([edge.source.system for edge in receiver.incoming])
+        for flows in self._entering.values():
+            for flow in flows:
+                if any(network in components for network in flow.through):
+                    senders.add(flow.system)
         return {name: system for name, system in self.systems.items() if system in senders}
 
     def _receivers_of(self, component: Component, load: Load) -> Iterator[Component]:
@@ -83,12 +87,14 @@ class ShiftedTraffic(TrafficMap):
         yield from load.downstream.get(component, ())
         # Rates that do not follow the component's load count too, because they end when it is down.
         for call in getattr(component, "calls", ()):
-            yield from (*(target for target, _ in (*self.reached(call), *super().reached(call))), *call.through)
+            for target, _ in (*self.reached(call), *super().reached(call)):
+                yield target
+            yield from call.through
         yield from (publish.topic for publish in getattr(component, "publishes", ()) if publish.topic is not None)
 
     def serving(self, component: Component) -> float:
         """Return the share of its requests that the component accepts: 0 if it is down."""
-        return 0.0 if self._is_down(component) else 1.0 - self._refused.get(component, 0.0)
+        return 0.0 if self._is_down(component) else 1.0 - self._rejected.get(component, 0.0)
 
     def constant_rate(self, item: Call | Publish) -> Known[float] | Unknown | None:
         """Return the rate of a call or publish that does not follow its owner's load; 0 if the owner is down."""
@@ -108,10 +114,12 @@ class ShiftedTraffic(TrafficMap):
             return self._reached[call]
         servers = self._reached[call] = []
         for target, weight in self.asked(call):
-            usual = self.answering(call, target) if target in call.targets or call.caller.kind == "client" else [target]
-            working = [copy for copy in usual if not self._is_down(copy)] or [target]
-            part = weight * (beyond_misses(call) if target in call.targets else 1.0)
-            servers += ((server, len(working) / part) for server in working if usual)
+            replicas = (
+                self.answering(call, target) if target in call.targets or call.caller.kind == "client" else [target]
+            )
+            working = [copy for copy in replicas if not self._is_down(copy)] or [target]
+            attempts_per_call = weight * (beyond_misses(call) if target in call.targets else 1.0)
+            servers += ((server, len(working) / attempts_per_call) for server in working if replicas)
         return servers
 
     def sent(self, call: Call) -> float:
@@ -120,7 +128,7 @@ class ShiftedTraffic(TrafficMap):
         The caller's retries pass the networks again. A balancer's retries begin behind the balancer.
         """
         failing = self._answers.none_of(call.targets) if call.spec.retries is not None else 0.0
-        return 1.0 + failing * max(0.0, self._tries(call) / tries_on_the_path(call, REPORTED) - 1)
+        return 1.0 + failing * max(0.0, self._attempts(call) / tries_on_the_path(call, REPORTED) - 1)
 
     def arriving(self, flow: Flow) -> float | None:
         """Return the flow's peak rate at its entry, with the retries of its balancer."""
@@ -133,7 +141,7 @@ class ShiftedTraffic(TrafficMap):
         if balancer is None or balancer.attempts == 1 or flow.entry not in self._answers.touched:
             return 0.0
         entry_calls = (call for call in ways_in(given(flow.entry)).values() if call.through == flow.through)
-        retries = max(map(self._tries, entry_calls), default=1.0) - 1
+        retries = max(map(self._attempts, entry_calls), default=1.0) - 1
         return retries and retries * self._answers.failing(flow)
 
     def asked(self, call: Call) -> Iterator[tuple[Component, float]]:
@@ -142,9 +150,11 @@ class ShiftedTraffic(TrafficMap):
         working = [server for target in call.targets for server in self._server_for(target)]
         for target in working or self._behind_optional_cache(call):
             failing = answers.failing(target)
-            retries = failing * (self._tries(call) - 1) if failing > LEAST else 0.0
+            retries = failing * (self._attempts(call) - 1) if failing > LEAST else 0.0
             yield target, (1 + retries) / max(1, len(working))
-            if isinstance(target, Cache) and (share := self._refused.get(target)):  # the keys of lost nodes
+            share = self._rejected.get(target)
+            if isinstance(target, Cache) and share:
+                # Requests for the keys on lost cache nodes go to the store.
                 stores = self._pass_through_store(target) or self._behind_optional_cache(call)
                 yield from ((store, share / max(1, len(working))) for store in stores if store not in call.fallbacks)
         tried = tuple(working) or call.targets

@@ -60,11 +60,9 @@ class SharedFate:
         if isinstance(element, Component):
             return element.host
         sole_component = self._only.get(element)
-        return (
-            sole_component
-            if sole_component is not None and self._losses.shares(sole_component)[element].whole
-            else element
-        )
+        if sole_component is not None and self._losses.shares(sole_component)[element].whole:
+            return sole_component
+        return element
 
 
 class _NodeForFlow(NamedTuple):
@@ -89,12 +87,12 @@ class Stopping:
         self._fates = fates
         self._bits = Bits[Element | _Substitute]()
         self._substitute_bits = 0
-        self._fate_of_each: list[Element] = []
+        self._element_by_bit: list[Element] = []
         self._reach = Closures[Component](self._losses.graph.asked_by_all, self._component_bits)
-        self._stoppers = CutSets[Node | _NodeForFlow](self._groups, self._loss_bit)
+        self._cut_sets = CutSets[Node | _NodeForFlow](self._groups, self._loss_bit)
         self._levels: dict[Entry, list[tuple[float, int]]] = {}
-        self._named = cache(self._pairs_from_bits)
-        self._fatal: dict[tuple[tuple[Domain, Domain], ...], int] = {}
+        self._cached_pairs = cache(self._pairs_from_bits)
+        self._owners_of_fatal_pairs: dict[tuple[tuple[Domain, Domain], ...], int] = {}
 
     def singles(self, entry: Entry) -> dict[Element, float]:
         """Return the elements whose loss alone stops requests of the entry, with that share, the largest first."""
@@ -102,8 +100,10 @@ class Stopping:
         alone = self._single_loss_bits(entry)
         shares = dict[Element, float]()
         for share, bits in levels:
-            elements = chosen(self._fate_of_each, bits & alone)
-            shares.update(dict.fromkeys(filterfalse(shares.__contains__, elements) if shares else elements, share))
+            elements = chosen(self._element_by_bit, bits & alone)
+            # The largest share comes first, so an element keeps the first one that it gets.
+            new_elements = filterfalse(shares.__contains__, elements) if shares else elements
+            shares.update(dict.fromkeys(new_elements, share))
         return shares
 
     def pairs(self, entry: Entry, singles: Container[Element]) -> Mapping[Pair, float] | None:
@@ -113,28 +113,32 @@ class Stopping:
         """
         levels = self._levels_of(entry)
         node = self._entry_node(entry)
-        alone = self._single_loss_bits(entry)
-        spare = self._stoppers.spare(node) & ~alone
-        fates = self._fate_of_each
+        single_bits = self._single_loss_bits(entry)
+        redundant_bits = self._cut_sets.spare(node) & ~single_bits
+        elements = self._element_by_bit
         candidates = [
             (share, position)
             for share, bits in levels
-            for position in chosen(range(len(fates)), bits & spare)
-            if fates[position] not in singles
+            for position in chosen(range(len(elements)), bits & redundant_bits)
+            if elements[position] not in singles
         ]
         if len(candidates) > MOST_FOR_PAIRS:
             return None
-        earlier = 0
+        earlier_bits = 0
         parts = list[tuple[float, int, int]]()
-        for share, position in candidates:  # so that a pair has the smaller of its shares
-            if partners := earlier and self._stoppers.beside(node, 1 << position) & earlier:
+        # Pair each candidate with the earlier ones, whose shares are larger, so a pair gets the smaller share.
+        for share, position in candidates:
+            bit = 1 << position
+            partners = self._cut_sets.beside(node, bit) & earlier_bits if earlier_bits else 0
+            if partners:
                 parts.append((share, position, partners))
-            earlier |= 1 << position
-        domains = ((share, pair) for share, bits in levels for pair in self._fatal_domain_pairs(bits & alone))
-        return self._named(
-            tuple(parts),
-            tuple(domain_pair for domain_pair in domains if not any(map(singles.__contains__, domain_pair[1]))),
-        )
+            earlier_bits |= bit
+        domain_pairs = []
+        for share, bits in levels:
+            for first, second in self._fatal_domain_pairs(bits & single_bits):
+                if first not in singles and second not in singles:
+                    domain_pairs.append((share, (first, second)))
+        return self._cached_pairs(tuple(parts), tuple(domain_pairs))
 
     def _pairs_from_bits(
         self, parts: Sequence[tuple[float, int, int]], domains: Sequence[tuple[float, Pair]]
@@ -145,8 +149,8 @@ class Stopping:
         """
         shares: dict[Pair, float] = {}
         for share, position, bits in parts:
-            first = self._fate_of_each[position]
-            for second in chosen(self._fate_of_each, bits):
+            first = self._element_by_bit[position]
+            for second in chosen(self._element_by_bit, bits):
                 if second != first:
                     shares.setdefault((first, second) if first.label < second.label else (second, first), share)
         for share, pair in domains:
@@ -155,11 +159,11 @@ class Stopping:
 
     def _fatal_domain_pairs(self, components: int) -> Iterator[tuple[Domain, Domain]]:
         """Yield the pairs of domains that together leave too few copies of one of the components (a bit mask)."""
-        return (pair for pairs, owners in self._fatal.items() if owners & components for pair in pairs)
+        return (pair for pairs, owners in self._owners_of_fatal_pairs.items() if owners & components for pair in pairs)
 
     def _single_loss_bits(self, entry: Entry) -> int:
         """Return the bit mask of the elements whose loss alone stops the entry."""
-        return self._stoppers.alone(self._entry_node(entry)) | self._bits.of(start_of(entry)[0])
+        return self._cut_sets.alone(self._entry_node(entry)) | self._bits.of(start_of(entry)[0])
 
     def _levels_of(self, entry: Entry) -> list[tuple[float, int]]:
         """Return shares of the entry's requests, the largest first, each with the bits of the elements it needs."""
@@ -173,14 +177,14 @@ class Stopping:
             seen = sum(bits for _, bits in reached)
             levels = []
             for share, bits in reached:
-                substitutes = (
-                    self._bits.of(*map(_unwrap_substitute, self._bits.named(bits & self._substitute_bits))) & ~seen
-                )
+                # Replace each substitute's bit with its component's, unless that is reached anyway.
+                substitute_components = map(_unwrap_substitute, self._bits.named(bits & self._substitute_bits))
+                substitutes = self._bits.of(*substitute_components) & ~seen
                 levels.append((share, bits & ~self._substitute_bits | substitutes))
                 seen |= substitutes
             self._levels[entry] = levels
-            new_members = self._bits.members[len(self._fate_of_each) :]
-            self._fate_of_each += map(self._fates.of, map(_unwrap_substitute, new_members))
+            new_members = self._bits.members[len(self._element_by_bit) :]
+            self._element_by_bit += map(self._fates.of, map(_unwrap_substitute, new_members))
         return self._levels[entry]
 
     def _component_bits(self, component: Component) -> int:
@@ -198,7 +202,7 @@ class Stopping:
         )
         self._substitute_bits |= substitutes
         if pairs := tuple(self.figures.parts.fatal_pairs(component)):
-            self._fatal[pairs] = self._fatal.get(pairs, 0) | bit
+            self._owners_of_fatal_pairs[pairs] = self._owners_of_fatal_pairs.get(pairs, 0) | bit
         return bit | substitutes | self._bits.of(*losses.shares(component))
 
     def _loss_bit(self, node: Node | _NodeForFlow) -> int:

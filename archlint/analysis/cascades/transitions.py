@@ -30,10 +30,13 @@ def failing_over(figures: OutageModel, end: Cascade) -> Iterator[Component]:
     loss = end.loss
     for store in end.answers.touched if loss.domains or loss.instances else ():
         size = losses.redundancy(store)
-        has_primary = isinstance(size, Known) and (size.value.leader or (size.value.copies > 1 and has_standby(store)))
+        can_fail_over = isinstance(size, Known) and (
+            size.value.leader or (size.value.copies > 1 and has_standby(store))
+        )
+        # Losing all active instances also triggers a failover, to the standbys.
         if standbys(store) and isinstance(count := figures.capacity.most_at_peak(store), Known):
-            has_primary = has_primary or dict(loss.instances).get(store, 0) >= count.value
-        if not has_primary or end.answers.is_down(store) or spreads_itself(store):
+            can_fail_over = can_fail_over or dict(loss.instances).get(store, 0) >= count.value
+        if not can_fail_over or end.answers.is_down(store) or spreads_itself(store):
             continue
         lost_domains = (domain for domain in losses.shares(store) if domain in loss.domains)
         if store in dict(loss.instances) or any(

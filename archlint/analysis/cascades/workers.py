@@ -32,9 +32,11 @@ class Needed:
     def __init__(self, graph: RequestGraph, among: Container[Component] | None = None) -> None:
         self._graph = graph
         self._bits = Bits[Component]()
-        marks = (
-            self._bits.of if among is None else lambda component: self._bits.of(component) if component in among else 0
-        )
+
+        def bit_if_reported(component: Component) -> int:
+            return self._bits.of(component) if component in (among or ()) else 0
+
+        marks = self._bits.of if among is None else bit_if_reported
         self._closures = Closures[Component](graph.asked_by_all, marks, free=0.0, along=min)
 
     def by(self, entries: Iterable[Entry]) -> set[Component]:
