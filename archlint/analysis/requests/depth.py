@@ -19,15 +19,16 @@ def longest_chain(flow: Flow, graph: RequestGraph) -> tuple[Component, ...]:
     edges = ((source, target) for source, choices in calls.items() for targets in choices for target in targets)
     length: dict[Component, int] = {}
     successor: dict[Component, Component | None] = {}
+    # Callees come before their callers, so the targets' chain lengths are already known.
     for members in strongly_connected_components(Graph(calls, edges)):
-        inside = frozenset(members)
-        below = [
-            min(outside, key=length.__getitem__)
-            for member in members
-            for targets in calls[member]
-            if (outside := [target for target in targets if target not in inside])
-        ]
-        longest = max(below, key=length.__getitem__, default=None)
+        cycle = frozenset(members)
+        next_hops = []
+        for member in members:
+            for targets in calls[member]:
+                outside = [target for target in targets if target not in cycle]
+                if outside:
+                    next_hops.append(min(outside, key=length.__getitem__))
+        longest = max(next_hops, key=length.__getitem__, default=None)
         for member in members:
             length[member] = 1 if longest is None else 1 + length[longest]
             successor[member] = longest

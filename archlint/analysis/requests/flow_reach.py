@@ -59,6 +59,7 @@ class FlowReach:
         return reduce(or_, (reached.get(place, 0) for place in places), 0)
 
     def _walk(self, follows: _Follows | None) -> Mapping[Element | Unit, int]:
+        """Return the bit mask of the flows that reach each element and unit, over the steps that `follows` accepts."""
         reached: dict[Element | Unit, int] = defaultdict(int)
         for flow, unit in self._starts:
             for start in (unit, unit.component):
@@ -72,6 +73,7 @@ class FlowReach:
         return self._units.walk(self._starts, follows)
 
     def _is_required_work(self, step: Step) -> bool:
+        """Return whether a flow needs this step's work to be done, either during the request or later."""
         if step.link is None:
             return self._fails_request(step) or is_background_work(step)
         if step.kind == "fallback" or step.link.kind == "shadow":
@@ -101,6 +103,7 @@ class WriteReach(FlowReach):
     """
 
     def _steps(self, follows: _Follows | None) -> Iterator[tuple[Step, int]]:
+        """Yield the writes that reading requests trigger, then the steps that are reached without a read."""
         starts = list(self._starts)
         for step, flows in super()._steps(follows):
             if readers := flows & self._readers_that_write(step):

@@ -41,8 +41,8 @@ class SameFlows:
     def __init__(self) -> None:
         self._bits = Bits[Dependency]()
         self._below = Closures[Component](_edges_to_providers, self._flow_specific_edge_bits)
-        self._for_some: dict[Component, int] = {}
-        self._naming: dict[str, int] = {}
+        self._flow_specific_bits: dict[Component, int] = {}
+        self._edge_bits_by_name: dict[str, int] = {}
         self._first: dict[tuple[Component, System | None, int], Flow] = {}
 
     def first(self, flow: Flow, component: Component) -> Flow:
@@ -50,10 +50,11 @@ class SameFlows:
 
         This holds for flows that do not enter at the component.
         """
-        if component not in self._for_some:
-            self._for_some[component] = self._below.of([component])
-        named = self._for_some[component] & self._naming.get(flow.name, 0)
-        system = flow.system if self._for_some[component] else None  # below it, all requests take the same edges
+        if component not in self._flow_specific_bits:
+            self._flow_specific_bits[component] = self._below.of([component])
+        named = self._flow_specific_bits[component] & self._edge_bits_by_name.get(flow.name, 0)
+        # Without flow-specific edges below the component, even flows of different systems are equivalent.
+        system = flow.system if self._flow_specific_bits[component] else None
         return self._first.setdefault((component, system, named), flow)
 
     def _flow_specific_edge_bits(self, component: Component) -> int:
@@ -61,7 +62,7 @@ class SameFlows:
         edges = [edge for edge in component.outgoing if restriction_of(edge.item)]
         for edge in edges:
             for name in restriction_of(edge.item):
-                self._naming[name] = self._naming.get(name, 0) | self._bits.of(edge)
+                self._edge_bits_by_name[name] = self._edge_bits_by_name.get(name, 0) | self._bits.of(edge)
         return self._bits.of(*edges)
 
 
@@ -133,16 +134,17 @@ class RequestGraph:
         `besides`, and only takes edges that `follows` accepts.
         """
         starts = list(entries)
-        needed = self._needed
+        providers_of = self._needed
         needed_for: dict[Component, Entry] = {}
         seen: set[tuple[Component, Flow | None]] = set()
         for entry in starts:
             flow = entry if isinstance(entry, Flow) else None
             to_visit = [(first, True) for first in _arrival_points(entry)]
             for component, entered in to_visit:
-                representative = (
-                    flow if flow is None or entered or len(starts) == 1 else self.same.first(flow, component)
-                )
+                # Flows that take the same edges below a component only need to visit it once.
+                representative = flow
+                if flow is not None and not entered and len(starts) > 1:
+                    representative = self.same.first(flow, component)
                 if component in besides or (component, representative) in seen:
                     continue
                 if flow is None or not entered:
@@ -150,7 +152,7 @@ class RequestGraph:
                 needed_for.setdefault(component, entry)
                 edges = filter(follows, self.out_of(component, flow, entered=entered))
                 to_visit += [
-                    (target, False) for edge in edges for target in needed(edge, with_timers, with_alternatives)
+                    (target, False) for edge in edges for target in providers_of(edge, with_timers, with_alternatives)
                 ]
         return needed_for
 
@@ -190,7 +192,7 @@ class RequestGraph:
         flows = list(flows)
         lost = set(components)
         if not any(lost.isdisjoint(_arrival_points(flow)) for flow in flows):
-            return flows  # without a walk through all their callers
+            return flows  # every flow enters at a lost component, so no traversal is needed
         stopped_for_some = self.stopped_by(components)
         stopped_for_all = self.stopped_by(components, lambda edge: not restriction_of(edge.item))
 
@@ -239,7 +241,7 @@ class RequestGraph:
         ]
 
     def asked(self, component: Component, flow: Flow | None, *, entered: bool) -> list[tuple[float, Component]]:
-        """Return the components that the flow's requests reach next while all is well, each after its share."""
+        """Return (share, component) for each component that the flow's requests reach next while all is healthy."""
         if flow is not None and not self.are_for_all(component):
             return self._next(component, flow, entered=entered)
         if component not in self._asked:
@@ -247,7 +249,7 @@ class RequestGraph:
         return self._asked[component]
 
     def needs_of(self, component: Component) -> set[tuple[Element, Component]]:
-        """Return the components that any request needs next while all is well, each after the item that needs it."""
+        """Return (item, target) for each dependency that the component's requests use while all is healthy."""
         return {(edge.item, target) for edge in component.outgoing for target in _healthy_targets(edge)}
 
     def asked_by_all(self, component: Component) -> list[tuple[float, Component]] | None:
@@ -291,7 +293,8 @@ def needed_providers(edge: Dependency, with_timers: bool, with_alternatives: boo
     if with_alternatives:
         needed = alternatives(edge, with_timers=with_timers)
     else:
-        needed = () if (provider := only_provider(edge, with_timers=with_timers)) is None else (provider,)
+        provider = only_provider(edge, with_timers=with_timers)
+        needed = () if provider is None else (provider,)
     return needed if needed and share_of(edge, None) else ()
 
 
@@ -312,11 +315,12 @@ def _edges_needing(component: Component) -> Iterator[Dependency]:
 
 
 def _index_edges_by_flow(component: Component) -> dict[str | None, list[int]]:
-    """Return the positions of the component's edges by the flows that alone take them; under None, all others."""
+    """Return the positions of the component's flow-specific edges by flow name, and all others under None."""
     positions: dict[str | None, list[int]] = {}
     for position, edge in enumerate(component.outgoing):
         names = set(restriction_of(edge.item))
-        for name in names if names and names.isdisjoint(component.operations) else [None]:
+        names_only_flows = names and names.isdisjoint(component.operations)
+        for name in names if names_only_flows else [None]:
             positions.setdefault(name, []).append(position)
     return positions
 
@@ -329,7 +333,8 @@ def reach(sources: Iterable[tuple[Component, Flow | None]], graph: RequestGraph)
     for component, flow in sources:
         best.setdefault(component, Reached(component, flow, 1.0))
         queue.append((-1.0, len(queue), component))
-    count = len(queue)
+    tie_breaker = len(queue)
+    # Dijkstra's algorithm, largest share first. Shares are negated because `heapq` is a min-heap.
     while queue:
         negative_share, _, component = heapq.heappop(queue)
         current = best[component]
@@ -340,8 +345,8 @@ def reach(sources: Iterable[tuple[Component, Flow | None]], graph: RequestGraph)
             share = current.share * edge_share
             if target not in best or share > best[target].share:
                 best[target] = Reached(current.entry, current.flow, share)
-                count += 1
-                heapq.heappush(queue, (-share, count, target))
+                tie_breaker += 1
+                heapq.heappush(queue, (-share, tie_breaker, target))
     return best
 
 
@@ -351,6 +356,7 @@ def _healthy_targets(edge: Dependency) -> Iterable[Component]:
     served_by = edge.served_by
     if options is served_by:
         return options
+    # The store behind a cache is only reached directly once the cache has failed.
     cached = [store for target in served_by for store in _stores_behind(target)]
     return [target for target in options if target in served_by or (target in edge.fallbacks and target not in cached)]
 

@@ -64,7 +64,8 @@ def may_ask_for(outer: Call, inner: Send) -> bool:
     Flows name their operation. If some operations only read and others write, the `access` of `outer` also decides.
     """
     owner = inner.owner
-    if not restriction_of(inner) or not (operations := causes_of(inner).operations):
+    operations = causes_of(inner).operations if restriction_of(inner) else ()
+    if not operations:
         return True
     if is_way_in(outer):
         return any(request_makes(inner, flow) is not False for flow in causes_of(outer).flows)
@@ -72,9 +73,10 @@ def may_ask_for(outer: Call, inner: Send) -> bool:
         return True
     accesses = {name: _accesses(owner, name) for name in owner.operations}
     opposite = {"read" if outer.writes else "write"}
-    return any(accesses[name] != opposite for name in operations) or not any(
-        outer.access in operation_accesses for operation_accesses in accesses.values()
-    )
+    if any(accesses[name] != opposite for name in operations):
+        return True
+    # These operations only have the opposite access, which rules them out if another operation fits.
+    return not any(outer.access in operation_accesses for operation_accesses in accesses.values())
 
 
 @once
@@ -92,10 +94,10 @@ def flows_allowed(send: Send) -> int:
 
 
 def flows_arriving(flows: int, call: Call, target: Component) -> int:
-    """Return the flows that requests of these flows belong to when the call brings them to the target.
+    """Return the flows that a request may belong to after the call brings it to the target. Flows are bit masks.
 
-    A request from another system may be of any flow. One that no flow sends, such as that of a client, is of one of the
-    flows that enter at the first entry that it reaches.
+    A request from another system may belong to any flow. One that has no flow yet, such as a client's, joins one of the
+    flows of the first entry that it reaches.
     """
     if target.system is not call.system:
         return ANY_ORIGIN
@@ -108,7 +110,9 @@ def flows_brought(call: Call, target: Component) -> int:
     """Return the bit mask of all flows that the call brings to the target."""
     causes = causes_of(call)
     units = units_of(call.system)
-    flows = units.origins.of(*causes.flows) | (causes.origins & ~NO_FLOW if call.trigger == "request" else 0)
+    flows = units.origins.of(*causes.flows)
+    if call.trigger == "request":
+        flows |= causes.origins & ~NO_FLOW
     is_foreign = flows & ~units.flows_of_system[call.system]
     return ANY_ORIGIN if is_foreign else flows_arriving(flows or NO_FLOW, call, target)
 
@@ -119,7 +123,7 @@ def may_cause(outer: Call, inner: Send) -> bool:
     if allowed == ANY_ORIGIN:
         return may_ask_for(outer, inner)
     if outer.reads and (isinstance(inner, Publish) or (isinstance(inner, Call) and inner.writes)):
-        # For the writes of these flows, the caller states another call to the same target.
+        # A read doesn't cause the write in flows that have a separate write call to the same target.
         for sibling in outer.caller.calls:
             if sibling.writes and inner.owner in sibling.targets and restriction_of(sibling):
                 allowed &= ~units_of(outer.system).origins.of(*causes_of(sibling).flows)

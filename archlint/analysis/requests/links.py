@@ -41,7 +41,7 @@ LinkKind = Literal[
 class Link(NamedTuple):
     """Work that goes from `source` to `targets`, which are alternatives.
 
-    `item` is the call, publish or consume that states it, with its figures. Other links pass on a `share` of the
+    `item` is the call, publish or consume that declares it and has its rate. Other links pass on a `share` of the
     requests; None if that is not known.
     """
 
@@ -151,7 +151,7 @@ def passes_writes_on(cache: Cache) -> bool:
 
 
 def assumed_links_from(source: Component) -> Iterator[Link]:
-    """Yield the links for which a manifest has no figure. A filter may drop some of the work that they pass on."""
+    """Yield the links that the manifest implies but gives no rate for. A filter may drop some of their work."""
     if isinstance(source, Service):
         yield from (Link("step", source, (performer,)) for performer in _steps_without_sender(source))
         return
@@ -165,7 +165,7 @@ def assumed_links_from(source: Component) -> Iterator[Link]:
     else:
         return
     for edge in source.incoming:
-        # A writer that the manifest has is how the read model is built.
+        # If a declared call may write to the read model, that call already accounts for building it.
         if edge.kind == "projection" and all(call.reads for call in edge.source.incoming_calls):
             yield Link("projection", source, (edge.source,))
 
@@ -193,7 +193,7 @@ def _dependants(component: Component) -> list[Component]:
 
 
 def _subscribed_queues(topic: Topic) -> list[Topic]:
-    """Return the only topic of each broker that depends on a topic which fans out, or on its broker."""
+    """Return the queues subscribed to a fan-out topic: those of single-topic brokers that depend on it."""
     subscribers = _dependants(topic)
     # A dependency on the broker tells nothing about one of several topics.
     if only_topic(topic.broker) is topic:
@@ -213,16 +213,21 @@ def _change_streams(table: Datastore) -> list[Topic]:
 
 
 def _streamed_tables(stream: Topic) -> set[Component]:
+    """Return the tables that the topic may be a change stream of: those of its technology that its consumers need."""
     technology = slug_of(stream.broker)
     if stream.publishers or not technology or only_topic(stream.broker) is not stream:
         return set()
-    needs = (need for consume in stream.consumers for need in consume.consumer.depends_on)
-    needed = (target for need in needs for target in need.targets)
-    return {table for table in needed if isinstance(table, Datastore) and slug_of(table) == technology}
+    tables: set[Component] = set()
+    for consume in stream.consumers:
+        for dependency in consume.consumer.depends_on:
+            for target in dependency.targets:
+                if isinstance(target, Datastore) and slug_of(target) == technology:
+                    tables.add(target)
+    return tables
 
 
 class RequestLinks:
-    """What can only be seen in all links of a workspace: those into a component, and their cycles."""
+    """A workspace-wide index of links, for finding a component's incoming links and cycles."""
 
     def __init__(self, systems: Mapping[str, System]) -> None:
         self._systems = systems

@@ -17,12 +17,12 @@ from archlint.system.elements import NONE, Call, Caller, Component, Consume, Ele
 BEYOND_ONE_PROVIDER = 0.9999
 """An objective that leaves 53 minutes a year, which one incident at a provider can use."""
 LATENCY_GOALS = tuple(f"latency_{name}" for name in NAMES)
-"""The fields of an objective that promise a latency."""
+"""The latency fields of an SLO."""
 
 
 @dataclass(frozen=True, slots=True)
 class Promise:
-    """An objective's `value` at a component, the `flow` that promises it, and the `share` of its requests there."""
+    """An SLO `value` that applies to a component, the `flow` that sets it, and the `share` of its requests there."""
 
     value: float
     flow: Flow
@@ -31,7 +31,7 @@ class Promise:
 
 @dataclass(frozen=True, slots=True)
 class LatencyLimit:
-    """A latency in seconds that `field` of the element `at` promises at the quantile `q`.
+    """A latency target in seconds at the quantile `q`, set by `field` of the element `at`.
 
     `share` is the share of those requests that make the call in question.
     """
@@ -49,7 +49,7 @@ class LatencyLimit:
 
 
 def limits_of(element: Element, objective: object, share: float = 1.0) -> Iterator[LatencyLimit]:
-    """Yield each latency that the objective promises, as a limit at the element that states the objective."""
+    """Yield each of the SLO's latency targets, as a limit at the element that declares the SLO."""
     if objective is None or objective == NONE:
         return
     for name, q in NAMES.items():
@@ -73,9 +73,9 @@ class Objectives:
         """
         share = min(1.0, float(call.spec.share))
         if restriction_of(call):
-            promised = [limit for flow in flows_making(call) for limit in limits_of(flow, SloScope.objective(flow))]
-            yield from (replace(limit, share=share) for limit in promised)
-            if call.operation and not promised and (operation_share := call.caller.operations[call.operation].share):
+            flow_limits = [limit for flow in flows_making(call) for limit in limits_of(flow, SloScope.objective(flow))]
+            yield from (replace(limit, share=share) for limit in flow_limits)
+            if call.operation and not flow_limits and (operation_share := call.caller.operations[call.operation].share):
                 yield from limits_of(call.caller, stated(call.caller.spec, "slo"), share * operation_share)
             return
         for limit in self.latency_at(call.caller):
@@ -100,15 +100,15 @@ class Objectives:
     def _inherited_limits(self) -> dict[Component, dict[float, LatencyLimit]]:
         """Return for each component and quantile the strictest latency limit of those that always wait for it."""
         services = (service for system in self.promises.systems.values() for service in system.services.values())
-        promised: list[tuple[LatencyLimit, Component]] = []
+        starts: list[tuple[LatencyLimit, Component]] = []
         for service in services:
-            promised += [(limit, service) for limit in self.latency_at(service)]
+            starts += [(limit, service) for limit in self.latency_at(service)]
             for call in service.calls if service.entered_by else ():
                 if restriction_of(call) and call.target and call.is_hard and _is_always_made(call):
-                    promised += [(limit, call.target) for limit in self.latency_limits(call) if limit.share == 1]
+                    starts += [(limit, call.target) for limit in self.latency_limits(call) if limit.share == 1]
         limits: dict[Component, dict[float, LatencyLimit]] = {}
         # Take the strictest limit first, so that each component is visited once for each quantile.
-        for limit, first in sorted(promised, key=lambda pair: (pair[0].seconds, pair[0].at.name)):
+        for limit, first in sorted(starts, key=lambda pair: (pair[0].seconds, pair[0].at.name)):
             to_visit: list[Component] = [first]
             for component in to_visit:
                 if limit.q not in limits.setdefault(component, {}):
@@ -117,7 +117,7 @@ class Objectives:
         return limits
 
     def availability(self, component: Component) -> Promise | None:
-        """Return the highest availability that a flow promises whose requests need the component, or None."""
+        """Return the highest availability SLO among the flows that need the component, or None."""
         return self._availability.get(component)
 
     def contract(self, component: Component) -> Promise | None:
@@ -127,18 +127,18 @@ class Objectives:
     @cached_property
     def _contracts(self) -> dict[Component, Promise]:
         """Return for each component the highest SLA availability that depends on it."""
-        levels: dict[float, list[tuple[Component, Flow]]] = {}
-        for service in (
-            candidate for system in self.promises.systems.values() for candidate in system.services.values()
-        ):
-            if isinstance(goal := stated(service.spec, "sla.availability"), float):
-                levels.setdefault(goal, []).append((service, own_flow(service)))
-        promises: dict[Component, Promise] = {}
-        for value in sorted(levels, reverse=True):
-            for component, reached in reach(levels[value], self.promises.graph).items():
-                if component not in promises and reached.flow is not None:
-                    promises[component] = _promise_with_share(value, reached, reached.flow)
-        return promises
+        by_value: dict[float, list[tuple[Component, Flow]]] = {}
+        for system in self.promises.systems.values():
+            for service in system.services.values():
+                availability = stated(service.spec, "sla.availability")
+                if isinstance(availability, float):
+                    by_value.setdefault(availability, []).append((service, own_flow(service)))
+        targets: dict[Component, Promise] = {}
+        for value in sorted(by_value, reverse=True):
+            for component, reached in reach(by_value[value], self.promises.graph).items():
+                if component not in targets and reached.flow is not None:
+                    targets[component] = _target_with_share(value, reached, reached.flow)
+        return targets
 
     @old_keyword("topic", now="component")
     def completion(self, component: Component) -> Promise | None:
@@ -155,24 +155,24 @@ class Objectives:
     @cached_property
     def _availability(self) -> dict[Component, Promise]:
         """Return for each component the highest availability objective that depends on it."""
-        promises: dict[Component, Promise] = {}
+        targets: dict[Component, Promise] = {}
         for value, flows in _flows_by_objective(self.promises, "availability", strictest=max):
             sources = [(flow.entry, flow) for flow in flows if flow.entry is not None]
             for component, reached in reach(sources, self.promises.graph).items():
-                if component not in promises and reached.flow is not None:
-                    promises[component] = _promise_with_share(value, reached, reached.flow)
-        return promises
+                if component not in targets and reached.flow is not None:
+                    targets[component] = _target_with_share(value, reached, reached.flow)
+        return targets
 
     @cached_property
     def _completion(self) -> dict[Component, Promise]:
         """Return for each component the shortest `completion` objective, along calls, messages and consumers."""
-        promises: dict[Component, Promise] = {}
+        targets: dict[Component, Promise] = {}
         for value, flows in _flows_by_objective(self.promises, "completion", strictest=min):
             work = work_started_by((flow, flow.entry) for flow in flows if flow.entry is not None)
             for part, reached in work.items():
                 if isinstance(part, Component) and isinstance(reached.cause, Flow):
-                    promises.setdefault(part, Promise(value, reached.cause))
-        return promises
+                    targets.setdefault(part, Promise(value, reached.cause))
+        return targets
 
 
 def _always_awaited(component: Component) -> Iterator[Component]:
@@ -209,18 +209,18 @@ def flows_making(call: Call) -> Iterator[Flow]:
     return iter(flows if causes.operations else sorted(flows, key=lambda flow: flow.name))
 
 
-def _promise_with_share(value: float, reached: Reached, flow: Flow) -> Promise:
+def _target_with_share(value: float, reached: Reached, flow: Flow) -> Promise:
     return Promise(value, flow, reached.share)
 
 
 def _flows_by_objective(
-    promises: SloScope, field: str, strictest: Callable[..., float]
+    slo_scope: SloScope, field: str, strictest: Callable[..., float]
 ) -> Iterator[tuple[float, list[Flow]]]:
-    """Yield each distinct value of the objective's field, the strictest first, with the flows that promise it."""
-    levels: dict[float, list[Flow]] = {}
-    for flow in promises.of_availability if field == "availability" else promises.flows:
-        value = getattr(promises.objective(flow), field, None)
+    """Yield each distinct value of an SLO field, strictest first, with the flows that have that target."""
+    by_value: dict[float, list[Flow]] = {}
+    for flow in slo_scope.of_availability if field == "availability" else slo_scope.flows:
+        value = getattr(slo_scope.objective(flow), field, None)
         if value is not None:
-            levels.setdefault(float(value), []).append(flow)
-    for value in sorted(levels, reverse=strictest is max):
-        yield value, levels[value]
+            by_value.setdefault(float(value), []).append(flow)
+    for value in sorted(by_value, reverse=strictest is max):
+        yield value, by_value[value]

@@ -31,9 +31,12 @@ def falls_back_to_store(edge: Dependency) -> bool:
 
 def _declares_store_optional(cache_read: Call, store: Component) -> bool:
     """Return whether the same requests also read the store, and each such read is optional or has an alternative."""
-    reads = [
-        call
-        for call in cache_read.caller.calls
-        if store in call.targets and call.may_read and call.follows_request and accompanies(call, cache_read)
-    ]
-    return bool(reads) and not any(call.is_hard and len(call.targets) == 1 for call in reads)
+    reads_store = False
+    for call in cache_read.caller.calls:
+        is_store_read = store in call.targets and call.may_read and call.follows_request
+        if not is_store_read or not accompanies(call, cache_read):
+            continue
+        if call.is_hard and len(call.targets) == 1:
+            return False
+        reads_store = True
+    return reads_store

@@ -40,7 +40,7 @@ if TYPE_CHECKING:
     from archlint.manifest.models.common import StandInSpec
 
 Entry: TypeAlias = Flow | Component
-"""A flow, or a component by which requests enter a system that promises nothing."""
+"""A flow, or a component where requests enter a system that has no SLO."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,6 +93,7 @@ def _reliance_at_once(edge: Dependency) -> Reliance:
 def reliance_on(edge: Dependency, covers: Sequence[Cover], outage: Outage) -> Reliance:
     """Return what the edge needs in this outage, if only these protections stand in for its target."""
     helping = [cover for cover in covers if not falls_short(cover, outage)]
+    # A protection that depends on nothing, such as a default value, always works.
     if any(not cover.needs for cover in helping):
         return Reliance(())
     served = max((served_share(cover, outage) for cover in covers), default=0.0)
@@ -104,6 +105,7 @@ def only_provider(edge: Dependency, *, with_timers: bool = False) -> Component |
     options = alternatives(edge, with_timers=with_timers)
     if len(options) <= 1:
         return options[0] if options else None
+    # If the alternatives are just one store and its caches, all of them need that store.
     store = store_for_misses(options[0])
     if store in options and all(store in (option, store_for_misses(option)) for option in options):
         return store
@@ -137,8 +139,12 @@ def providers(edge: Dependency, fallbacks: Iterable[Component | None]) -> tuple[
         return edge.targets
     targets = (*edge.served_by, *edge.targets, *filter(None, fallbacks))
     if len(edge.targets) > 1:
-        targets = tuple(target for target in targets if not runs_nothing(target)) or targets
-    return tuple(dict.fromkeys([provider for target in targets for provider in _with_its_bypass(edge, target)]))
+        running = tuple(target for target in targets if not runs_nothing(target))
+        targets = running or targets
+    candidates: list[Component] = []
+    for target in targets:
+        candidates += _with_its_bypass(edge, target)
+    return tuple(dict.fromkeys(candidates))
 
 
 def _is_single_plain_target(targets: tuple[Component, ...]) -> bool:
@@ -149,7 +155,9 @@ def _is_single_plain_target(targets: tuple[Component, ...]) -> bool:
 @old_keyword("stand_in", now="step")
 def answers_fully(step: StandInSpec) -> bool:
     """Return whether a fallback step gives callers as good an answer as the target that it replaces."""
-    return (step.answer or ("full" if step.use in ("alternate", "queue") else "reduced")) == "full"
+    if step.answer:
+        return step.answer == "full"
+    return step.use in ("alternate", "queue")
 
 
 def _with_its_bypass(edge: Dependency, target: Component) -> Iterable[Component]:
@@ -206,12 +214,17 @@ def needing_share(edge: Dependency, flow: Flow | None, reliance: Reliance | None
 
 def passed_by(flow: Flow) -> tuple[Component, ...]:
     """Return the networks before the flow's entry: its `through`, or else those that all its clients pass."""
-    if flow.through or flow.entry is None or not flow.system.clients:
+    if flow.through:
         return flow.through
-    calls = [call for call in _client_calls(flow.entry) if request_makes(call, flow) is not False]
-    if not calls or any(call.has_fallback for call in calls):
+    if flow.entry is None or not flow.system.clients:
         return ()
-    return tuple(network for network in calls[0].through if all(network in call.through for call in calls))
+    client_calls = [call for call in _client_calls(flow.entry) if request_makes(call, flow) is not False]
+    if not client_calls or any(call.has_fallback for call in client_calls):
+        return ()
+    shared_networks = list(client_calls[0].through)
+    for call in client_calls[1:]:
+        shared_networks = [network for network in shared_networks if network in call.through]
+    return tuple(shared_networks)
 
 
 @once

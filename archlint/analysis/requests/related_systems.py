@@ -17,7 +17,8 @@ def related_systems(systems: Mapping[str, System]) -> Iterator[dict[str, System]
         for referenced in _systems_referenced_by(system)
         if referenced in systems
     ]
-    for names in strongly_connected_components(Graph(systems, (*pairs, *(pair[::-1] for pair in pairs)))):
+    reversed_pairs = [(referenced, name) for name, referenced in pairs]
+    for names in strongly_connected_components(Graph(systems, pairs + reversed_pairs)):
         yield {name: systems[name] for name in names}
 
 

@@ -24,14 +24,15 @@ def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element
     Each start is a cause, such as a flow, and the component that gets its requests. Timers and calls that may be left
     out are no part of the work, nor is what a best-effort component does with work that others send.
     """
-    firsts: list[tuple[Element, Unit]] = []
+    start_units: list[tuple[Element, Unit]] = []
     for cause, entry in starts:
         # A component that is its own cause also needs the messages that it consumes.
-        firsts += ((cause, unit) for unit in (units_at(entry) if cause is entry else [first_unit(entry)]))
-    if not firsts:
+        start_units += ((cause, unit) for unit in (units_at(entry) if cause is entry else [first_unit(entry)]))
+    if not start_units:
         return {}
-    units = units_of(firsts[0][1].component.system)
-    entries = {unit.component for cause, unit in firsts if isinstance(cause, Flow)}
+    _, any_unit = start_units[0]
+    units = units_of(any_unit.component.system)
+    entries = {unit.component for cause, unit in start_units if isinstance(cause, Flow)}
     at_unit: dict[Unit, Reached] = {}
     work: dict[Element, Reached] = {}
 
@@ -50,11 +51,12 @@ def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element
             return is_background_work(step)
         return not isinstance(step.item, Call) or must_be_done(step.item)
 
-    for cause, unit in firsts:
+    for cause, unit in start_units:
         if unit not in at_unit:
             arrive(unit, Reached(cause, is_later=unit.consume is not None))
-    for step, origins in units.walk(firsts, is_part_of_work):
+    for step, origins in units.walk(start_units, is_part_of_work):
         cause, is_later = at_unit[step.source]
+        # If `in` excludes the nearest cause from this step, use one that does take it.
         if step.origins != ANY_ORIGIN and not step.origins & units.origins.of(cause):
             cause = given(units.origins.named(origins)[0])
         reached = Reached(cause, is_later or _is_not_awaited(step.item) or is_background_work(step))
@@ -96,6 +98,7 @@ def background_steps(orchestrator: Component) -> list[Component]:
 
 
 def _declares_work_for(sender: Component, performer: Component) -> bool:
+    """Return whether the sender declares a required write or a message that reaches the performer."""
     topics = [consume.topic for consume in performer.consumes] if isinstance(performer, Caller) else []
     for link in stated_links_from(sender):
         call = link.item

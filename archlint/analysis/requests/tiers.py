@@ -49,7 +49,7 @@ class Tiers:
 
     @cached_property
     def _critical_dependants(self) -> dict[Component, Component]:
-        """Return for each critical component, and each without a tier that one needs, that critical component."""
+        """Map each critical component to itself, and each untiered dependency to a critical component that needs it."""
         components = [component for system in self.systems.values() for component in system.components.values()]
         critical = {component: component for component in components if _is_critical(component)}
 

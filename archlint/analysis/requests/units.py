@@ -140,15 +140,17 @@ class Causes:
         self.operations = send.in_operations if self.names else []
 
     def _names_all_work(self) -> bool:
+        """Return whether `in` covers all of the owner's work, and so restricts nothing."""
         send = self._send
         if not send.made_for:
             return True
-        # An operation is sure only where a flow enters with it.
+        # A request's operation is only certain at a flow's entry.
         may_be_sure = send.owner.entered_by or send.in_consumes or send.system.flows.keys() & send.made_for
         return bool(may_be_sure and self._work) and self.sure == self._work
 
     @cached_property
     def _work(self) -> Mapping[Consume | None, int]:
+        """Return the bit mask of the origins that reach the owner, by consume, or under None for requests."""
         return {unit.consume: origins for unit in units_at(self._send.owner) if (origins := self._units.work_at(unit))}
 
     @cached_property
@@ -178,17 +180,21 @@ class Causes:
 
     @cached_property
     def consumes(self) -> Sequence[Consume]:
-        """Return the consumes of which `in` names all messages, by their topic or by their flows."""
+        """Return the consumes whose every message makes the send, because `in` names their topic or all their flows."""
         consumes = getattr(self._send.owner, "consumes", ()) if self.names else ()
         return [consume for consume in consumes if consume in self._work and self.sure[consume] == self._work[consume]]
 
     @cached_property
     def flows(self) -> Sequence[Flow]:
-        """Return the named flows that make the send in another way than by all messages of the `consumes`."""
-        if not self.names or not (named := self._send.in_flows):
+        """Return the flows named in `in` that make the send, except those that `consumes` already accounts for."""
+        named = self._send.in_flows if self.names else []
+        if not named:
             return []
-        elsewhere = reduce(or_, (origins for via, origins in self.sure.items() if via not in self.consumes), 0)
-        return [flow for flow in named if flow in self._missing_flows or elsewhere & self._units.origins.of(flow)]
+        other_origins = 0
+        for via, origins in self.sure.items():
+            if via not in self.consumes:
+                other_origins |= origins
+        return [flow for flow in named if flow in self._missing_flows or other_origins & self._units.origins.of(flow)]
 
     @cached_property
     def entering_flows(self) -> Sequence[Flow]:
@@ -252,15 +258,18 @@ class Units:
                         waiting[step.end] = waiting.get(step.end, 0) | new
 
     def flows_in(self, origins: int) -> list[Flow]:
+        """Return the flows in a bit mask of origins."""
         return list(filter(None, chosen(self._flows, origins & self._all_flows)))
 
     def work_at(self, unit: Unit) -> int:
-        """Return the origins of all work that gets to the unit."""
-        return self._all_work[0].get(unit, 0)
+        """Return the bit mask of the origins whose work reaches the unit."""
+        origins_by_unit, _ = self._all_work
+        return origins_by_unit.get(unit, 0)
 
     def steps_into(self, unit: Unit) -> Mapping[Step, int]:
         """Return the steps by which any work gets to the unit, each with its origins."""
-        return self._all_work[1].get(unit, {})
+        _, steps_by_unit = self._all_work
+        return steps_by_unit.get(unit, {})
 
     def reaches(self, flow: Flow, component: Component) -> bool:
         """Return whether a request or message of the flow gets to the component."""
@@ -287,29 +296,41 @@ class Units:
         return steps
 
     def _origins_taking(self, item: Element | None, unit: Unit, part: str = "total") -> int:
-        """Return the origins whose work at the unit may take a link, which passes on this part of the requests."""
-        has_own_pace = isinstance(item, Call) and item.trigger != "request"
-        if unit.via == "host" or has_own_pace != (unit.via == "timer"):
+        """Return the bit mask of the origins whose work at the unit may take a link.
+
+        `part` is what the link passes on: "reads", "writes" or the "total".
+        """
+        is_self_triggered = isinstance(item, Call) and item.trigger != "request"
+        if unit.via == "host":
             return 0
-        if isinstance(item, Send) and item.made_for and not has_own_pace:
+        # The timer unit makes exactly the calls that no request triggers.
+        if is_self_triggered != (unit.via == "timer"):
+            return 0
+        if isinstance(item, Send) and item.made_for and not is_self_triggered:
             return self.makers(item, unit.consume).possible
-        return ANY_ORIGIN if part == "total" or unit.via in (None, part.removesuffix("s")) else 0
+        has_matching_access = part == "total" or unit.via in (None, part.removesuffix("s"))
+        return ANY_ORIGIN if has_matching_access else 0
 
     def _makers(self, send: Send, consume: Consume | None) -> Makers:
-        """Return the origins whose requests, or messages from this consume, may make the send, and surely do."""
+        """Return bit masks of the origins whose requests, or messages from this consume, may and do make the send."""
         named = [send.system.flows[name] for name in send.made_for if name in send.system.flows]
         returning = self._returning_flows(consume, named) if consume is not None and named else 0
-        asking = self._flows_by_operation(send.owner) if send.in_operations else {}
+        flows_by_operation = self._flows_by_operation(send.owner) if send.in_operations else {}
         # `makes` is asked once for each group of flows that `in` does not tell apart.
-        groups = [*map(self.origins.of, named), *(asking.get(name, 0) for name in send.made_for)]
-        groups += (sum(asking.values()), self.flows_of_system[send.system], self._all_flows)
-        possible = sure = asked = 0
+        groups = [*map(self.origins.of, named), *(flows_by_operation.get(name, 0) for name in send.made_for)]
+        groups += (sum(flows_by_operation.values()), self.flows_of_system[send.system], self._all_flows)
+        possible = sure = decided = 0
         for group in groups:
-            if flows := group & ~asked:
-                is_made = makes(send, self._flows[flows.bit_length() - 1], consume, is_back=bool(flows & returning))
-                possible |= 0 if is_made is False else flows
-                sure |= flows if is_made else 0
-                asked |= flows
+            flows = group & ~decided
+            if not flows:
+                continue
+            decided |= flows
+            representative = self._flows[flows.bit_length() - 1]
+            is_made = makes(send, representative, consume, is_back=bool(flows & returning))
+            if is_made is not False:
+                possible |= flows
+            if is_made:
+                sure |= flows
         # A component as an origin stands for the work of any flow.
         return Makers(possible | ~self._all_flows if possible else 0, sure)
 
@@ -334,7 +355,7 @@ class Units:
 
     @cached_property
     def _without_returns(self) -> Units:
-        # Its walk gets to the same units: what a message that is back would make, its cause has made before.
+        # It reaches the same units, because a returning message only repeats sends that its cause already made.
         return Units(self._systems, finds_returns=False)
 
     @cached_property
@@ -363,8 +384,9 @@ class Units:
         arriving = reduce(or_, (flows_at.get(unit, 0) for unit in units))
         peak = stated(component.spec, "load.peak") or stated(component.spec, "load.reads")
         if peak and exceeds(peak, sum(flow.spec.peak or 0.0 for flow in self.flows_in(arriving))):
-            yield units[0]
-        working = units[1:] or units
+            yield units[0]  # the request unit: the declared load exceeds what the flows bring
+        consumer_units = units[1:]
+        working = consumer_units or units
         if isinstance(component, Caller | Topic):
             yield from (unit for unit in working if not flows_at.get(unit))
         if isinstance(component, Caller):
@@ -395,7 +417,7 @@ def units_of(system: System) -> Units:
     return _units_of_workspace(first_system_of(system))
 
 
-@lru_cache(maxsize=4)  # not `once`: answers ask too, and no multiple of the load changes a unit
+@lru_cache(maxsize=4)  # not `once`: analysis commands need it too, and units don't depend on the load
 def _units_of_workspace(first_system: System) -> Units:
     return Units(first_system.workspace or {first_system.name: first_system})
 
@@ -429,7 +451,10 @@ def flows_into(consume: Consume) -> list[Flow]:
 
 def may_be_for(send: Send, consume: Consume | None) -> bool:
     """Return whether a message of the consume, or with None a request, can cause this call or publish."""
-    return not send.made_for or not (causes := causes_of(send)).names or consume in causes.possible
+    if not send.made_for:
+        return True
+    causes = causes_of(send)
+    return not causes.names or consume in causes.possible
 
 
 def is_for_each_message(send: Send, consume: Consume) -> bool:
@@ -463,13 +488,13 @@ def are_apart(first: Send, second: Send) -> bool:
         return False
     if _name_different_work({*first.made_for, *second.made_for}, first.owner):
         return True
-    theirs = causes_of(second).possible
-    return not any(origins & theirs.get(via, 0) for via, origins in causes_of(first).possible.items())
+    origins_of_second = causes_of(second).possible
+    return not any(origins & origins_of_second.get(via, 0) for via, origins in causes_of(first).possible.items())
 
 
 def _name_different_work(names: set[str], owner: Component) -> bool:
     """Return whether the names are all operations of the owner or all flows, so that no two mean the same work."""
-    # A request is of one operation and of one flow, even where it is not known of which.
+    # A request belongs to exactly one operation and one flow, even if it isn't known which.
     return names <= owner.operations.keys() or names <= owner.system.flows.keys()
 
 
@@ -481,8 +506,8 @@ def is_made_with(other: Send, send: Send) -> bool:
         return False
     if not set(send.made_for).isdisjoint(other.made_for):
         return True
-    theirs = causes_of(other).sure
-    return any(origins & theirs.get(via, 0) for via, origins in causes_of(send).sure.items())
+    origins_of_other = causes_of(other).sure
+    return any(origins & origins_of_other.get(via, 0) for via, origins in causes_of(send).sure.items())
 
 
 def group_by_work(calls: Sequence[Call], certain: Sequence[str] = ()) -> list[list[Call]]:

@@ -20,7 +20,7 @@ PATIENCE = 30.0
 """Seconds that users are assumed to wait. A balancer that waits longer sees them leave, and no failure."""
 
 ENDLESS = 100.0
-"""Unlimited retries count as this many tries: a lower bound for a fault that lasts."""
+"""Unlimited retries count as this many attempts: a lower bound for a fault that lasts."""
 
 BALANCER_FIELDS = ("balancing", "retries", "outlier_ejection")
 _BALANCER_KINDS = ("balancer", "load-balancer", "ingress")
@@ -92,6 +92,7 @@ class Balancer:
         tries = self.tries(instances) if notices and self.changes_instance and self.retries_on(failure, writes) else 1
         if hangs and tries > 1 and deadline < math.inf:
             tries = min(tries, math.ceil(deadline / self.timeout))
+        # A request fails if every attempt, each on a different instance, hits a lost one.
         return math.prod(max(0, lost - tried) / (instances - tried) for tried in range(min(tries, lost + 1)))
 
     def ejected_share(
@@ -99,9 +100,9 @@ class Balancer:
     ) -> float:
         """Return the largest share of time in which all instances are ejected, because requests fail on each.
 
-        The rates are requests a second. Ejections take instances as calls take the lines of Erlang's loss system. An
-        instance that returns serves for one timeout before it can fail again. Retries reach the instances one timeout
-        apart, so that they are not all out for the whole time: k timeouts see rate x timeout x k^2 / 2 failures.
+        Rates are requests per second. This is an Erlang loss system, with instances as servers and ejections as
+        arrivals. A returning instance serves for one timeout before it can fail again. Retries reach the instances one
+        timeout apart, so they aren't all out for the whole time: k timeouts see rate x timeout x k^2 / 2 failures.
         """
         ejection = self.ejection
         if ejection is None or not ejection.time or not self.ejects_on(failure) or ejection.max_share < 1:
@@ -110,16 +111,21 @@ class Balancer:
         if instances < 2 or wait == math.inf or not failing_rate:
             return 0.0  # no balancer ejects its only instance
         tries = min(instances, self.tries(instances)) if self.retries_on(failure) else 1
-        failures = failing_rate * tries
+        failure_rate = failing_rate * tries
+        # The chance that another failure follows within the window or, without one, on the next request.
         if ejection.window is not None:
-            counted = min(1.0, failures / instances * ejection.window / max(1, ejection.failures - 1))
+            repeat_chance = min(1.0, failure_rate / instances * ejection.window / max(1, ejection.failures - 1))
         else:
-            counted = min(1.0, failing_rate / (total_rate or failing_rate))
-        ejections = failures / ejection.failures * counted ** (ejection.failures - 1)
-        to_reach_all = max(wait, min(tries * wait, math.sqrt(2 * instances * ejection.failures * wait / failing_rate)))
+            repeat_chance = min(1.0, failing_rate / (total_rate or failing_rate))
+        ejection_rate = failure_rate / ejection.failures * repeat_chance ** (ejection.failures - 1)
+        time_to_reach_all = max(
+            wait, min(tries * wait, math.sqrt(2 * instances * ejection.failures * wait / failing_rate))
+        )
         time_out_of_service = ejection.time + wait
         return (
-            erlang_b(instances, ejections * ejection.time) * time_out_of_service / (time_out_of_service + to_reach_all)
+            erlang_b(instances, ejection_rate * ejection.time)
+            * time_out_of_service
+            / (time_out_of_service + time_to_reach_all)
         )
 
 
@@ -127,13 +133,15 @@ class Balancer:
 def balancer_of(way: Flow | Call) -> Balancer | None:
     """Return the balancer of a flow or call: the last on its path, or else the proxy that calls, or None."""
     balancer = next(filter(None, map(as_balancer, reversed(way.through))), None)
-    return as_balancer(way.caller, way) if balancer is None and isinstance(way, Call) and passes_on(way) else balancer
+    if balancer is None and isinstance(way, Call) and passes_on(way):
+        return as_balancer(way.caller, way)
+    return balancer
 
 
 def tries_on_the_path(call: Call, failures: Container[str]) -> int:
-    """Return how many tries a balancer makes for one try of the call, while the target fails in these ways.
+    """Return the load balancer's attempts per attempt of the call, while the target fails in these ways.
 
-    After timeouts, only as many tries start as the caller waits for. If the balancer tries each instance and their
+    After timeouts, only as many attempts start as the caller waits for. If the balancer tries each instance and their
     number is unknown, that counts as one try, or as `ENDLESS` if the manifest itself states that there is no limit.
     """
     balancer = balancer_of(call)
@@ -179,8 +187,10 @@ def method_before(service: Component) -> str | None:
     method = methods.pop() if len(methods) == 1 else None
     networks = {balancer.network for balancer in balancers if balancer}
     # Several balancers each count only their own connections, so together they are no better than round robin.
-    if method == "least-connections" and list(map(_is_one_node, networks)) != [True]:
-        return "round-robin"
+    if method == "least-connections":
+        is_single_node = len(networks) == 1 and _is_one_node(networks.pop())
+        if not is_single_node:
+            return "round-robin"
     return method
 
 
@@ -201,14 +211,20 @@ def as_balancer(network: Component, route: Call | None = None) -> Balancer | Non
     defaults = defaults_of(network)
     technology = known_technology(network)
     specs = _balancer_specs(network) if route is None else (route.spec, *_balancer_specs(network))
-    states_any = any(stated(spec, field) is not None for field in BALANCER_FIELDS for spec in _balancer_specs(network))
+    has_balancer_field = any(
+        stated(spec, field) is not None for field in BALANCER_FIELDS for spec in _balancer_specs(network)
+    )
     catalogue_defaults = () if technology is None else technology.defaults
-    states_any = states_any or any((default.field or "").startswith(BALANCER_FIELDS) for default in catalogue_defaults)
-    if not states_any and stated(network.spec, "kind") not in _BALANCER_KINDS:
+    has_balancer_field = has_balancer_field or any(
+        (default.field or "").startswith(BALANCER_FIELDS) for default in catalogue_defaults
+    )
+    if not has_balancer_field and stated(network.spec, "kind") not in _BALANCER_KINDS:
         return None
     retries = _control_parts(specs, "retries", ("attempts", "on", "writes", "to"), defaults)
     if retries is not None and _first_stated(specs, "retries.attempts") is None:
-        retries.update(("attempts", count + 1) for count in counts_for("balancer-retries", network)[:1])
+        retry_counts = counts_for("balancer-retries", network)
+        if retry_counts:
+            retries["attempts"] = retry_counts[0] + 1
     attempts = 1 if retries is None else retries.get("attempts", 2)
     return Balancer(
         network=network,
@@ -226,11 +242,12 @@ def assumed_of(network: Component, *fields: str) -> str:
     """Return the text for `Finding.assumes` if a technology's defaults supply one of these fields, or else ""."""
     technology = known_technology(network)
     defaults = defaults_of(network)
-    if technology is None or all(
-        _first_stated(_balancer_specs(network), name) is not None or name not in defaults for name in fields
-    ):
+    if technology is None:
         return ""
-    return f"the {technology.name} defaults"
+    for name in fields:
+        if _first_stated(_balancer_specs(network), name) is None and name in defaults:
+            return f"the {technology.name} defaults"
+    return ""
 
 
 def _balancer_specs(proxy: Component) -> tuple[object, ...]:
@@ -266,9 +283,8 @@ def _control_parts(
     Return None if the control is absent, or nothing is known of it.
     """
     stated_control = _first_stated(specs, field)
-    if (stated_control is None and defaults.get(field) == NONE) or (
-        stated_control is not None and not works(stated_control)
-    ):
+    is_off = defaults.get(field) == NONE if stated_control is None else not works(stated_control)
+    if is_off:
         return None
     parts = {name: defaults[f"{field}.{name}"] for name in names if f"{field}.{name}" in defaults}
     parts |= {name: value for name in names if (value := _first_stated(specs, f"{field}.{name}")) not in (None, NONE)}

@@ -47,6 +47,7 @@ class _WidestPaths:
             deadlines[component] = min(
                 longest if is_stated else max(longest, unstated), self._request_limits[component]
             )
+        # Dijkstra's algorithm, longest deadline first. Deadlines are negated because `heapq` is a min-heap.
         order = itertools.count()
         heap = [
             (-deadlines[component], next(order), component)
@@ -55,13 +56,15 @@ class _WidestPaths:
         ]
         heapq.heapify(heap)
         while heap:
-            negative, _, component = heapq.heappop(heap)
-            if -negative < deadlines[component]:
+            negated_deadline, _, component = heapq.heappop(heap)
+            if -negated_deadline < deadlines[component]:
                 continue
-            for stated, targets in self._propagating_calls[component]:
+            for timeout, targets in self._propagating_calls[component]:
                 for target in targets:
                     limit = min(
-                        unstated if stated is None else stated, -negative, self._request_limits.get(target, math.inf)
+                        unstated if timeout is None else timeout,
+                        -negated_deadline,
+                        self._request_limits.get(target, math.inf),
                     )
                     if limit > deadlines.get(target, math.inf):
                         deadlines[target] = limit
@@ -71,11 +74,20 @@ class _WidestPaths:
 
     def _base_deadline(self, component: Component) -> tuple[float, bool]:
         """Return the longest wait for the component without propagated deadlines, and whether that is fully stated."""
-        if isinstance(component, Client | Job) or (isinstance(component, Caller) and component.consumes):
-            return math.inf, True
-        limits = [self._limits[call] for call in component.incoming_calls]
-        longest = max((limit for limit, propagates in limits if limit is not None and not propagates), default=0.0)
-        return longest, bool(limits) and all(propagates for limit, propagates in limits if limit is None)
+        is_consumer = isinstance(component, Caller) and component.consumes
+        if isinstance(component, Client | Job) or is_consumer:
+            return math.inf, True  # no caller waits for this work
+        longest = 0.0
+        is_fully_declared = bool(component.incoming_calls)
+        for call in component.incoming_calls:
+            limit, propagates = self._limits[call]
+            if propagates:
+                continue
+            if limit is None:
+                is_fully_declared = False
+            else:
+                longest = max(limit, longest)
+        return longest, is_fully_declared
 
 
 def _work_limit(call: Call) -> float | None:

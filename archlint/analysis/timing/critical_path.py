@@ -61,9 +61,11 @@ class Path:
         def transit_time(step: Step) -> float:
             return step.transit.at(q) if with_transit and share_quantile(q, step.part.share) else 0.0
 
-        rare = (1 - q) / self._largest_fan_out
-        name = "stated", q, with_transit, rare
-        return self._total_time(name, part_time, math.fsum, max, lambda ways: ways.at_most(rare), transit_time)
+        negligible_share = (1 - q) / self._largest_fan_out
+        cache_key = "stated", q, with_transit, negligible_share
+        return self._total_time(
+            cache_key, part_time, math.fsum, max, lambda ways: ways.at_most(negligible_share), transit_time
+        )
 
     def unknown_tail(self, q: float) -> UnknownTail | None:
         """Return the step for which `if_slow_together` counts the longest timeout instead of a latency, or None."""
@@ -78,8 +80,10 @@ class Path:
         def longest_tail(tails: _StepValues[list[UnknownTail]]) -> list[UnknownTail]:
             return sorted(chain.from_iterable(_all_values(tails)), key=lambda tail: -tail.seconds)[:1]
 
-        rare = (1 - q) / self._largest_fan_out
-        tails = self._fold(("unknown tail", q, rare), step_tails, longest_tail, lambda ways: ways.at_most(rare))
+        negligible_share = (1 - q) / self._largest_fan_out
+        tails = self._fold(
+            ("unknown tail", q, negligible_share), step_tails, longest_tail, lambda ways: ways.at_most(negligible_share)
+        )
         return next((tail for tail in tails if tail.seconds < math.inf), None)
 
     @property
@@ -163,7 +167,8 @@ class Path:
         def top_steps(timed_lists: _StepValues[list[_Timed]]) -> list[_Timed]:
             first: dict[Call, _Timed] = {}
             for timed in sorted(chain.from_iterable(_all_values(timed_lists)), key=itemgetter(0, 1)):
-                first.setdefault(timed[2].call, timed)
+                _, _, step = timed
+                first.setdefault(step.call, timed)
             return list(first.values())[:most]
 
         return [
@@ -211,7 +216,7 @@ class Path:
             if inner is None:
                 return of_part(step.part) + transit
             inner_time = step.part.rounds * min(inner, step.part.latency.longest) + transit
-            # At the lower end its own figures count too, at the upper end they are only its time limit.
+            # A lower bound also uses the call's own latency. For an upper bound, that is only its timeout.
             return max(of_part(step.part), inner_time) if of_ways is min else inner_time
 
         return self._fold(name, step_time, partial(_combine_times, of_stages, of_ways), view)
@@ -229,6 +234,7 @@ class Path:
         chooses the share for which the ways below a step are measured: few different shares keep the work small.
         """
         cached: dict[int, tuple[object, T]] = self._known.setdefault(name, {})  # type: ignore[assignment]
+        # Iterative post-order traversal. The cache also stores the ways, so that their `id` isn't reused.
         stack: list[Iterable[Way]] = [self.ways]
         while stack:
             ways = stack[-1]
@@ -299,6 +305,7 @@ class Paths:
         entry_key = self._key(entry, flow, entered=True)
         stack = [entry_key]
         calls = dict[_Key, _Calls]()
+        # Iterative post-order traversal: the first visit pushes a key's targets, and the second builds its ways.
         while stack:
             key = stack[-1]
             if key not in calls:
@@ -335,17 +342,20 @@ class Paths:
         target_keys = self._target_keys(key, call)
         if target_keys not in self._of_targets:
             ways = tuple(way for inner in target_keys for way in self._below[inner])
-            self._of_targets[target_keys] = Below(
-                ways, sum(self._ranks_and_answers[target][1] for target, _, _ in target_keys)
-            )
+            answers = 0
+            for target, _, _ in target_keys:
+                _, target_answers = self._ranks_and_answers[target]
+                answers += target_answers
+            self._of_targets[target_keys] = Below(ways, answers)
         below = self._of_targets[target_keys]
         return Step(call, part, below.at(part.share) if below else (), self._transit(call))
 
     def _target_keys(self, key: _Key, call: Call) -> tuple[_Key, ...]:
         """Return the keys of the call's targets, or nothing if the path is not followed through them."""
-        if not self._is_followed(key[0], call):
+        caller, flow, _ = key
+        if not self._is_followed(caller, call):
             return ()
-        return tuple(self._key(target, key[1], entered=False) for target in call.targets)
+        return tuple(self._key(target, flow, entered=False) for target in call.targets)
 
     def _key(self, component: Component, flow: Flow | None, *, entered: bool) -> _Key:
         """Return the cache key of the component's ways. It has the flow only if flows differ at or below there."""
@@ -363,7 +373,7 @@ class Paths:
         """Return whether the path continues into the call's targets: not in a cycle, nor with too many answers."""
         if not self._leads_on(call):
             return False
-        rank = self._ranks_and_answers.get(caller, (0, 0))[0]
+        rank, _ = self._ranks_and_answers.get(caller, (0, 0))
         below = [self._ranks_and_answers[target] for target in call.targets]
         return all(target_rank < rank for target_rank, _ in below) and sum(count for _, count in below) <= MOST_PARTS
 
@@ -389,8 +399,10 @@ class Paths:
             count = 0
             for call in request_calls.get(component, ()):
                 below = [by_component.get(target) for target in call.targets] if self._leads_on(call) else []
-                answers_below = sum(pair[1] for pair in below if pair is not None)
-                count += answers_below if below and None not in below and answers_below <= MOST_PARTS else leaves(call)
+                answers_below = sum(answers for _, answers in filter(None, below))
+                # A target that has no rank yet closes a cycle.
+                is_followed = below and None not in below and answers_below <= MOST_PARTS
+                count += answers_below if is_followed else leaves(call)
             by_component[component] = rank, count
         return by_component
 

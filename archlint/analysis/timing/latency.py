@@ -42,7 +42,7 @@ class Latencies:
     @cached_property
     def as_promised(self) -> Latencies:
         """Return these latencies if each component that states none is as slow as its `slo` or `sla` allows."""
-        return _PromisedLatencies(self.systems, self.retries, self._between_regions)
+        return _LatenciesAtSlo(self.systems, self.retries, self._between_regions)
 
     def at_entry(self, flow: Flow) -> Quantiles:
         """Return the latency that the entry states for the flow's operation, or else for all its requests."""
@@ -72,7 +72,7 @@ class Latencies:
         return latency.no_longer_than(limit)
 
     def timed_out(self, call: Call) -> float | None:
-        """Return the least share of the call's requests in which every try times out. Tries are independent.
+        """Return the minimum share of the call's requests in which all attempts time out, if these are independent.
 
         Return None if only a mean latency above the timeout shows that many do.
         """
@@ -123,14 +123,14 @@ class Latencies:
 
 
 class LatencyBounds:
-    """What is known of the latency of a flow or service at the quantile `q`, against the `promised` seconds.
+    """Bounds on a flow's or service's latency at the quantile `q`, to compare with a target of `promised` seconds.
 
     LAW063 reports the first of these figures that is too high. `slo` shows `least` and `most`.
     """
 
     def __init__(self, latencies: Latencies, promiser: Flow | Component, q: float, promised: float) -> None:
         self._q = q
-        self._promised = promised
+        self._target = promised
         self._networks: dict[Component, Quantiles] = {}
         if isinstance(promiser, Flow):
             self.path = given(latencies.path(promiser))
@@ -142,7 +142,7 @@ class LatencyBounds:
 
     @property
     def largest_part(self) -> float:
-        """Return the least seconds of the entry, or of the slowest call alone."""
+        """Return a lower bound in seconds: the entry's latency or the slowest single call's, whichever is larger."""
         return max(self._entry.least(self._q), self.path.least(self._q))
 
     @property
@@ -154,7 +154,7 @@ class LatencyBounds:
 
     @property
     def least_by_network(self) -> dict[Component, float]:
-        """Return the least seconds of each network before the entry."""
+        """Return the minimum latency of each network in front of the entry, in seconds."""
         return {network: latency.least(self._q) for network, latency in self._networks.items()}
 
     @property
@@ -164,17 +164,17 @@ class LatencyBounds:
 
     @property
     def most_at_entry(self) -> float:
-        """Return the most seconds by the latency that the entry states, which includes its calls; else infinity."""
+        """Return the upper bound in seconds from the entry's declared latency, which includes its calls, or infinity."""
         return self._entry.most(self._q)
 
     @property
     def is_kept_at_entry(self) -> bool:
-        """Return whether the entry states a latency within the promise. No sum of its calls counts then."""
-        return not exceeds(self.most_at_entry, self._promised)
+        """Return whether the entry's declared latency meets the target. If so, the sum of its calls is ignored."""
+        return not exceeds(self.most_at_entry, self._target)
 
     @property
     def least_by_mean(self) -> float:
-        """Return the least seconds that the mean times of all calls allow."""
+        """Return the lower bound in seconds that follows from the calls' mean latencies."""
         return 0.0 if self.is_kept_at_entry else self.path.least_by_mean(self._q)
 
     @property
@@ -185,7 +185,7 @@ class LatencyBounds:
     @property
     def most_of_calls(self) -> float:
         """Return the seconds if each call is at its own quantile; infinity if one states none."""
-        # A timeout is no latency.
+        # A call of unknown latency only has a timeout, which doesn't count as a latency.
         return math.inf if self.path.has_open_ends else self.path.if_slow_together(self._q)
 
     @property
@@ -199,23 +199,23 @@ class LatencyBounds:
 
     @property
     def most(self) -> float:
-        """Return the most seconds, with the networks before the entry; infinity without a bound."""
+        """Return the upper bound in seconds, including the networks in front of the entry, or infinity."""
         most = self.most_at_entry
         if most == math.inf and self.path.leaves:
             most = self.most_of_calls
         return max(most, self.mean) + self.in_networks
 
 
-class _PromisedLatencies(Latencies):
+class _LatenciesAtSlo(Latencies):
     def quantiles(self, component: Component) -> Quantiles:
         """Return the component's stated latency or, if it states none, the latency of its `slo` or `sla`."""
         measured = super().quantiles(component)
         if measured.points:
             return measured
-        promises = (
+        targets = (
             (q, present(stated(component.spec, f"slo.latency_{name}")) or stated(component.spec, f"sla.latency_{name}"))
             for name, q in NAMES.items()
         )
         return Quantiles(
-            tuple((q, float(time)) for q, time in promises if isinstance(time, float | int)), mean=measured.mean
+            tuple((q, float(time)) for q, time in targets if isinstance(time, float | int)), mean=measured.mean
         )

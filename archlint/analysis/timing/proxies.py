@@ -16,12 +16,18 @@ def annotation(network: Component, targets: Iterable[Component], key: str | None
     An example is `nginx.org/proxy-read-timeout`.
     """
     annotations = [
-        pair for target in targets for pair in (getattr(target.spec, "settings", None) or {}).items() if "/" in pair[0]
+        (name, value)
+        for target in targets
+        for name, value in (getattr(target.spec, "settings", None) or {}).items()
+        if "/" in name
     ]
     technology = known_technology(network) if annotations and key else None
     if technology is None:
         return None
-    return next((pair for pair in annotations if getattr(technology.key_named(pair[0]), "key", None) == key), None)
+    for name, value in annotations:
+        if getattr(technology.key_named(name), "key", None) == key:
+            return name, value
+    return None
 
 
 def annotated_wait(network: Component, targets: Iterable[Component]) -> float | None:
@@ -29,7 +35,8 @@ def annotated_wait(network: Component, targets: Iterable[Component]) -> float | 
     pair = annotation(network, targets, "proxy_read_timeout")
     if pair is None:
         return None
-    text = str(pair[1])
+    _, value = pair
+    text = str(value)
     try:
         return float(text) if text.isdecimal() else parse_quantity(text, "duration")
     except UnitError:
@@ -73,13 +80,13 @@ def _technology_timeout(network: Component) -> float:
         return math.inf
     limits = limits_in_plan(network, "upstream_wait")
     idle = stated(network.spec, "idle_timeout")
-    raised = stated(network.spec, "limits") or {}
+    overrides = stated(network.spec, "limits") or {}
     if idle is not None and any(limit.id == "idle_timeout" for limit in limits):
         return idle if isinstance(idle, float) else math.inf
     if _configures_a_timeout(network):
         return math.inf
     return max(
-        (float(raised.get(limit.id, raised.get(limit.name, limit.amount))) for limit in limits), default=math.inf
+        (float(overrides.get(limit.id, overrides.get(limit.name, limit.amount))) for limit in limits), default=math.inf
     )
 
 

@@ -45,26 +45,32 @@ class Retries:
 
         An unknown propagated deadline is ignored, so the result is then an upper bound.
         """
-        tries = attempts(call)
-        one_try = try_limit(call)
+        attempt_count = attempts(call)
+        attempt_timeout = try_limit(call)
         cap = self.cap(call)
         limit = cap.value if isinstance(cap, Known) else math.inf
-        full = combine(longest_duration, tries, one_try, waits(call))
-        if isinstance(full, Known):
-            return Known(min(full.value, limit), "derived", full.sources)
-        least = combine(lambda count, time: longest_duration(count, time, 0.0), tries, one_try)
-        if isinstance(least, Known) and least.value >= limit:
-            return Known(limit, "derived", least.sources)
-        return full
+        with_backoff = combine(longest_duration, attempt_count, attempt_timeout, waits(call))
+        if isinstance(with_backoff, Known):
+            return Known(min(with_backoff.value, limit), "derived", with_backoff.sources)
+        # The backoff isn't needed if the attempts alone reach the limit.
+        without_backoff = combine(
+            lambda count, time: longest_duration(count, time, 0.0), attempt_count, attempt_timeout
+        )
+        if isinstance(without_backoff, Known) and without_backoff.value >= limit:
+            return Known(limit, "derived", without_backoff.sources)
+        return with_backoff
 
     def least_horizon(self, call: Call) -> float:
-        """Return a lower bound of the horizon, in which unstated timeouts and waits, and endless tries, count as 0."""
+        """Return a lower bound of the horizon, counting unset or infinite timeouts and unset waits as 0."""
         whole = self._repeat_horizon(call)
         if isinstance(whole, Known):
             return whole.value
-        tries = _known_or_zero(attempts(call)) or 1.0
-        one_try = limit if (limit := _known_or_zero(try_limit(call))) < math.inf else 0.0
-        return longest_duration(tries, one_try, _known_or_zero(waits(call)), _known_or_zero(self.cap(call)))
+        attempt_count = _known_or_zero(attempts(call)) or 1.0
+        limit = _known_or_zero(try_limit(call))
+        attempt_timeout = limit if limit < math.inf else 0.0
+        return longest_duration(
+            attempt_count, attempt_timeout, _known_or_zero(waits(call)), _known_or_zero(self.cap(call))
+        )
 
     @once
     def _repeat_horizon(self, call: Call) -> Derived[float]:
@@ -72,7 +78,9 @@ class Retries:
         horizon = self.horizon(call)
         # A try that never ends is not sent again, so only the waits count.
         if _known_or_zero(horizon) == math.inf:
-            return combine(lambda tries: longest_duration(tries, 0.0, _known_or_zero(waits(call))), attempts(call))
+            return combine(
+                lambda attempt_count: longest_duration(attempt_count, 0.0, _known_or_zero(waits(call))), attempts(call)
+            )
         return horizon
 
     @once
@@ -92,14 +100,15 @@ class Retries:
         if caller.consumes:  # nobody waits for a message
             return Known(request_limit_on(call), "derived")
         incoming = caller.incoming_calls if restriction_of(call) else ()
-        limits = [self._try_deadline(outer) for outer in incoming if may_cause(outer, call)]
+        limits = [self._attempt_deadline(outer) for outer in incoming if may_cause(outer, call)]
+        # Every incoming call may cause this one, so the caller's overall deadline applies.
         if len(limits) == len(incoming):
             return self.caller_deadline(caller)
         if not limits or any(isinstance(limit, Unknown) for limit in limits):
             return NO_TIMEOUT
         return Known(min(max(map(_known_or_zero, limits)), request_limit(caller)), "derived")
 
-    def _try_deadline(self, call: Call) -> Derived[float]:
+    def _attempt_deadline(self, call: Call) -> Derived[float]:
         """Return how long the caller waits for one try: its timeout, or its own deadline if that is propagated."""
         timeout = Known(math.inf) if call.spec.asynchronous else try_limit(call)
         if not has_deadline(call):

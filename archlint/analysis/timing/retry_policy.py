@@ -66,18 +66,20 @@ def _capped_geometric_sum(terms: float, first: float, ratio: float, cap: float) 
     """Return first + first x ratio + ..., with each term at most `cap`, in closed form: `terms` may be huge."""
     if first >= cap:
         return terms * cap
-    rises = math.ceil((math.log(cap) - math.log(first)) / math.log(ratio)) if cap < math.inf else math.inf
-    growing = min(terms, rises)
-    if growing * math.log(ratio) > 700:  # beyond what a float holds
+    terms_until_cap = math.ceil((math.log(cap) - math.log(first)) / math.log(ratio)) if cap < math.inf else math.inf
+    uncapped_terms = min(terms, terms_until_cap)
+    if uncapped_terms * math.log(ratio) > 700:  # beyond what a float holds
         return terms * cap
-    return first * (math.pow(ratio, growing) - 1) / (ratio - 1) + _sum_of_capped_terms(terms - growing, cap)
+    return first * (math.pow(ratio, uncapped_terms) - 1) / (ratio - 1) + _sum_of_capped_terms(
+        terms - uncapped_terms, cap
+    )
 
 
 def _capped_arithmetic_sum(terms: float, step: float, cap: float) -> float:
     """Return step + 2 step + ..., with each of the `terms` at most `cap`."""
-    rises = cap / step
-    growing = terms if rises >= terms else float(math.floor(rises))
-    return step * growing * (growing + 1) / 2 + _sum_of_capped_terms(terms - growing, cap)
+    terms_until_cap = cap / step
+    uncapped_terms = terms if terms_until_cap >= terms else float(math.floor(terms_until_cap))
+    return step * uncapped_terms * (uncapped_terms + 1) / 2 + _sum_of_capped_terms(terms - uncapped_terms, cap)
 
 
 def _sum_of_capped_terms(terms: float, cap: float) -> float:
@@ -141,15 +143,15 @@ def _widest_wait(call: Call) -> float:
     """
     policy = call.spec.retries
     longest = stated(policy, "max")
-    tries = stated(policy, "attempts")
+    attempt_count = stated(policy, "attempts")
     bounds = [longest] if isinstance(longest, float | int) else []
-    if isinstance(tries, int) and stated(policy, "base"):
-        bounds.append(total_wait(policy, tries))
+    if isinstance(attempt_count, int) and stated(policy, "base"):
+        bounds.append(total_wait(policy, attempt_count))
     return min(bounds, default=0.0) if backs_off(call) else 0.0
 
 
 def thins_out(call: Call, needed: float) -> bool:
-    """Return whether callers that fail together retry spread over the `needed` seconds to serve them all."""
+    """Return whether backoff and jitter spread simultaneous retries over the `needed` seconds to serve them all."""
     return _widest_wait(call) >= max(LONG_WAIT, needed) and stated(call.spec, "retries.jitter") not in (None, NONE)
 
 
@@ -192,21 +194,22 @@ def longest_try(call: Call) -> Derived[float]:
     limit = try_limit(call)
     if not call.through or not isinstance(limit, Known):
         return limit
-    per_try = min(limit.value, default_wait(call)[0])
+    proxy_timeout, _ = default_wait(call)
+    per_attempt = min(limit.value, proxy_timeout)
     balancer = balancer_of(call)
-    if balancer is None or per_try < balancer.timeout:
-        return _cached_known(per_try)
+    if balancer is None or per_attempt < balancer.timeout:
+        return _cached_known(per_attempt)
     outer = (longest_wait(network) for network in call.through if network is not balancer.network)
-    return _cached_known(min(per_try * tries_on_the_path(call, ("timeout",)), call.timeout or math.inf, *outer))
+    return _cached_known(min(per_attempt * tries_on_the_path(call, ("timeout",)), call.timeout or math.inf, *outer))
 
 
 def given_up_after(call: Call) -> tuple[float, Component] | None:
     """Return the seconds after which a try is abandoned, and the component that ends it; None if unknown."""
     limit = try_limit(call)
-    by_default = default_wait(call)
-    if isinstance(limit, Known) and limit.value <= by_default[0]:
+    proxy_timeout, proxy = default_wait(call)
+    if isinstance(limit, Known) and limit.value <= proxy_timeout:
         return limit.value, first_to_give_up(call)
-    return by_default if by_default[0] < math.inf else None
+    return (proxy_timeout, proxy) if proxy_timeout < math.inf else None
 
 
 def own_limit(call: Call) -> Derived[float]:
@@ -272,16 +275,16 @@ def _cached_known(value: float) -> Known[float]:
 @once
 def waits(call: Call) -> Derived[float]:
     """Return the largest sum of the waits between the tries of a call, in seconds."""
-    tries = attempts(call)
+    attempt_count = attempts(call)
     policy = call.spec.retries
-    if policy is None or policy == NONE or policy.backoff == NONE or tries == ONE_TRY:
+    if policy is None or policy == NONE or policy.backoff == NONE or attempt_count == ONE_TRY:
         return Known(0.0)
     missing = [name for name in ("backoff", "base") if getattr(policy, name) is None]
     if missing:
         return Unknown(*(f"retries.{name}" for name in missing))
     backoff = given(policy.backoff)
     base = given(policy.base)
-    return combine(lambda count: longest_waits(count, backoff, base, policy.max, policy.jitter), tries)
+    return combine(lambda count: longest_waits(count, backoff, base, policy.max, policy.jitter), attempt_count)
 
 
 def has_deadline(call: Call) -> bool:

@@ -47,11 +47,16 @@ def time_held(call: Call, retries: Retries) -> Derived[float]:
 
     The time is infinite if nothing ends the call.
     """
-    tries = tries_of_slow(call)
-    if tries is ONE_TRY:
+    attempt_count = tries_of_slow(call)
+    if attempt_count is ONE_TRY:
         full = longest_try(call)
     else:
-        full = combine(lambda count, per_try, pauses: count * per_try + pauses, tries, longest_try(call), waits(call))
+        full = combine(
+            lambda count, per_attempt, pauses: count * per_attempt + pauses,
+            attempt_count,
+            longest_try(call),
+            waits(call),
+        )
     cap = retries.cap(call)
     if isinstance(full, Unknown) or isinstance(cap, Unknown):
         return full
@@ -63,12 +68,14 @@ def _least_time_held(call: Call, retries: Retries) -> Derived[float]:
     full_time = time_held(call, retries)
     if isinstance(full_time, Known):
         return full_time
-    tries = tries_of_slow(call)
-    per_try = longest_try(call)
+    attempt_count = tries_of_slow(call)
+    per_attempt = longest_try(call)
     cap = retries.cap(call)
-    if isinstance(tries, Unknown) or isinstance(per_try, Unknown):
+    if isinstance(attempt_count, Unknown) or isinstance(per_attempt, Unknown):
         return full_time
-    return Known(min(tries.value * per_try.value, cap.value if isinstance(cap, Known) else math.inf), "derived")
+    return Known(
+        min(attempt_count.value * per_attempt.value, cap.value if isinstance(cap, Known) else math.inf), "derived"
+    )
 
 
 def rounds(call: Call) -> int:
@@ -202,30 +209,30 @@ class SlowWork:
 
     def __init__(self, retries: Retries) -> None:
         self._retries = retries
-        self._lasting: dict[Caller, tuple[Call, ...]] = {}
-        self._by_flow: set[Caller] = set()
-        self._known: dict[tuple[Call, ...], tuple[Work, ...]] = {}
+        self._calls_without_deadline: dict[Caller, tuple[Call, ...]] = {}
+        self._flow_specific_callers: set[Caller] = set()
+        self._work_by_calls: dict[tuple[Call, ...], tuple[Work, ...]] = {}
 
     def of(self, caller: Caller, outer: Call | None = None) -> tuple[Work, ...]:
         """Return how long each kind of request can keep the caller at work; with `outer`, the kinds that it brings."""
-        if caller not in self._lasting:
+        if caller not in self._calls_without_deadline:
             lasting = [call for call in caller.calls if call.follows_request and call.spec.deadline != "propagated"]
-            self._lasting[caller] = (*lasting, *filter(None, map(to_broker, caller.publishes)))
-            if any(restriction_of(call) for call in self._lasting[caller]):
-                self._by_flow.add(caller)
-        possible_calls = self._lasting[caller]
-        if outer is not None and caller in self._by_flow:
+            self._calls_without_deadline[caller] = (*lasting, *filter(None, map(to_broker, caller.publishes)))
+            if any(restriction_of(call) for call in self._calls_without_deadline[caller]):
+                self._flow_specific_callers.add(caller)
+        possible_calls = self._calls_without_deadline[caller]
+        if outer is not None and caller in self._flow_specific_callers:
             possible_calls = tuple(call for call in possible_calls if may_cause(outer, call))
-        if possible_calls not in self._known:
-            self._known[possible_calls] = tuple(
+        if possible_calls not in self._work_by_calls:
+            self._work_by_calls[possible_calls] = tuple(
                 self.with_calls(calls, _limit_on_work(calls)) for calls in made_together(possible_calls)
             )
-        return self._known[possible_calls]
+        return self._work_by_calls[possible_calls]
 
     def with_calls(self, calls: list[Call], limit: float) -> Work:
         """Return how long a request with these calls lasts if targets are slow, capped at `limit` seconds."""
         timed_calls, missing = waited_for(calls, self._retries)
-        finite = [pair for pair in timed_calls if pair[1] < math.inf]
+        finite = [(call, seconds) for call, seconds in timed_calls if seconds < math.inf]
         waited = [*finite, *_fallback_waits(finite, self._retries)]
         steps = tuple(SlowTargets(min(step.seconds, limit), step.calls) for step in if_slow(waited))
         return Work(steps, tuple(missing), tuple(call for call, _ in waited), tuple(wait for _, wait in waited))
@@ -240,6 +247,8 @@ def _fallback_waits(waited: list[tuple[Call, float]], retries: Retries) -> Itera
     """Yield the calls to fallbacks that follow these calls, with the seconds that each adds."""
     seconds = dict(waited)
     # Within a stage, only the fallbacks of the longest call are certain to add to the time.
-    for call in (max(stage, key=seconds.__getitem__) for stage in stages(seconds)):
-        if call.fallbacks:
-            yield from waited_for(to_fallbacks(call), retries)[0]
+    for stage in stages(seconds):
+        longest_call = max(stage, key=seconds.__getitem__)
+        if longest_call.fallbacks:
+            fallback_waits, _ = waited_for(to_fallbacks(longest_call), retries)
+            yield from fallback_waits

@@ -83,6 +83,7 @@ class Below(Sequence[Way]):
         return self._with_rounded_share(rare, up=True)
 
     def _with_rounded_share(self, rare: float, *, up: bool) -> Below:
+        """Return these ways with the share rounded to a logarithmic grid, to limit the number of distinct shares."""
         if self.share < rare:
             return self.at(0.0)
         if self._answers <= EXACT or not self.share:
