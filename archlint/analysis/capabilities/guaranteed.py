@@ -138,14 +138,15 @@ def answer_of(
     )
 
     def ruling_on(capability: Capability, use: Use) -> Ruling:
-        guarantees = [
-            guarantee._replace(key=None, given=True, otherwise=single_client_reason)
-            if alone and guarantee.alone
-            else guarantee
-            for guarantee in technology.guarantees
-            if (guarantee.gives, guarantee.to) == (capability, use) and guarantee.condition.holds(deployment)
-            if not guarantee.where or _has_one_of(guarantee.where, component, analyses)
-        ]
+        guarantees = []
+        for guarantee in technology.guarantees:
+            if (guarantee.gives, guarantee.to) != (capability, use) or not guarantee.condition.holds(deployment):
+                continue
+            if guarantee.where and not _has_one_of(guarantee.where, component, analyses):
+                continue
+            if alone and guarantee.alone:
+                guarantee = guarantee._replace(key=None, given=True, otherwise=single_client_reason)
+            guarantees.append(guarantee)
         settled_reasons = tuple(
             Reason(guarantee._replace(key=None, otherwise="")) for guarantee in guarantees if guarantee.key in settled
         )
@@ -153,6 +154,7 @@ def answer_of(
         return ruling._replace(kept=(*ruling.kept, *settled_reasons))
 
     ruling = ruling_on(capability, use)
+    # A setting that breaks a weaker capability also breaks the one that includes it.
     if capability in _INCLUDES and use in ("writes", _INCLUDES[capability][1]):
         weaker = ruling_on(*_INCLUDES[capability]).lost
         documented = any(
@@ -160,6 +162,7 @@ def answer_of(
         )
         weaker_losses = (reason for reason in weaker if not documented or reason.value is not None)
         ruling = ruling._replace(lost=(*ruling.lost, *weaker_losses))
+    # If the catalogue says nothing about a read capability, linearizability implies it.
     if capability in _READ_CAPABILITIES and not (ruling.holds or ruling.lost or ruling.undecided):
         stronger = ruling_on("LinearizableWrite", "writes" if use == "reads" else use)
         if stronger.holds and not (use == "reads" and ruling_on("ReadYourWrites", use).lost):
@@ -209,9 +212,9 @@ class _Settings:
                 caller for caller in self._callers if stating_sides and all(caller in side for side in stating_sides)
             )
         elif any(setting.key == key and setting.means == "of-writers" for setting in self._technology.settings):
-            peers = self._callers[1:]
+            peers = self._callers[1:]  # the writers
         else:
-            peers = self._callers[:1]
+            peers = self._callers[:1]  # the reader
         return [peer for peer in peers if peer not in stating]
 
     def values(self, key: str) -> list[object]:
@@ -255,12 +258,14 @@ class _Settings:
         """Return which setting of which element breaks the guarantee, and how to fix the setting."""
         guarantee = reason.guarantee
         if guarantee.key is not None:
-            places = (place for place in self._settings_in_force(guarantee.key) if place[1].value == reason.value)
-            unstated = (*self._clients_without(guarantee.key), self._component)[0]
-            owner, setting = next(places, (unstated, Setting(guarantee.key, "")))
+            in_force = self._settings_in_force(guarantee.key)
+            candidates = ((owner, setting) for owner, setting in in_force if setting.value == reason.value)
+            clients_on_default = self._clients_without(guarantee.key)
+            default_owner = clients_on_default[0] if clients_on_default else self._component
+            owner, setting = next(candidates, (default_owner, Setting(guarantee.key, "")))
         else:
-            places = (place for key, _ in guarantee.needed_settings for place in self._settings_in_force(key))
-            owner, setting = next(places, (self._component, Setting("", "")))
+            candidates = (place for key, _ in guarantee.needed_settings for place in self._settings_in_force(key))
+            owner, setting = next(candidates, (self._component, Setting("", "")))
         return Missing(
             at=owner,
             technology=self._technology.name,
@@ -312,7 +317,7 @@ def _remedy(lost: list[Reason], values: Mapping[str, str], technology: str) -> R
 
 
 def _changed_settings(lost: list[Reason], component: Component) -> Remedy:
-    """Return the settings that the advice changes, without text. A client may declare them, or no edit at all."""
+    """Return steps with no text that record which settings the advice changes, even if it has no edit for them."""
     steps = []
     for reason in lost:
         key = reason.guarantee.key
@@ -343,14 +348,19 @@ def _implied_mode(component: Component, technology: Technology) -> str | None:
     one is left, that mode is returned.
     """
     # Amazon SQS and SNS have the mode at the end of a topic's name: `orders.fifo`.
-    if isinstance(component, Topic) and (ending := component.name.rpartition(".")[2]) in technology.modes:
-        return ending
+    _, _, suffix = component.name.rpartition(".")
+    if isinstance(component, Topic) and suffix in technology.modes:
+        return suffix
     host = component.host
     settings = getattr(host.spec, "settings", None) or {}
     flags = {mode: flag(settings[mode]) for mode in technology.modes if mode in settings}
-    enabled_mode = next((mode for mode, value in flags.items() if value is True), None)
+    for mode, is_enabled in flags.items():
+        if is_enabled is True:
+            return mode
     possible_modes = [mode for mode in technology.modes if flags.get(mode) is not False]
-    return enabled_mode or (possible_modes[0] if flags and len(possible_modes) == 1 else None)
+    if flags and len(possible_modes) == 1:
+        return possible_modes[0]
+    return None
 
 
 def _has_one_of(traits: Iterable[str], component: Component, analyses: HasMeasures) -> bool:

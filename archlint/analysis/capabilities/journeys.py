@@ -48,7 +48,7 @@ class Journey:
 
         These are the calls that a requirement on reads applies to.
         """
-        return list(self.reads()) or [pair for pair in self._data_calls() if pair[0].access is None]
+        return list(self.reads()) or [(call, store) for call, store in self._data_calls() if call.access is None]
 
     def writes(self) -> Iterator[tuple[Call, Component]]:
         """Yield the calls that certainly write data, each with its store or cache."""
@@ -64,9 +64,13 @@ class Journey:
         Optional writes and writes to a read model are left out, unless the journey has no other write and no publish.
         If no call states that it writes, the calls that state no access count as writes.
         """
-        writes = list(self.writes()) or [pair for pair in self._data_calls() if pair[0].access is None]
+        writes = list(self.writes())
+        if not writes:
+            writes = [(call, store) for call, store in self._data_calls() if call.access is None]
         essential = [(call, store) for call, store in writes if call.spec.required and not _is_read_model(store)]
-        return essential if essential or self.publishes else writes
+        if essential or self.publishes:
+            return essential
+        return writes
 
     def messages(self) -> list[Publish]:
         """Return the publishes whose messages must not be lost.

@@ -16,7 +16,7 @@ _LABEL = re.compile(r"([A-Za-z\s_-]++)(?:\((.*)\))?")
 _CAPABILITY_BY_NAME: dict[str, Capability] = {name.lower(): name for name in CAPABILITIES}
 
 PARAMETERS = {"BoundedStaleness": "5s", "FaultTolerance": "2"}
-"""Capabilities that take a figure, with an example."""
+"""Capabilities that take an argument, with an example."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +38,7 @@ class Requirement:
 
 @dataclass(frozen=True, slots=True)
 class Misnamed:
-    """A label in `requires` that names no capability, or has a wrong or missing figure.
+    """A label in `requires` that names no capability, or has a wrong or missing argument.
 
     `capability` is the capability that was meant, if that is known.
     """
@@ -79,30 +79,36 @@ def entrances(requirement: Requirement) -> Iterable[Entrance]:
 
     A flow's requirement covers that flow. The system's requirement covers all flows that are not best-effort.
     """
-    if isinstance(requirement.at, Flow):
-        return [Entrance(requirement.at.entry, requirement.at)] if requirement.at.entry is not None else []
-    system = requirement.at.system
-    if any(flow.entry is not None for flow in system.flows.values()):
-        return [Entrance(flow.entry, flow) for flow in system.flows.values() if flow.entry and not is_best_effort(flow)]
-    return [Entrance(entry, None) for entry in entries_of_draft(system) if stated(entry.spec, "tier") != "best-effort"]
+    owner = requirement.at
+    if isinstance(owner, Flow):
+        return [] if owner.entry is None else [Entrance(owner.entry, owner)]
+    flows = owner.system.flows.values()
+    if any(flow.entry is not None for flow in flows):
+        return [Entrance(flow.entry, flow) for flow in flows if flow.entry and not is_best_effort(flow)]
+    # Without flows, infer where requests enter.
+    inferred = entries_of_draft(owner.system)
+    return [Entrance(entry, None) for entry in inferred if stated(entry.spec, "tier") != "best-effort"]
 
 
 def _parse_label(label: str, owner: System | Flow, index: int) -> Requirement | Misnamed:
     match = _LABEL.fullmatch(label.strip())
-    capability = _CAPABILITY_BY_NAME.get(re.sub(r"[\s_-]", "", match[1]).lower()) if match is not None else None
-    if match is None or capability is None:
+    if match is None:
+        return Misnamed(label, owner, index)
+    name, argument = match.groups()
+    capability = _CAPABILITY_BY_NAME.get(re.sub(r"[\s_-]", "", name).lower())
+    if capability is None:
         return Misnamed(label, owner, index)
     if capability not in PARAMETERS:
-        return Requirement(capability, owner, index) if match[2] is None else Misnamed(label, owner, index, capability)
-    if match[2] is None and capability == "FaultTolerance":
+        return Requirement(capability, owner, index) if argument is None else Misnamed(label, owner, index, capability)
+    if argument is None and capability == "FaultTolerance":
         return Requirement(capability, owner, index, 1.0)
-    figure = _parse_figure(capability, (match[2] or "").strip())
-    return (
-        Misnamed(label, owner, index, capability) if figure is None else Requirement(capability, owner, index, figure)
-    )
+    value = _parse_argument(capability, (argument or "").strip())
+    if value is None:
+        return Misnamed(label, owner, index, capability)
+    return Requirement(capability, owner, index, value)
 
 
-def _parse_figure(capability: Capability, text: str) -> float | None:
+def _parse_argument(capability: Capability, text: str) -> float | None:
     """Return the number of failures or the seconds in a label's brackets, or None if the text is not valid."""
     if capability == "FaultTolerance":
         return float(text) if text.isdigit() and int(text) > 0 else None

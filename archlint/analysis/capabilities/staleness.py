@@ -49,11 +49,8 @@ def old_reads(
     Replicas do not count if their technology gives `capability` to their readers.
     """
     for stated_target in call.targets:
-        target = (
-            stated_target
-            if _stale_projection_read(call, stated_target) or stated(stated_target.spec, "backed_by")
-            else served_at(stated_target)
-        )
+        is_derived = _stale_projection_read(call, stated_target) or stated(stated_target.spec, "backed_by")
+        target = stated_target if is_derived else served_at(stated_target)
         if isinstance(target, Cache):
             projected = _stale_projection_read(call, target)
             yield from _stale_cache_reads(call, target) if projected is None else (projected,)
@@ -84,17 +81,21 @@ def _stale_cache_reads(call: Call, cache: Cache) -> Iterator[OldRead | Unknown]:
         return
     ttl = ttl_of(cache)
     invalidation = cache.spec.invalidation
-    if ttl is None or invalidation is None:
-        if invalidation is None or invalidation in _LATE_INVALIDATIONS:
-            yield unknown_at(cache, "invalidation" if invalidation is None else "ttl")
-    elif invalidation in _LATE_INVALIDATIONS:
-        stale_source = (
-            (_stale_copy_read(call, source) or _stale_projection_read(call, source))
-            if isinstance(source, Datastore)
-            else None
-        )
-        origin, lag = (source, 0.0) if stale_source is None else (stale_source.source, stale_source.age or 0.0)
-        yield OldRead("cache", call, cache, origin, cache, "ttl", ttl + lag, lag)
+    if invalidation is None:
+        yield unknown_at(cache, "invalidation")
+        return
+    if invalidation not in _LATE_INVALIDATIONS:
+        return
+    if ttl is None:
+        yield unknown_at(cache, "ttl")
+        return
+    # An entry is already stale when it is cached if it comes from a replica or a projection.
+    stale_source = None
+    if isinstance(source, Datastore):
+        stale_source = _stale_copy_read(call, source) or _stale_projection_read(call, source)
+    origin = source if stale_source is None else stale_source.source
+    lag = 0.0 if stale_source is None else stale_source.age or 0.0
+    yield OldRead("cache", call, cache, origin, at=cache, field="ttl", age=ttl + lag, inherited=lag)
 
 
 def _stale_copy_read(call: Call, store: Datastore) -> OldRead | None:
@@ -123,25 +124,25 @@ def _stale_projection_read(call: Call, store: Component) -> OldRead | None:
 
 def _stale_replica_read(call: Call, store: Datastore, capability: Capability, analyses: HasMeasures) -> OldRead | None:
     """Return the stale read from the store's replicas, or None if the call is not known to read stale ones."""
-    call_reads_from = call.spec.reads_from
+    reads_from = call.spec.reads_from or store.spec.reads_from
     has_bound = call.spec.max_staleness is not None or capability == "BoundedStaleness"
-    if (call_reads_from or store.spec.reads_from) is None and has_bound:
+    if reads_from is None and has_bound:
+        # Even without `reads_from`, a setting or a small read quorum may send reads to replicas.
         routing_loss = missing(store, "ReadYourWrites", "reads", analyses, call.caller)
-        meet = quorums_meet(store, analyses)
-        if routing_loss is not None and routing_loss.said is not None and not meet:
+        quorums_overlap = quorums_meet(store, analyses)
+        if routing_loss is not None and routing_loss.said is not None and not quorums_overlap:
             return OldRead("replicas", call, store, store, routing_loss.at, routing_loss.field, _lag(store))
-        if meet is False and not call.writes and store.spec.consistency not in _SESSION_CONSISTENCIES:
+        if quorums_overlap is False and not call.writes and store.spec.consistency not in _SESSION_CONSISTENCIES:
             return OldRead("replicas", call, store, store, store, "replication.read_quorum", _lag(store))
-    if (call_reads_from or store.spec.reads_from) in ("replicas", "any") and call.may_read and _lag(store) is None:
+    if reads_from not in ("replicas", "any"):
+        return None
+    cause: Element = store if call.spec.reads_from is None else call
+    if call.may_read and _lag(store) is None:
+        # A single node's replicas may be declared as separate stores.
         lags = [lag for edge in store.incoming if edge.kind == "replica_of" and (lag := _lag(edge.source))]
         if lags and (store.spec.nodes or 1) == 1 and store.spec.consistency not in _SESSION_CONSISTENCIES:
-            return OldRead(
-                "replicas", call, store, store, store if call_reads_from is None else call, "reads_from", max(lags)
-            )
-    if (call_reads_from or store.spec.reads_from) not in ("replicas", "any") or 1 in (
-        store.spec.nodes,
-        replication_of(store).most_copies,
-    ):
+            return OldRead("replicas", call, store, store, cause, "reads_from", max(lags))
+    if 1 in (store.spec.nodes, replication_of(store).most_copies):
         return None
     if store.spec.consistency in _SESSION_CONSISTENCIES or call.writes:
         return None
@@ -161,7 +162,6 @@ def _stale_replica_read(call: Call, store: Datastore, capability: Capability, an
         and missing(store, "ReadYourWrites", "replica-reads", analyses, call.caller) is None
     ):
         return None
-    cause: Element = store if call_reads_from is None else call
     return OldRead("replicas", call, store, store, cause, "reads_from", lag)
 
 

@@ -46,9 +46,8 @@ def unread_settings(at: Component, capability: str, journey: Journey) -> Iterato
         for name, value in (stated(owner.spec, "settings") or {}).items():
             # A client also has its own settings, and those for the other stores that it uses.
             readers = journey.components if owner in clients else (at,)
-            if any(word in plain(name) for word in _NAME_PARTS[capability]) and not any(
-                _knows_setting(reader, name) for reader in readers
-            ):
+            seems_relevant = any(word in plain(name) for word in _NAME_PARTS[capability])
+            if seems_relevant and not any(_knows_setting(reader, name) for reader in readers):
                 yield owner, Setting(name, value)
 
 

@@ -9,7 +9,7 @@ from archlint.system.elements import Call, Caller, Component, Consume, Flow
 
 @dataclass(frozen=True, slots=True)
 class Retry:
-    """The call is sent again after these `failures`; after any failure where they are empty.
+    """The call is retried after these `failures`, or after any failure if none are listed.
 
     If an SDK does that, `default` names its default, and `off` is the setting that ends it.
     """

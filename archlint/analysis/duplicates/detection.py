@@ -152,7 +152,7 @@ def _first_unprotected(call: Call, groups: Iterable[Iterable[CallCause]], analys
 
 
 def may_change_something(call: Call) -> bool:
-    """Return whether the call may write, or is a read that alone causes a harmful write of its target."""
+    """Return whether the call may write, or is a read that is the only cause of a harmful write by its target."""
     if call.may_write:
         return True
     target = call.target
@@ -163,6 +163,7 @@ def may_change_something(call: Call) -> bool:
 
 
 def _causes_of(call: Call, analyses: Analyses) -> Iterator[CallCause]:
+    """Yield the fallbacks, retries, conflicts, resent requests and timers that can repeat the call's write."""
     resend = resend_of(call)
     if fallback := repeating_fallback(call):
         yield fallback
@@ -196,7 +197,7 @@ def _overlapping_deploys(call: Call) -> Iterator[Timer]:
 
 
 def _unreported_redelivery(call: Call, analyses: Analyses) -> RepeatedWork | None:
-    """Return the redelivery that repeats the call, unless its consumer or a repeated request has that duplicate."""
+    """Return the redelivery that repeats the call, unless a guard stops it or another finding covers it."""
     return None if is_exposed(call) or is_guarded(call) or resent_requests(call) else redelivery_behind(call, analyses)
 
 
@@ -250,7 +251,7 @@ def duplicates_of_consume(consume: Consume, analyses: Analyses) -> Iterator[Dupl
     if payments and not _states_other_harm_of_jobs(consume):
         return
     if runs_jobs(consume) and not all(map(runs_jobs, consume.consumer.consumes)):
-        return  # the manifest names the real queue, which is judged
+        return  # the manifest also declares the real queue, which is checked instead
     writes = [call for call in _writes_of(consume) if call not in payments]
     if consume.spec.dedupe in (None, NONE) or shortfall_of_dedupe(consume):
         duplicates = _duplicates_without_dedupe(consume, writes, analyses)
@@ -269,7 +270,7 @@ def _writes_of(consume: Consume) -> list[Call]:
     effects = exposed_effects_of(consume)
     writes = (call for call in effects if call.writes or call.spec.idempotency or harm_of_call(call) is Harm.HARMFUL)
     worst_first = sorted(writes, key=harm_of_call, reverse=True)
-    # Beside a write that does harm, one that is stated to do none is not worth naming.
+    # Only list harmless writes if there are no others.
     return [write for write in worst_first if harm_of_call(write) is not Harm.HARMLESS] or worst_first
 
 
@@ -279,7 +280,7 @@ def _states_no_key(call: Call) -> bool:
 
 def _duplicates_without_dedupe(consume: Consume, writes: list[Call], analyses: Analyses) -> Iterator[RepeatedMessage]:
     cause = repeat_of_message(consume, analyses)
-    # What a consumer does with a message may be more than its stated reads.
+    # A consumer that only declares reads may still have undeclared side effects.
     is_reader = only_reads(consume) and consume.spec.max_deliveries != 1
     # A message that is published again is a new one, however few deliveries each has.
     is_new_message = isinstance(cause, Restart | SecondCopy)
@@ -305,7 +306,7 @@ def _duplicates_without_dedupe(consume: Consume, writes: list[Call], analyses: A
 def _duplicates_despite_dedupe(consume: Consume, writes: list[Call], analyses: Analyses) -> Iterator[RepeatedMessage]:
     uncovered = _writes_not_covered_by_dedupe(consume, writes)
     if consume.spec.dedupe == "natural":
-        # It states that all the work can be repeated. Only a call that states the opposite counts.
+        # `natural` declares all the work idempotent, so only a call that declares otherwise counts.
         uncovered = [write for write in writes if _contradicts_repeatable_work(write, uncovered)]
     if not uncovered or tolerates_duplicates(consume, analyses):
         return
@@ -320,6 +321,7 @@ def _duplicates_despite_dedupe(consume: Consume, writes: list[Call], analyses: A
 
 
 def _contradicts_repeatable_work(write: Call, uncovered: list[Call]) -> bool:
+    """Return whether the write is known to be unsafe to repeat, although its consumer sets `dedupe: natural`."""
     if write.spec.idempotency is None:
         return write in uncovered and unsafe_write_behind(write) is not None
     return harm_of_call(write) is Harm.HARMFUL if stays_in_a_store(write) else write in uncovered
@@ -327,27 +329,39 @@ def _contradicts_repeatable_work(write: Call, uncovered: list[Call]) -> bool:
 
 def _writes_not_covered_by_dedupe(consume: Consume, writes: list[Call]) -> list[Call]:
     """Return the writes that matter, and that a crash before the ID of the message is saved would repeat."""
-    # For a notice, saved IDs are all that can be done: few providers of mail take a key.
+    # Notifications are left out: few email providers take an idempotency key, so saved IDs are the best option.
     serious = [write for write in writes if not harm_of_writes(consume, [write]).is_slight]
     return beyond_saved_ids([write for write in serious if not keys_downstream(write)])
 
 
 def _coverage_of_message(consume: Consume, writes: list[Call]) -> Coverage:
     without_key = [write for write in writes if _states_no_key(write)]
-    if consume.spec.dedupe == NONE or (without_key and harm_of_writes(consume, without_key) is Harm.HARMFUL):
+    if consume.spec.dedupe == NONE:
         return Coverage.ABSENT
-    is_refuted = shortfall_of_dedupe(consume) or any(write.spec.idempotency not in (None, NONE) for write in writes)
-    if is_refuted or (consume.spec.dedupe is not None and without_key):
+    if without_key and harm_of_writes(consume, without_key) is Harm.HARMFUL:
+        return Coverage.ABSENT
+    # These writes are unprotected, so any protection that is declared for them isn't enough.
+    if shortfall_of_dedupe(consume) or any(write.spec.idempotency not in (None, NONE) for write in writes):
+        return Coverage.INSUFFICIENT
+    if consume.spec.dedupe is not None and without_key:
         return Coverage.INSUFFICIENT
     return Coverage.NOT_STATED
 
 
 def _payments_of_jobs(consume: Consume) -> list[Call]:
-    """Return the calls without a key by which retried jobs move money. A draft states each job as an operation."""
-    if not runs_jobs(consume) or consume.spec.dedupe == "natural" or harm_of_message(consume) is not Harm.HARMFUL:
+    """Return the calls with no idempotency key by which retried background jobs move money."""
+    if not runs_jobs(consume) or consume.spec.dedupe == "natural":
         return []
-    calls = (call for call in exposed_effects_of(consume) if call.operation and call.spec.idempotency is None)
-    return [call for call in calls if call.writes and harm_of_call(call) is Harm.HARMFUL]
+    if harm_of_message(consume) is not Harm.HARMFUL:
+        return []
+    payments = []
+    for call in exposed_effects_of(consume):
+        # A draft declares each job as an operation.
+        if not call.operation or call.spec.idempotency is not None:
+            continue
+        if call.writes and harm_of_call(call) is Harm.HARMFUL:
+            payments.append(call)
+    return payments
 
 
 def _repeated_payment(call: Call, consume: Consume) -> RepeatedCall:
@@ -366,7 +380,7 @@ def _states_other_harm_of_jobs(consume: Consume) -> bool:
     """Return whether the manifest states a write or a harm for these jobs, other than payments."""
     if consume.spec.dedupe or is_stated_harmful(consume):
         return True
-    # A drafted worker has the addresses of its whole application, so a call alone shows nothing.
+    # An imported worker shares its whole application's configuration, so a call alone proves nothing.
     payments = _payments_of_jobs(consume)
     other_calls = (call for call in exposed_effects_of(consume) if call not in payments)
     return any(call.writes or harm_of_call(call) is not Harm.UNKNOWN for call in other_calls)

@@ -27,7 +27,7 @@ class Harm(IntEnum):
     NOTICE = 2
     """A mail, SMS or push message is sent twice."""
     CRITICAL_NOTICE = 3
-    """The same, where the manifest shows that mistakes matter."""
+    """A notification is sent twice by or to something that is critical or has a guarantee."""
     UNKNOWN = 4
     HARMFUL = 5
     """The manifest states it, or money is moved."""
@@ -97,30 +97,31 @@ _HARMFUL_UNSAFE_WRITES = UNSAFE_WRITES._replace(
 
 def harm_of_message(consume: Consume) -> Harm:
     """Return the harm that the consumer states, else the worst of the writes that a message causes."""
-    word = stated_harm(consume)
-    return _STATED[word] if word else _harm_of_work(consume)
+    declared = stated_harm(consume)
+    return _STATED[declared] if declared else _harm_of_work(consume)
 
 
 def harm_of_writes(consume: Consume, writes: Iterable[Call]) -> Harm:
     """Return the harm that the consumer states, else the worst of these writes."""
-    word = stated_harm(consume)
-    return _STATED[word] if word else _worst(map(harm_of_call, writes))
+    declared = stated_harm(consume)
+    return _STATED[declared] if declared else _worst(map(harm_of_call, writes))
 
 
 def harmful_write_behind(edge: Call | Consume) -> Call | None:
     """Return an unprotected write that is stated to be harmful, although what causes it is stated to be harmless."""
-    word = stated_duplicates(edge) if isinstance(edge, Call) else _word_of_consumer(edge)
-    if word != "harmless":
+    declared = stated_duplicates(edge) if isinstance(edge, Call) else _declared_by_consumer(edge)
+    if declared != "harmless":
         return None
     writes = effects_behind(edge) if isinstance(edge, Call) else exposed_effects_of(edge)
     return next((write for write in writes if stated_duplicates(write) == "harmful" and is_exposed(write)), None)
 
 
 def stated_harm(consume: Consume) -> str | None:
-    return "harmful" if harmful_write_behind(consume) else _word_of_consumer(consume)
+    """Return the consumer's declared `duplicates`, unless a write that is declared "harmful" overrides it."""
+    return "harmful" if harmful_write_behind(consume) else _declared_by_consumer(consume)
 
 
-def _word_of_consumer(consume: Consume) -> str | None:
+def _declared_by_consumer(consume: Consume) -> str | None:
     return consume.spec.duplicates or stated(consume.consumer.spec, "duplicates")
 
 
@@ -134,8 +135,8 @@ def _harm_of_work(consume: Consume) -> Harm:
 
 def _harm_at(target: Component, call: Call) -> Harm:
     """Return the harm that a duplicate of the call does at one target: as stated, or as usual for its kind."""
-    if word := stated(target.spec, "duplicates"):
-        return _STATED[word]
+    if declared := stated(target.spec, "duplicates"):
+        return _STATED[declared]
     technology = known_technology(target)
     usual = None if technology is None else technology.duplicates
     if usual == "harmful":
@@ -153,7 +154,7 @@ def _harm_at(target: Component, call: Call) -> Harm:
 
 def _is_disposable(target: Component, call: Call) -> bool:
     """Return whether stated facts show that the written data matters little."""
-    # Whoever states `idempotency: none` has looked, and knows of a duplicate that the kind of store does not show.
+    # An explicit `idempotency: none` suggests a known risk, so it overrides what the kind of store implies.
     is_unstated = call.spec.idempotency is None
     if is_unstated and _is_short_lived_cache(target):
         return True

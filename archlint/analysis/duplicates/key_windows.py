@@ -150,10 +150,11 @@ def _outside_windows(item: Call | Consume) -> Iterator[RepeatWindow]:
 
 def _windows_of_fallback_queues(call: Call) -> Iterator[RepeatWindow]:
     """Yield how long a write that may have been done waits in the queue of a fallback, until it is sent again."""
-    for consume in (consume for queue in call.fallbacks for consume in consumes_of(queue)):
-        lag = consume.spec.peak_lag or seconds_of_allowed_lag(consume)
-        if lag and any(write.targets == call.targets for write in effects_of_message(consume)):
-            yield RepeatWindow(float(lag), queue=consume)
+    for queue in call.fallbacks:
+        for consume in consumes_of(queue):
+            lag = consume.spec.peak_lag or seconds_of_allowed_lag(consume)
+            if lag and any(write.targets == call.targets for write in effects_of_message(consume)):
+                yield RepeatWindow(float(lag), queue=consume)
 
 
 def _publishers(consume: Consume) -> list[Caller]:
@@ -174,7 +175,7 @@ def _calls_with_same_key(call: Call) -> list[Call]:
 
 
 def _window_of_resends(flow: Flow) -> RepeatWindow:
-    """Return the time that the sender of the flow waits between its first and its last try, as far as it is stated."""
+    """Return the declared time between the first and last attempt of the flow's sender."""
     policy = given(present(flow.spec.retries))
     if policy.base is None:
         return RepeatWindow(0.0, () if policy.backoff == NONE else ("flows.*.retries.base",))

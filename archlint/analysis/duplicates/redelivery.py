@@ -79,7 +79,10 @@ def delivered_again(topic: Topic | None, analyses: HasMeasures) -> str:
 
 
 def redelivering_technology(topic: Topic | None, delivery: str | None) -> str:
-    """Return what `delivered_again` returns, for a topic that is believed to have this `delivery`."""
+    """Return the technology that redelivers by default, or "" if `delivery` is declared as at-least-once.
+
+    Raises NotApplicable for any other `delivery`, and Unknown if it isn't set and no default is known.
+    """
     if delivery == "at-least-once":
         return ""
     if delivery is not None:
@@ -104,7 +107,7 @@ def redelivers_by_default(topic: Topic) -> bool:
 
 
 def _technology_redelivers(topic: Topic) -> bool:
-    # What only passes messages on retries a delivery that got no answer.
+    # A broker that only forwards messages retries a delivery that gets no response.
     return bool(does(topic, "delivers-again") or (does(topic, "passes-on") and mode_of(topic) != "fifo"))
 
 
@@ -123,7 +126,7 @@ def repeat_of_message(consume: Consume, analyses: HasMeasures) -> MessageCause:
     delivery = delivery_of(topic, analyses)
     if delivery == "at-least-once":
         return Redelivery()
-    if delivery == "at-most-once" and (field := _field_that_asks_again(consume)):
+    if delivery == "at-most-once" and (field := _field_requesting_redelivery(consume)):
         return Redelivery(refuted=CONSUMER_ASKS_AGAIN.shortfall(field=field))
     if topic.spec.delivery == "exactly-once" and _writes_beyond_broker(consume):
         # These are repeated whether the broker has that delivery or not, so no default is assumed.
@@ -149,7 +152,7 @@ def redelivery_behind(call: Call, analyses: HasMeasures) -> RepeatedWork | None:
     return None
 
 
-def _field_that_asks_again(consume: Consume) -> str:
+def _field_requesting_redelivery(consume: Consume) -> str:
     """Return the stated field by which the consumer gets a message again that it has not finished, or ""."""
     spec = consume.spec
     if spec.max_deliveries not in (None, 1):
@@ -159,17 +162,17 @@ def _field_that_asks_again(consume: Consume) -> str:
 
 
 def _impossible_delivery(topic: Topic) -> Shortfall | None:
-    """Return the shortfall of a `delivery` that `delivery_of` does not believe, or None if none is stated."""
+    """Return the shortfall for a declared `delivery` that the broker can't provide, or None if it isn't set."""
     delivery = topic.spec.delivery
     return None if delivery is None else BROKER_CANNOT.shortfall(technology=_technology_name(topic), delivery=delivery)
 
 
 def _unstated_redelivery(consume: Consume, topic: Topic, analyses: HasMeasures) -> Redelivery | None:
-    """Return the redelivery that follows from the broker or the consumer, or None if the queue forgets what it sent."""
+    """Return the redelivery that the broker or consumer implies, or None if the queue delivers at most once."""
     if not _technology_redelivers(topic) and consume.spec.max_deliveries not in (None, 1):
         return Redelivery()
     answer = answer_of(topic, "AtLeastOnceDelivery", "messages", analyses, consume.consumer)
-    if _forgets_sent_messages(topic, answer):
+    if _delivers_at_most_once(topic, answer):
         return None
     if redelivers_by_default(topic):
         default = f"at-least-once delivery, the default for {_kind_of_broker(topic)}"
@@ -182,9 +185,9 @@ def _unstated_redelivery(consume: Consume, topic: Topic, analyses: HasMeasures) 
     raise Unknown(DELIVERY)
 
 
-def _forgets_sent_messages(topic: Topic, answer: Answer) -> bool:
+def _delivers_at_most_once(topic: Topic, answer: Answer) -> bool:
     """Return whether a queue never waits for an acknowledgement, as with auto-ack, QoS 0 or core NATS."""
-    # A log is not among them: it sends all again since the last saved position.
+    # This excludes logs, which redeliver everything after the last committed offset.
     return can_skip_acknowledgements(topic) and any(
         loss.key in (None, *ACKNOWLEDGEMENT_KEYS) and not loss.is_default for loss in answer.lost
     )
@@ -200,7 +203,7 @@ def _repeat_beside_broker(consume: Consume, topic: Topic) -> Restart | SecondCop
     """Return what brings a message again although the broker delivers each only once."""
     if restart := _restart_of_publisher(topic):
         return restart
-    # Many such consumers only fill their own memory, so a write or a harm must be stated.
+    # Broadcast and replaying consumers often only fill a local cache, so require a declared write or harm.
     if not is_stated_harmful(consume) and not any(call.writes for call in exposed_effects_of(consume)):
         return None
     return reads_twice(consume) or next(filter(None, map(_sent_again, topic.publishers)), None)
@@ -215,6 +218,7 @@ def reads_twice(consume: Consume) -> SecondCopy | None:
 
 
 def _sent_again(publish: Publish) -> SecondCopy | None:
+    """Return how the publisher or its outbox relay can publish a message twice, or None."""
     publisher = publish.publisher.label
     if is_deduplicated(publish):
         return None

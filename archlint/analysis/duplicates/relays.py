@@ -28,12 +28,12 @@ def writes_behind_relay(duplicate: Duplicate, analyses: Analyses) -> WritesBehin
     if not isinstance(duplicate, RepeatedMessage) or not _only_publishes(duplicate.at):
         return WritesBehind()
     last_consumes, is_complete = _last_consumes(duplicate.at)
-    found: list[RepeatedMessage] = []
+    duplicates: list[RepeatedMessage] = []
     for consume in last_consumes:
         repeated_writes = _repeated_writes(consume, analyses)
-        found += repeated_writes
+        duplicates += repeated_writes
         is_complete = is_complete and bool(repeated_writes or _is_repeatable(consume))
-    return WritesBehind(tuple(found), is_complete)
+    return WritesBehind(tuple(duplicates), is_complete)
 
 
 def _only_publishes(consume: Consume) -> bool:

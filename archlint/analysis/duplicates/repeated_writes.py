@@ -32,31 +32,31 @@ class RepeatedWrites:
 
     def all_of(self, repeated: Element) -> list[Call]:
         """Return the unprotected writes that happen again when the call or the consumer's work is repeated."""
-        first = self._first_writes(repeated)
-        return _of_same_flows(self._bits.named(self._behind.of(first)), first)
+        direct_writes = self._first_writes(repeated)
+        return _of_same_flows(self._bits.named(self._behind.of(direct_writes)), direct_writes)
 
     def harmful_of(self, repeated: Element) -> list[Call]:
         """Return those of the writes whose duplicates are known to be harmful."""
-        first = self._first_writes(repeated)
-        writes = self._behind.of(first)
-        harmful = writes & self._harmful
+        direct_writes = self._first_writes(repeated)
+        write_bits = self._behind.of(direct_writes)
+        harmful_bits = write_bits & self._harmful
         if isinstance(repeated, Consume) and stated_harm(repeated) == "harmful":
             # The consumer's own setting covers each write that nothing else describes.
-            unknown = (write for write in first if harm_at_targets(write) is Harm.UNKNOWN)
-            harmful |= self._bits.of(*(write for write in unknown if not self._behind.of([write]) & self._harmful))
-        return _of_same_flows(self._bits.named(harmful), first)
+            unknown = (write for write in direct_writes if harm_at_targets(write) is Harm.UNKNOWN)
+            harmful_bits |= self._bits.of(*(write for write in unknown if not self._behind.of([write]) & self._harmful))
+        return _of_same_flows(self._bits.named(harmful_bits), direct_writes)
 
     def serious_of(self, repeated: Element) -> list[Call]:
         """Return the harmful writes, and the declared writes whose duplicates are assumed to be harmful."""
-        first = self._first_writes(repeated)
+        direct_writes = self._first_writes(repeated)
         # A service's own writes may be safe in ways that its callers' manifests don't show.
-        writes = (write for write in self.all_of(repeated) if write in first or _is_known_risk(write))
+        writes = (write for write in self.all_of(repeated) if write in direct_writes or _is_known_risk(write))
         return list(dict.fromkeys((*self.harmful_of(repeated), *filter(_is_assumed_harmful, writes))))
 
     def counts_of(self, repeated: Element) -> Mapping[Sent, float]:
         """Return how often one repeat makes each call and publish on average, summed over all paths to it."""
-        first = self._first_writes(repeated)
-        arriving: dict[Sent, float] = defaultdict(float, dict.fromkeys(first, 1.0))
+        direct_writes = self._first_writes(repeated)
+        arriving: dict[Sent, float] = defaultdict(float, dict.fromkeys(direct_writes, 1.0))
         counts: dict[Sent, float] = {}
         for sent in reversed(postorder(list(arriving), exposed_behind)):
             counts[sent] = 1.0 if sent is repeated else arriving[sent] * count_per_request(sent)
@@ -65,15 +65,22 @@ class RepeatedWrites:
         return counts
 
     def _first_writes(self, repeated: Element) -> list[Call]:
+        """Return the unprotected writes that a repeated call, scheduled run or message makes directly."""
         if isinstance(repeated, Caller):
             scheduled = (call for call in repeated.calls if call.may_write and is_scheduled_call(call))
             return [call for call in scheduled if is_exposed(call) and not is_guarded(call)]
+        if isinstance(repeated, Call):
+            return [repeated]
         if not isinstance(repeated, Consume):
-            return [repeated] if isinstance(repeated, Call) else []
+            return []
         duplicates = []
         with unless_undecided():
             duplicates = list(duplicates_of_consume(repeated, self._analyses))
-        return [write for found in duplicates if isinstance(found, RepeatedMessage) for write in found.writes]
+        writes: list[Call] = []
+        for duplicate in duplicates:
+            if isinstance(duplicate, RepeatedMessage):
+                writes += duplicate.writes
+        return writes
 
     def _register(self, sent: Sent) -> int:
         """Return the bit of a call, and record whether its duplicates are harmful."""
@@ -100,9 +107,9 @@ def _next_sends(sent: Sent) -> Edges[Sent]:
     return ((1.0, following) for following in exposed_behind(sent))
 
 
-def _of_same_flows(writes: list[Call], first: Sequence[Call]) -> list[Call]:
+def _of_same_flows(writes: list[Call], direct_writes: Sequence[Call]) -> list[Call]:
     """Return the writes without those that a shared service makes only for other flows."""
     flows = 0
-    for call in first:
+    for call in direct_writes:
         flows |= causes_of(call).origins or NO_FLOW
     return writes if flows & NO_FLOW else [write for write in writes if causes_of(write).origins & flows]

@@ -58,7 +58,7 @@ def _requests_by_edge(first_system: System) -> dict[_End, list[ResentRequest]]:
 
 
 def _is_resent(flow: Flow) -> bool:
-    """Return whether a request is sent again after a failure that does not show that nothing was done."""
+    """Return whether the flow's sender retries after a failure in which the request may have been processed."""
     policy = present(flow.spec.retries)
     if policy is None:
         return False
@@ -78,7 +78,10 @@ def _arrivals(flow: Flow) -> Iterable[_Arrival]:
         """Note where the request ends on this step, and return whether the next unit does its work again."""
         item = step.item
         link = step.link
-        if link is None or step.kind != "link" or (request := _unguarded(step, link, requests[step.source])) is None:
+        if link is None or step.kind != "link":
+            return False
+        request = _unguarded(step, link, requests[step.source])
+        if request is None:
             return False
         if isinstance(item, Publish) and is_deduplicated(item):
             arrivals.setdefault(item, request)
@@ -91,6 +94,7 @@ def _arrivals(flow: Flow) -> Iterable[_Arrival]:
         requests.setdefault(step.end, replace(request, publisher=link.source) if makes_message else request)
         return True
 
+    # The walk only runs for the side effects of `repeats_behind`.
     for _ in units_of(flow.system).walk(starts, repeats_behind):
         pass
     return arrivals.items()
@@ -113,16 +117,18 @@ def _unguarded(step: Step, link: Link, request: ResentRequest) -> ResentRequest 
 def _verdict_of_send(send: Call | Publish, guards: list[Call], flow: Flow) -> Protection | Shortfall | None:
     verdict = verdict_of_guards(send, guards, flow)
     is_suggested = isinstance(verdict, Shortfall) and verdict.gap is GUARD_IS_NOT_STATED
-    # Nothing states that a repeat does harm here, so the guard is a question and no finding.
+    # Without `idempotency: none`, a probable guard is trusted here, and leads to a question instead of a finding.
     if is_suggested and not (isinstance(send, Call) and send.spec.idempotency == NONE):
         return GUARD
-    if isinstance(send, Publish) and verdict is not GUARD and isinstance(own := verdict_of_publish(send), Shortfall):
-        return own
+    if isinstance(send, Publish) and verdict is not GUARD:
+        publish_verdict = verdict_of_publish(send)
+        if isinstance(publish_verdict, Shortfall):
+            return publish_verdict
     return verdict
 
 
 def _continues_behind(link: Link) -> bool:
-    """Return whether the targets of a link repeat their work in turn, and the call to them is not the one to judge."""
+    """Return whether to follow the repeat past this link, because its targets only repeat their own writes."""
     item = link.item
     if isinstance(item, Consume):
         return not skips_resent_messages(item)

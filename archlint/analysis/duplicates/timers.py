@@ -71,17 +71,19 @@ def verdict_of_locks(call: Call, timer: Timer, analyses: Analyses) -> Protection
     caller = call.caller
     singleton = stated(caller.spec, "singleton")
     # OPS098 reports the deploys of a scheduler only if they are stated to overlap.
-    is_counted = singleton and (not timer.in_deploys or overlaps(caller))
-    if is_counted or (singleton is False and call.spec.idempotency != NONE):
+    trusts_singleton = singleton and (not timer.in_deploys or overlaps(caller))
+    if trusts_singleton or (singleton is False and call.spec.idempotency != NONE):
         return SINGLETON
     locks = [lock for lock in caller.system.locks.values() if caller.name in (lock.spec.holders or ())]
     shortfalls = [_shortfall(lock, caller, call, analyses) for lock in locks]
-    holding = [lock for lock, shortfall in zip(locks, shortfalls, strict=True) if shortfall is None]
-    if holding and all(lock.spec.scope == "zone" for lock in holding) and not possible_zones(caller):
+    effective_locks = [lock for lock, shortfall in zip(locks, shortfalls, strict=True) if shortfall is None]
+    if effective_locks and all(lock.spec.scope == "zone" for lock in effective_locks) and not possible_zones(caller):
         raise Unknown("services.*.zones")
-    if holding:
+    if effective_locks:
         return LOCK
-    return next(iter(shortfalls), NO_LOCK_NAMED.shortfall() if singleton is False else None)
+    if shortfalls:
+        return shortfalls[0]
+    return NO_LOCK_NAMED.shortfall() if singleton is False else None
 
 
 def verdict_of_scheduler_locks(service: Service, analyses: Analyses) -> Protection | Shortfall | None:
@@ -126,7 +128,7 @@ def _lost_by_store(lock: Lock, call: Call | None) -> Shortfall | None:
 
 
 def _early_end(lock: Lock, holder: Caller, call: Call | None) -> Shortfall | None:
-    """Return the shortfall of a lock that is free while its holder still works, or before the others have started."""
+    """Return a shortfall if the lock expires before the work ends, or is free before all instances have started."""
     ttl = present(lock.spec.ttl) or math.inf
     hold = lock.spec.hold
     work = max(hold or 0.0, stated(holder.spec, "duration_max") or 0.0)
@@ -140,7 +142,7 @@ def _early_end(lock: Lock, holder: Caller, call: Call | None) -> Shortfall | Non
 
 
 def _taken_in_turn(lock: Lock, call: Call | None) -> Shortfall | None:
-    """Return the shortfall of a lock that only keeps apart the runs of timers which each have their own phase."""
+    """Return a shortfall if the lock is held for less than the timer's period, so instances just take turns."""
     if call is None:
         return None
     hold = lock.spec.hold

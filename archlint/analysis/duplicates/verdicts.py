@@ -1,4 +1,4 @@
-"""Holds the stated protections against the cause of a repeat.
+"""Checks the declared protections against the cause of a duplicate.
 
 A verdict is the `Protection` that suffices, or the `Shortfall` of one that does not, or None where none is stated.
 """
@@ -78,6 +78,7 @@ def verdict_of_call(call: Call, cause: CallCause, analyses: Analyses) -> Protect
 
 
 def _verdicts(call: Call, cause: CallCause, analyses: Analyses) -> Iterator[Protection | Shortfall | None]:
+    """Yield the verdict on each protection that could stop this cause from repeating the call's write."""
     if call.reads:
         yield contradicting_write(call) or READ
         return
@@ -106,7 +107,7 @@ def _missed_cause(protection: Protection, call: Call, cause: CallCause) -> Short
     if idempotency is None:
         return None
     if _may_reach_other_provider(call, cause):
-        # Setting a value at two providers does no harm, unless that is known.
+        # Without a key, the write just sets a value. Doing that at two providers is assumed to be harmless.
         return OTHER_PROVIDER.shortfall() if has_key(call) or harm_of_call(call) is Harm.HARMFUL else None
     if isinstance(cause, Fallback) and cause.resend is not None:
         other = key_of(cause.resend) or ""
@@ -142,7 +143,7 @@ def _lower_layer(call: Call) -> Shortfall | None:
 
 
 def _skips_only_arrivals(call: Call) -> Shortfall | None:
-    """Return the shortfall of saved IDs or a guard, which come before all tries of the call."""
+    """Return a shortfall if the caller only deduplicates incoming work, which doesn't stop its own retries."""
     if any(present(stated(consume.spec, "dedupe.by")) for consume in consumes_causing(call)):
         return CALL_IS_REPEATED.shortfall(protection="`dedupe`", arrival="message")
     for guard in guards_of(call.caller):
@@ -160,7 +161,7 @@ def _partial_dedupe(call: Call) -> Shortfall | None:
 
 
 def shortfall_of_delivery(consume: Consume, cause: MessageCause, analyses: Analyses) -> Shortfall | None:
-    """Return why the message comes again although the manifest states that it does not; None if it states no such."""
+    """Return why the message arrives again despite a declared delivery guarantee, or None if there is none."""
     if isinstance(cause, Restart):
         return PUBLISHED_AGAIN.shortfall(publisher=cause.job.label, moment="when a failed run restarts")
     if isinstance(cause, SecondCopy):
@@ -194,7 +195,7 @@ def _shortfall_of_guards(consume: Consume, writes: Sequence[Call]) -> Shortfall 
     for verdict in map(verdict_of_stated_guards, writes):
         if isinstance(verdict, Shortfall):
             return verdict
-    # `dedupe: none` states that the consumer stops at no known message.
+    # `dedupe: none` rules out an undeclared guard.
     if consume.spec.dedupe == NONE or not all(map(suggested_guard, writes)):
         return None
     return next(filter(None, map(shortfall_of_unstated_guard, writes)), None)

@@ -46,7 +46,9 @@ def copies_that_writes_need(store: Component) -> AwaitedCopies | None:
     settings = _settings_of(store)
     if runs(store, "mongodb"):
         return _awaited_by_write_concerns(store)
-    if not settings or (word_in(settings, *_SEMI_SYNC_TIMEOUT) and replication_mode(store) != "semi-sync"):
+    if not settings:
+        return None
+    if word_in(settings, *_SEMI_SYNC_TIMEOUT) and replication_mode(store) != "semi-sync":
         return None
     return copies_needed_with(store, settings)
 

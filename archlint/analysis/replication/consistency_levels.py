@@ -39,9 +39,8 @@ def stated_levels(store: Datastore, analyses: HasMeasures | None) -> dict[str, t
     """
     levels: dict[str, tuple[str, str]] = {}
     for access, keys in (("read", READ_KEYS), ("write", WRITE_KEYS)):
-        store_setting = next(
-            (setting for key in keys if (setting := named_setting(store, key))), None
-        )  # a read's is not a write's
+        # Look up each key by its exact name, so that a read level isn't taken for a write level.
+        store_setting = next((setting for key in keys if (setting := named_setting(store, key))), None)
         setting = store_setting or (None if analyses is None else _common_driver_level(store, access, analyses))
         if setting is None:
             continue
@@ -80,8 +79,7 @@ def level_of(store: Datastore, access: str, words: dict[str, tuple[str, str]], f
         copies = COUNTED.get(name, factor if name == "ALL" else majority(factor))
         return Level(copies, field, name)
     quorum = stated(store.spec, f"replication.{access}_quorum")
-    return (
-        Level(quorum, f"replication.{access}_quorum", f"{quorum} {'copy' if quorum == 1 else 'copies'}")
-        if isinstance(quorum, int)
-        else None
-    )
+    if not isinstance(quorum, int):
+        return None
+    noun = "copy" if quorum == 1 else "copies"
+    return Level(quorum, f"replication.{access}_quorum", f"{quorum} {noun}")

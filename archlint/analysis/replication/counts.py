@@ -53,9 +53,8 @@ class Replication:
         """Return over how many nodes one copy of the data is spread, or None if that is unknown."""
         upper_bounds = [float(self.shards)] if self.shards else []
         if isinstance(self.nodes, Known) and (upper_bounds or isinstance(self.copies, Known)):
-            upper_bounds.append(
-                max(1, self.nodes.value / max(1, self.copies.value if isinstance(self.copies, Known) else 1))
-            )
+            copies = self.copies.value if isinstance(self.copies, Known) else 1
+            upper_bounds.append(max(1, self.nodes.value / max(1, copies)))
         return min(upper_bounds, default=None)
 
     @property
@@ -94,16 +93,18 @@ def _copies_and_field(store: Component, nodes: Known[int] | Unknown, shards: int
     if isinstance(members := stated(store.spec, "replication.members"), list):
         return Known(count_of(members) + unlisted_members(store), "derived"), "replication.members"
     if isinstance(nodes, Unknown):
-        return nodes if mode is not None or behaves(store, "lets-each-node-vote") else _NO_FACTOR, "nodes"
+        is_replicated = mode is not None or behaves(store, "lets-each-node-vote")
+        missing = nodes if is_replicated else _NO_FACTOR
+        return missing, "nodes"
     if nodes.value <= 1:
         return Known(1), "nodes"
     if (mode is None and runs(store, "memcached")) or keeps_writes_apart(store):
         return Known(1, "derived"), "replication.factor"
     if shards > 1 and not _holds_many_shards(store):
         return Known(max(1, nodes.value // shards), "derived"), "nodes"
-    few = nodes.value <= LEAST_THAT_ELECT and (mode == "quorum" or behaves(store, "elects-by-majority"))
+    is_small_quorum = nodes.value <= LEAST_THAT_ELECT and (mode == "quorum" or behaves(store, "elects-by-majority"))
     replicated = mode is not None or mode_of(store) in UNSHARDED_MODES
-    on_each_node = few or behaves(store, "lets-each-node-vote") or (replicated and not is_sharded(store))
+    on_each_node = is_small_quorum or behaves(store, "lets-each-node-vote") or (replicated and not is_sharded(store))
     return (nodes, "nodes") if on_each_node else (_NO_FACTOR, "replication.factor")
 
 
@@ -146,12 +147,12 @@ def _implied_voters(replication: Replication) -> Voters | None:
     if not behaves(store, "lets-each-node-vote") and not pauses_a_minority(store):
         technology = stated(store.spec, "technology")
         factor = present(stated(store.spec, "replication.factor"))
-        by_mode = not technology and stated(store.spec, "replication.mode") == "quorum"
-        by_mode = by_mode and stated(store.spec, "replication.write_quorum") is None
-        has_arbiters = runs(store, "mongodb")  # which vote, and keep no copy
-        if factor and (by_mode or (behaves(store, "elects-by-majority") and not has_arbiters)):
+        is_generic_quorum = not technology and stated(store.spec, "replication.mode") == "quorum"
+        is_generic_quorum = is_generic_quorum and stated(store.spec, "replication.write_quorum") is None
+        may_have_arbiters = runs(store, "mongodb")  # arbiters vote, but hold no data
+        if factor and (is_generic_quorum or (behaves(store, "elects-by-majority") and not may_have_arbiters)):
             return Voters(factor, "replication.factor")
-        if not (by_mode or has_arbiters) or is_sharded(store) or nodes.value > MOST_VOTERS_OF_MONGODB:
+        if not (is_generic_quorum or may_have_arbiters) or is_sharded(store) or nodes.value > MOST_VOTERS_OF_MONGODB:
             return None
     fields = (field for field in ("nodes", "replication.members", "zones") if stated(store.spec, field))
     return Voters(max(1, nodes.value // (replication.shards or 1)), next(fields, "nodes"))
@@ -215,7 +216,9 @@ def possible_node_count(cluster: Component, needed: int, *, min_zones: int = 1) 
     """Return the fewest nodes that the cluster can run in its zones, and no fewer than `needed`."""
     if not behaves(cluster, "balances-nodes-over-zones"):
         return needed
-    return needed + -needed % max(len(zones(cluster)), min_zones)
+    zone_count = max(len(zones(cluster)), min_zones)
+    to_next_multiple = -needed % zone_count
+    return needed + to_next_multiple
 
 
 def has_one_copy(store: Component) -> bool:

@@ -26,10 +26,14 @@ class Setup:
 def documented_setup(store: Component) -> Setup | None:
     """Return the first row of redundant_setups.tsv that matches the store, or None."""
     for technologies, modes, hosting, nodes, fields, instruction, _ in rows_of("redundant_setups.tsv"):
-        if not runs(store, *technologies.split()) or (hosting == "own" and is_managed(store)):
+        if not runs(store, *technologies.split()):
             continue
+        if hosting == "own" and is_managed(store):
+            continue
+        # In the table, "*" means any and "-" means none.
         if modes == "*" or (mode_of(store) or "-") in modes.split():
-            return _parse_setup(instruction, [] if fields == "-" else fields.split("; "), int(nodes))
+            field_list = [] if fields == "-" else fields.split("; ")
+            return _parse_setup(instruction, field_list, int(nodes))
     return None
 
 

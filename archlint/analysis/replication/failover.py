@@ -62,11 +62,12 @@ def has_two_failovers(component: Component) -> bool:
         if not (stated(failover, "to") or is_manual_move) or not fails_over_itself(component):
             return False
     nodes = least_instances(component)
+    # An in-region failover needs a region with at least two nodes.
     return not isinstance(nodes, Known) or nodes.value > max(1, _count_regions(component))
 
 
 def fails_over_within_region(component: Component, lost: str) -> bool:
-    """Return whether the inner of two failovers ends a loss of this kind, such as "instance" or "zone"."""
+    """Return whether the component has two failovers, and the in-region one covers this loss, such as "zone"."""
     if not has_two_failovers(component) or lost in _BEYOND_REGION:
         return False
     return lost != "zone" or len(zones(component)) != 1

@@ -64,15 +64,17 @@ def voters_of(component: Component) -> Voters | None:
         return None
     if stated(component.spec, "replication.mode") != "quorum" and all(member.votes is None for member in members):
         return None
-    # In a quorum people mark the exception, a learner or an arbiter: the others vote, unless no write waits for them.
+    # A quorum only marks its exceptions, such as a learner or an arbiter. Other members vote unless they are async.
     votes_by_default = stated(component.spec, "replication.mode") in (None, "quorum") or not any(
         member.votes for member in members
     )
-    voting = (
-        member
-        for member in members
-        if (votes_by_default and member.mode != "async" if member.votes is None else member.votes)
-    )
+    voting = []
+    for member in members:
+        votes = member.votes
+        if votes is None:
+            votes = votes_by_default and member.mode != "async"
+        if votes:
+            voting.append(member)
     # Sentinels and controllers needn't run on every node.
     unlisted = unlisted_members(component) if votes_by_default and not behaves(component, "needs-three-nodes") else 0
     return Voters(count_of(voting) + unlisted, "replication.members")
@@ -92,7 +94,7 @@ def replication_mode(store: Component) -> str | None:
     if stated(store.spec, "replica_of") is None and (
         does(store, "shares-its-storage") or does(store, "replaces-its-leader")
     ):
-        return None  # a lag is that of its readers, not of what takes over
+        return None  # a declared lag describes its read replicas, not the standby that takes over
     if _setting_word(store, "synchronous_standby_names"):
         return "async" if _setting_word(store, "synchronous_commit") in ("off", "false", "local") else "semi-sync"
     lags = stated(store.spec, "replication.lag_p99") and not stated(store.spec, "replication.write_quorum")
@@ -161,7 +163,7 @@ def writes_ask_a_majority(store: Component) -> bool:
 
 
 def keeps_writes_apart(store: Component) -> bool:
-    """Return whether the store is a library that gets writes, and nothing is stated to copy them to other nodes."""
+    """Return whether the store is an embedded database that takes writes and declares no replication."""
     is_unreplicated = behaves(store, "is-embedded") and stated(store.spec, "replication") is None
     return is_unreplicated and any(call.writes for call in store.incoming_calls)
 

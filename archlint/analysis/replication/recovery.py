@@ -66,9 +66,9 @@ def recovery_time(component: Component, lost: str = "instance") -> RecoveryTime 
 def time_without_failover(component: Component) -> Known[float]:
     """Return the seconds until a lost node serves again if nothing takes over: as stated, else a manual repair.
 
-    An RTO is a promise, and does not count.
+    An RTO is only a target, so it doesn't count.
     """
-    times = [time.seconds for time in _stated_times(component, "instance", with_promise=False)]
+    times = [time.seconds for time in _stated_times(component, "instance", with_rto=False)]
     seconds = max(times) if times else response_time(component.system)
     return assumed(MANUAL_REPAIR, "a manual recovery") if seconds is None else Known(seconds)
 
@@ -86,10 +86,10 @@ def promised_time(component: Component, lost: str) -> RecoveryTime | None:
     return None
 
 
-def _stated_times(component: Component, lost: str, *, with_promise: bool = True) -> list[RecoveryTime]:
+def _stated_times(component: Component, lost: str, *, with_rto: bool = True) -> list[RecoveryTime]:
     """Return all recovery times that the component states for this kind of loss: RTO, repair, restore, restart."""
-    promised = promised_time(component, lost) if with_promise else None
-    times = [] if promised is None else [promised]
+    rto = promised_time(component, lost) if with_rto else None
+    times = [] if rto is None else [rto]
     if lost not in ("instance", "host"):
         return times
     if (repair := repair_of(component)) is not None:
@@ -114,7 +114,8 @@ def restore_time(store: Component) -> float | None:
     """Return the longest stated restore time: of the store, of a logical store on it, or of the last test."""
     test = verification_of(store, "restore_test")
     times = [_stated_seconds(restored.spec, "backup.restore_time") for restored in (store, *logical_stores(store))]
-    if len(stated(test, "on") or store.system.datastores) == 1:  # a test of several took as long as the slowest
+    # A test of several stores only shows how long the slowest one takes.
+    if len(stated(test, "on") or store.system.datastores) == 1:
         times.append(_stated_seconds(test, "duration"))
     return max((time for time in times if time is not None), default=None)
 
@@ -134,12 +135,14 @@ def restart_time(component: Component) -> float | None:
 
 def repair_of(component: Component) -> float | None:
     """Return the component's repair time in seconds: stated, or derived from its availability and failure rate."""
-    figures = getattr(component.spec, "own", None)
-    if figures is None or figures.repair is not None:
-        return None if figures is None else float(figures.repair)
-    if figures.availability is None or not figures.failures:
+    own_spec = getattr(component.spec, "own", None)
+    if own_spec is None:
         return None
-    return float((1 - figures.availability) / figures.failures)
+    if own_spec.repair is not None:
+        return float(own_spec.repair)
+    if own_spec.availability is None or not own_spec.failures:
+        return None
+    return float((1 - own_spec.availability) / own_spec.failures)
 
 
 def _liveness_probe(component: Component) -> Any:

@@ -73,9 +73,9 @@ def redundancy(component: Component) -> Known[Redundancy] | Unknown:
     if isinstance(count, Unknown):
         return count
     if not count.value and stated(component.spec, "replicas.max") == 1:
-        return _known_redundancy(1, 1)  # while it serves, it is one instance
+        return _known_redundancy(1, 1)  # scales to zero, and runs one instance when it has requests
     if count.value > 1 and has_standby(component) and stated(component.spec, "failover.scope") in ("instance", "host"):
-        return _known_redundancy(count.value, 1, leader=True)  # the standby of a network does not follow into a zone
+        return _known_redundancy(count.value, 1, leader=True)  # this standby doesn't cover the loss of a zone
     if count.value > 1 and keeps_traffic_at_lost_node(component):
         return _known_redundancy(count.value, 1, leader=True)
     if count.value <= 1 or isinstance(component, Service | Network):
@@ -132,6 +132,7 @@ def _store_redundancy(store: Component, nodes: int) -> Known[Redundancy] | Unkno
     spec = store.spec
     mode = stated(spec, "replication.mode")
     factor = replication_of(store).most_copies or nodes
+    # Without replicas, every node holds the only copy of some data.
     if factor == 1:
         return _known_redundancy(nodes, nodes)
     if awaited := _copies_without_a_spare(store):
@@ -199,9 +200,14 @@ def _leaves_leader_to_failover(store: Component) -> bool:
 def _copies_without_a_spare(store: Component) -> int | None:
     """Return how many copies can confirm a write, if a setting makes it wait for all of them; else None."""
     awaited = copies_that_writes_need(store)
-    if awaited is None or (store.incoming and all(edge.call and edge.call.reads for edge in store.incoming)):
+    if awaited is None:
         return None
-    copies = min(replication_of(store).most_copies or 1, awaited.among or awaited.count + 1)
+    is_only_read = store.incoming and all(edge.call and edge.call.reads for edge in store.incoming)
+    if is_only_read:
+        return None
+    # If the setting names no replicas, any of them can acknowledge, so one more than it needs is a spare.
+    eligible = awaited.among or awaited.count + 1
+    copies = min(replication_of(store).most_copies or 1, eligible)
     return copies if 1 < copies <= awaited.count else None
 
 
@@ -228,9 +234,8 @@ def _quorum_redundancy(store: Component, nodes: int, factor: int, mode: str | No
     spec = store.spec
     voting = voters_of(store)
     voters = None if voting is None else voting.count
-    stated_quorums = [
-        quorum for quorum in (stated(spec, f"replication.{name}_quorum") for name in ("write", "read")) if quorum
-    ]
+    quorums = (stated(spec, "replication.write_quorum"), stated(spec, "replication.read_quorum"))
+    stated_quorums = [quorum for quorum in quorums if quorum]
     if stated_quorums:
         return Redundancy(factor, min(factor, max(stated_quorums)))
     if behaves(store, "lets-each-node-vote"):

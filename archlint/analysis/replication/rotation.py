@@ -40,10 +40,18 @@ def removing_probes(component: Component) -> list[Any]:
 
 def balancers_of(component: Component) -> list[Component]:
     """Return the networks that requests pass last before the component, and the proxies that call it."""
-    calls = [edge.item for edge in component.incoming if isinstance(edge.item, Call) and component in edge.targets]
-    paths = [*(call.through for call in calls), *(flow.through for flow in component.entered_by)]
-    proxies = (call.caller for call in calls if not call.through and balancer_of(call))
-    return list(dict.fromkeys((*(path[-1] for path in paths if path), *proxies)))
+    last_hops: list[Component] = []
+    proxies: list[Component] = []
+    for edge in component.incoming:
+        call = edge.item
+        if not isinstance(call, Call) or component not in edge.targets:
+            continue
+        if call.through:
+            last_hops.append(call.through[-1])
+        elif balancer_of(call):
+            proxies.append(call.caller)
+    last_hops += [flow.through[-1] for flow in component.entered_by if flow.through]
+    return list(dict.fromkeys(last_hops + proxies))
 
 
 def dead_share(component: Component, dead: int, count: int) -> float:
@@ -60,10 +68,13 @@ def removal_of(component: Component, count: int, lost: int = 1, *, hangs: bool =
     times = list(_probe_detection_times(component, hangs=hangs))
     arrivals: list[Flow | Call] = [*component.entered_by, *component.incoming_calls]
     ejections = [_ejection(arrival, count, lost, hangs=hangs) for arrival in arrivals]
+    # Ejection only counts if every caller does it, and then takes as long as the slowest one.
     if arrivals and all(ejections):
         ejection_times = [ejection.seconds for ejection in ejections if ejection is not None]
         times.append(None if None in ejection_times else max(filter(None, ejection_times), default=0.0))
-    return Removal(min((time for time in times if time is not None), default=None)) if times else None
+    if not times:
+        return None
+    return Removal(min((time for time in times if time is not None), default=None))
 
 
 def _probe_detection_times(component: Component, *, hangs: bool) -> Iterator[float | None]:
@@ -94,11 +105,14 @@ def _default_removal(balancer: Component, *, hangs: bool) -> Removal | None:
 
 def _detection_time(probe: Any, defaults: Mapping[str, Any]) -> float | None:
     """Return interval x failures + timeout in seconds, from the probe or the defaults, or None if unknown."""
-    interval, failures, timeout = (
-        defaults.get(f"health_check.{name}") if (stated_value := stated(probe, name)) is None else stated_value
-        for name in ("interval", "failures", "timeout")
-    )
-    return None if interval is None or failures is None else float(interval * failures + (timeout or 0.0))
+    values: list[Any] = []
+    for name in ("interval", "failures", "timeout"):
+        declared = stated(probe, name)
+        values.append(defaults.get(f"health_check.{name}") if declared is None else declared)
+    interval, failures, timeout = values
+    if interval is None or failures is None:
+        return None
+    return float(interval * failures + (timeout or 0.0))
 
 
 def _ejection(arrival: Flow | Call, count: int, lost: int, *, hangs: bool) -> Removal | None:

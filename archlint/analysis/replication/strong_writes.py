@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from archlint.analysis.timing.critical_path import Path
 
 _TimeLimit = tuple[float, str, str, float]
-"""The last four fields of a `StrongWrite`."""
+"""The `limit`, `limited_by`, `quantile` and `in_a_row` fields of a `StrongWrite`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,7 +77,7 @@ class StrongWrites:
         limit = _tightest_time_limit(call, self._geography, self._objectives)
         if isinstance(quorum, Unknown) and self._standbys:
             quorum = Known(1)
-        missing = [name for figure in (quorum, limit) if isinstance(figure, Unknown) for name in figure.fields]
+        missing = [name for value in (quorum, limit) if isinstance(value, Unknown) for name in value.fields]
         if not self._leaders:
             missing.append("zones")
         if call.access is None:
@@ -147,4 +147,11 @@ def _tightest_time_limit(
     caller_objective = geography.objective_of(call)
     if caller_objective is not None:
         limits.append((caller_objective.seconds, caller_objective.by.name, "p99", in_a_row))
-    return Known(min(limits, key=lambda limit: (limit[0] / limit[3], limit))) if limits else Unknown("timeout")
+    if not limits:
+        return Unknown("timeout")
+
+    def time_per_write(limit: _TimeLimit) -> tuple[float, _TimeLimit]:
+        seconds, _, _, writes = limit
+        return seconds / writes, limit
+
+    return Known(min(limits, key=time_per_write))

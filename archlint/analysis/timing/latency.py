@@ -164,7 +164,7 @@ class LatencyBounds:
 
     @property
     def most_at_entry(self) -> float:
-        """Return the upper bound in seconds from the entry's declared latency, which includes its calls, or infinity."""
+        """Return the upper bound in seconds from the entry's declared latency (calls included), or infinity."""
         return self._entry.most(self._q)
 
     @property

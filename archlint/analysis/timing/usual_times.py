@@ -23,12 +23,17 @@ def usual_time(component: Component) -> float | None:
 
 
 def time_in_calls(caller: Caller) -> float:
-    """Return the least mean seconds for which a request waits for its calls, and for theirs if no time is stated."""
+    """Return a lower bound of the mean seconds that a request waits for its calls.
+
+    A target that declares no latency counts with the time of its own calls.
+    """
     times = _times_in_calls()
     if caller not in times:
-        new = postorder([caller], lambda source: [target for target in _without_time(source) if target not in times])
-        edges = ((source, target) for source in new for target in _without_time(source) if target not in times)
-        for members in strongly_connected_components(Graph(new, edges)):
+        unsolved = postorder(
+            [caller], lambda source: [target for target in _without_time(source) if target not in times]
+        )
+        edges = ((source, target) for source in unsolved for target in _without_time(source) if target not in times)
+        for members in strongly_connected_components(Graph(unsolved, edges)):
             # Services that call each other do not count each other's time.
             times.update({member: _time_of_calls(member, times) for member in members})
     return times[caller]
@@ -53,6 +58,7 @@ def _without_time(caller: Caller) -> list[Caller]:
 
 
 def _time_of_calls(caller: Caller, known: Mapping[Component, float]) -> float:
+    """Return the mean seconds of the caller's calls. `known` has the times of services that declare no latency."""
     times = {}
     for call in _awaited_calls(caller):
         target = given(call.target)
