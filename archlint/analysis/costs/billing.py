@@ -23,15 +23,16 @@ _USAGE_UNITS = ("million_requests", "request", "gb", "tib", "mb", "gb_second", "
 def billed_charges(spec: object, tariff: Tariff, count: Count) -> Iterator[Charge | Unpriced]:
     """Yield the charges for the `billing` items of a system, or of a component with `count` instances."""
     total = stated(spec, "billing.total") or {}
-    most = stated(spec, "billing.up_to") or {}
-    for name in {**total, **most}:
+    maximums = stated(spec, "billing.up_to") or {}
+    for name in {**total, **maximums}:
         least = total.get(name, 0)
-        yield from _item_charges(name, least, max(least, most.get(name, least)), tariff)
+        yield from _item_charges(name, least, max(least, maximums.get(name, least)), tariff)
     for name, per_instance in (stated(spec, "billing.each") or {}).items():
         if isinstance(count, Unknown):
             yield Unpriced(f"{name} per instance", count.fields[0], is_part=True)
         else:
-            yield from _item_charges(name, per_instance * count.value[0], per_instance * count.value[1], tariff)
+            min_instances, max_instances = count.value
+            yield from _item_charges(name, per_instance * min_instances, per_instance * max_instances, tariff)
 
 
 def lists_machines(spec: object, tariff: Tariff, named: str | None) -> bool:

@@ -63,12 +63,17 @@ def _cost_from_parts(
 
 def _paid_host(component: Component, tariff: Tariff) -> Component | None:
     """Return the host whose machines or bill already pay for the component, or None if it pays for itself."""
-    if (tariff.machine is not None and tariff.machine.technology) or "fargate" in tariff.words:
+    has_managed_machine = tariff.machine is not None and tariff.machine.technology
+    if has_managed_machine or "fargate" in tariff.words:
         return None
     hosts = [target for edge in component.outgoing if edge.kind == "runs_on" for target in edge.targets]
+    # A component that only reserves CPU and memory is assumed to run in its system's cluster.
     if not hosts and tariff.technology is None and named_machine(component) is None and size_of(component):
         hosts = _clusters(component.system, tariff.prices)
-    return next((host for host in hosts if _states_machines(host, tariff.prices)), None)
+    for host in hosts:
+        if _states_machines(host, tariff.prices):
+            return host
+    return None
 
 
 @lru_cache(maxsize=1)
@@ -93,9 +98,9 @@ def _states_machines(component: Component, prices: PriceList) -> bool:
     """Return whether the component states a cost, a machine type, or machines in `billing`."""
     if stated(component.spec, "cost") is not None or named_machine(component) is not None:
         return True
-    return bool(stated(component.spec, "billing.total")) and lists_machines(
-        component.spec, tariff_of(component, prices), None
-    )
+    if not stated(component.spec, "billing.total"):
+        return False
+    return lists_machines(component.spec, tariff_of(component, prices), named=None)
 
 
 def _charges_apart_from_host(component: Component, host: Component, tariff: Tariff, load: Load) -> Iterator[CostTerm]:

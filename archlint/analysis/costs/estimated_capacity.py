@@ -46,16 +46,19 @@ class Estimate:
 
 
 def estimated_use(component: Component, analyses: Derived, lost_nodes: int = 0) -> Estimate | None:
-    """Estimate how busy the component is, from published throughput figures for its technology.
+    """Estimate how busy the component is, from published throughput benchmarks for its technology.
 
-    Return None without a load, a number of nodes, their processors, or a published figure, or if no node is left.
+    Return None without a load, a number of nodes, their processors, or a published benchmark, or if no node is left.
     A declared `capacity` is never estimated.
     """
     if not states_only_machines(component):
         return None
     software = running(component)
     loads = _peak_loads(component, analyses)
-    if software is None or not any(loads.values()) or (cluster := _cluster_size(component, analyses)) is None:
+    if software is None or not any(loads.values()):
+        return None
+    cluster = _cluster_size(component, analyses)
+    if cluster is None:
         return None
     nodes = cluster.nodes - lost_nodes
     if nodes <= 0:
@@ -89,7 +92,7 @@ def _peak_loads(component: Component, analyses: Derived) -> dict[str, float]:
     if isinstance(component, Broker):
         topics = list(component.topics.values())
         if runs(component, "rabbitmq"):
-            # For RabbitMQ, only quorum queues have a published figure.
+            # For RabbitMQ, only quorum queues have a published benchmark.
             topics = [
                 topic for topic in topics if (software := running(topic)) and _is_quorum_queue(topic, software.mode)
             ]
@@ -125,7 +128,7 @@ def _cluster_size(component: Component, analyses: Derived) -> Cluster | None:
 
 def _names_a_machine(component: Component) -> bool:
     if not stated(component.spec, "settings"):
-        return False  # so most runs import no prices
+        return False  # avoids importing the price modules in most runs
     from archlint.analysis.costs.tariff import named_machine
 
     return named_machine(component) is not None
@@ -137,7 +140,12 @@ def _processors_of_machine(component: Component, analyses: Derived) -> float | N
     from archlint.analysis.costs.tariff import tariff_of
 
     machine = tariff_of(component, analyses.knowledge.prices).machine
-    vcpu = machine.vcpu if machine else (size_of(component) or (None,))[0]
+    if machine:
+        vcpu = machine.vcpu
+    elif size := size_of(component):
+        vcpu, _ = size
+    else:
+        return None
     return vcpu and max(vcpu, 1.0)
 
 

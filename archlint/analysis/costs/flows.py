@@ -47,7 +47,7 @@ class _SingleFlowTraffic(AssumedTraffic):
         assert flow.entry is not None
         self.flow = flow
         added = defaultdict[Component, Traffic](Traffic)
-        if not self._flows_count(flow.entry):  # its clients count in its place
+        if not self._flows_count(flow.entry):  # the entry's load comes from its clients' calls, not its flows
             for call in flow.entry.incoming_calls:
                 if isinstance(call.caller, Client):
                     self._add_call(call, added)
@@ -72,7 +72,9 @@ class _SingleFlowTraffic(AssumedTraffic):
             items: list[Call | Publish] = [*system.calls, *system.publishes]
             for item in items:
                 has_mean = isinstance(item, Publish) and item.spec.mean is not None
-                for flow in () if has_mean or periodic_rate(item) is not None else self._flows_of(item) or ():
+                if has_mean or periodic_rate(item) is not None:
+                    continue
+                for flow in self._flows_of(item) or ():
                     sends_by_flow.setdefault(flow, []).append(item)
         return sends_by_flow
 
@@ -93,19 +95,20 @@ class _LoadByFlow:
     def __init__(self, load: AssumedLoad) -> None:
         self._map = _SingleFlowTraffic(load)
         self._traffic = self._map.collect()
-        self._usual = solve(self._traffic, _handle_all, lambda _: False).arriving
-        self._sent: dict[Component, list[tuple[Component, Inflow]]] = defaultdict(list)
+        self._baseline = solve(self._traffic, _handle_all, lambda _: False).arriving
+        self._outflows: dict[Component, list[tuple[Component, Inflow]]] = defaultdict(list)
         self._without_flows: dict[Component, Traffic] = {}
         for target, traffic in self._traffic.items():
             for inflow in traffic.inflows:
-                self._sent[inflow.source].append((target, inflow))
-            busy = [inflow for inflow in traffic.inflows if self._usual[inflow.source].total.value]
-            self._without_flows[target] = Traffic([term for term in traffic.constant if term[0]], busy)
+                self._outflows[inflow.source].append((target, inflow))
+            busy = [inflow for inflow in traffic.inflows if self._baseline[inflow.source].total.value]
+            self._without_flows[target] = Traffic([(rate, access) for rate, access in traffic.constant if rate], busy)
 
     def by(self, flow: Flow) -> Iterator[tuple[Component, str, float]]:
         """Yield the requests a second that the flow adds, by component and part: total, reads or writes."""
         added = self._map.added_by(flow, self._traffic)
-        reached = postorder(added, lambda source: (target for target, _ in self._sent.get(source, ())))
+        # Solve only the components that the flow reaches, and subtract the load that they have without any flow.
+        reached = postorder(added, lambda source: (target for target, _ in self._outflows.get(source, ())))
         traffic = {
             component: Traffic([*self._without_flows[component].constant, *added[component].constant])
             for component in reached
@@ -114,17 +117,17 @@ class _LoadByFlow:
             component_traffic.inflows += (
                 inflow for inflow in self._without_flows[component].inflows if inflow.source not in traffic
             )
-            for target, inflow in self._sent.get(component, ()):
+            for target, inflow in self._outflows.get(component, ()):
                 traffic[target].inflows.append(inflow)
         solved = solve(
             traffic,
-            lambda component, arriving: arriving if component in traffic else self._usual[component],
+            lambda component, arriving: arriving if component in traffic else self._baseline[component],
             lambda _: False,
         )
         for component, amount in solved.arriving.items():
             for part in ("total", "reads", "writes"):
                 with_flow = amount.part(part).value
-                usual = self._usual[component].part(part).value
+                usual = self._baseline[component].part(part).value
                 if not math.isclose(with_flow, usual, rel_tol=SETTLED):
                     yield component, part, with_flow - usual
 
@@ -216,7 +219,9 @@ def _sender(item: Element) -> Component | None:
     """Return the caller of a call, the publisher of a publish, or the topic of a consume."""
     if isinstance(item, Call):
         return item.caller
-    return item.owner if isinstance(item, Publish) else item.topic if isinstance(item, Consume) else None
+    if isinstance(item, Publish):
+        return item.owner
+    return item.topic if isinstance(item, Consume) else None
 
 
 def _shares_of_flows_using(shares: Mapping[Flow, float], item: Element) -> Mapping[Flow, float]:

@@ -68,12 +68,19 @@ def with_licence(
     licence = next(iter(tariff.of("licence")), None)
     if licence is None and _LICENSED_SOFTWARE.isdisjoint(tariff.words):
         return
-    is_small = machine.technology is None and _BURSTABLE.match(machine.item)  # these have licence fees of their own
-    if licence is None or (licence.usd and (not machine.vcpu or machine.use == "burstable" or is_small)):
-        yield Unpriced("the licence", "settings.edition" if licence is None else "cost", is_part=True)
-    elif licence.usd:
-        fee_per_machine = licence.amount * max(machine.vcpu or 0, 2 if _BURSTABLE.match(machine.item) else 0)
-        yield Charge(licence.item, least * fee_per_machine, most * fee_per_machine, source_of(licence))
+    if licence is None:
+        yield Unpriced("the licence", "settings.edition", is_part=True)
+        return
+    if not licence.usd:
+        return
+    is_t_instance = _BURSTABLE.match(machine.item)
+    has_own_licence_fee = machine.use == "burstable" or (machine.technology is None and is_t_instance)
+    if not machine.vcpu or has_own_licence_fee:
+        yield Unpriced("the licence", "cost", is_part=True)
+        return
+    min_vcpu = 2 if is_t_instance else 0
+    fee_per_machine = licence.amount * max(machine.vcpu, min_vcpu)
+    yield Charge(licence.item, least * fee_per_machine, most * fee_per_machine, source_of(licence))
 
 
 def credit_charges(component: Component, tariff: Tariff) -> Iterator[Dependent]:
@@ -83,10 +90,15 @@ def credit_charges(component: Component, tariff: Tariff) -> Iterator[Dependent]:
     """
     listed = stated(component.spec, "billing.total") or {}
     mode = (tariff.settings or {}).get("cpucredits")
-    match = next(filter(None, map(_BURSTABLE.match, (named_machine(component) or "", *listed))), None)
-    if match is None or (mode or ("standard" if match[2] == "2" else "unlimited")) != "unlimited":
+    machine_names = (named_machine(component) or "", *listed)
+    burstable = next(filter(None, map(_BURSTABLE.match, machine_names)), None)
+    if burstable is None:
         return
-    item = "CPU credits of a database" if match[1] else "CPU credits"
+    database_prefix, generation = burstable.groups()
+    default_mode = "standard" if generation == "2" else "unlimited"
+    if (mode or default_mode) != "unlimited":
+        return
+    item = "CPU credits of a database" if database_prefix else "CPU credits"
     price = next((candidate for candidate in tariff.prices.of(None) if candidate.item == item), None)
     if price is not None and item not in listed:
         yield Dependent(item, price.usd, "vCPU-hour", ("billing.total" if mode else "settings.cpu_credits",))
@@ -100,11 +112,13 @@ def size_of(component: Component) -> tuple[float, float] | None:
     if (name := named_machine(component)) is not None:
         custom = re.fullmatch(_CUSTOM_MACHINE, name)
         return (int(custom[1]), int(custom[2]) * 2**20) if custom else None
-    cpu, memory = (stated(component.spec, f"scheduling.requests.{name}") for name in ("cpu", "memory"))
+    cpu = stated(component.spec, "scheduling.requests.cpu")
+    memory = stated(component.spec, "scheduling.requests.memory")
     if memory is None:
         memory = stated(component.spec, "memory.limit")
-    sizes = tuple(float(size) if isinstance(size, int | float) else 0.0 for size in (cpu, memory))
-    return (sizes[0], sizes[1]) if any(sizes) else None
+    vcpus = float(cpu) if isinstance(cpu, int | float) else 0.0
+    memory_bytes = float(memory) if isinstance(memory, int | float) else 0.0
+    return (vcpus, memory_bytes) if vcpus or memory_bytes else None
 
 
 def _missing_size(cpu: float, memory: float, tariff: Tariff) -> Iterator[Unpriced]:
@@ -126,10 +140,8 @@ def _price_by_size(cpu: float, memory: float, tariff: Tariff) -> Price | None:
         price = cpu_prices[0]
         usd = cpu * cpu_prices[0].amount + memory * memory_prices[0].amount
     elif machines := _general_purpose_machines(tariff.prices, tariff.provider):
-        usd, price = min(
-            ((_share_of_machine(cpu, memory, machine) * machine.amount, machine) for machine in machines),
-            key=lambda pair: pair[0],
-        )
+        price = min(machines, key=lambda machine: _share_of_machine(cpu, memory, machine) * machine.amount)
+        usd = _share_of_machine(cpu, memory, price) * price.amount
         label += " of a machine"
     else:
         return None

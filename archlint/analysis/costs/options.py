@@ -49,6 +49,7 @@ def option_charges(component: Component, tariff: Tariff, load: Load) -> Iterator
                 yield Unpriced(f"{price.item} not set", f"settings.{price.by[0]}")
             continue
         most = max(least, tariff.setting(price.by_most) or least)
+        # A price that covers all replicas is paid once per region, and any other once per node.
         count = (regions_of(component),) * 2
         if not price.all_copies:
             nodes = instances(component, load)
@@ -56,8 +57,9 @@ def option_charges(component: Component, tariff: Tariff, load: Load) -> Iterator
                 yield Unpriced(f"{price.item} per node", nodes.fields[0], is_part=True)
                 continue
             count = nodes.value
-        least = max(0.0, least - price.included) * count[0]
-        most = max(0.0, most - price.included) * count[1]
+        min_count, max_count = count
+        least = max(0.0, least - price.included) * min_count
+        most = max(0.0, most - price.included) * max_count
         if most:
             usd = tariff.here(price).of_units
             yield Charge(f"{shown_count(least, most)} x {price.item}", usd(least), usd(most), source_of(price))

@@ -37,12 +37,12 @@ def provider_of_system(system: System, prices: PriceList) -> str | None:
     if billed := _canonical_provider(stated(system.spec, "billing.provider")) or provider_at(place or ""):
         return billed
     technologies = filter(None, map(running, system.components.values()))
-    sellers = {_only_seller(prices, providers.slug) for providers in technologies}
+    sellers = {_only_seller(prices, technology.slug) for technology in technologies}
     region_providers = {
         _canonical_provider(region.provider) or provider_at(name) for name, region in _topology_regions(system)
     }
-    software = (sellers | region_providers) - {None}
-    return next(iter(software)) if len(software) == 1 else None
+    providers = (sellers | region_providers) - {None}
+    return next(iter(providers)) if len(providers) == 1 else None
 
 
 def region_of(component: Component) -> str | None:

@@ -76,7 +76,7 @@ class SystemCost:
 
     @property
     def assumed(self) -> tuple[str, ...]:
-        """Return in words all that the sum rests on and no file states: loads, then what the prices assume."""
+        """Describe the assumptions behind the total: first those about load, then those about prices."""
         names: dict[str, dict[str, None]] = {}
         for cost in self.components:
             for text in (text for charge in cost.charges for text in charge.assumes):
@@ -95,7 +95,9 @@ class SystemCost:
                 *(part.field for part in cost.unpriced),
             ]
             missing_fields.update(dict.fromkeys(f"{route}.{field}" for field in fields))
-        return (*missing_fields, *["system.billing"] * bool(self.unpriced))
+        if self.unpriced:
+            return (*missing_fields, "system.billing")
+        return tuple(missing_fields)
 
 
 class Costs:
@@ -113,23 +115,26 @@ class Costs:
         costs = sorted(
             (cost for cost in all_costs if cost is not None), key=lambda cost: (-cost.most, cost.component.name)
         )
-        moved = (self.transfers.of(system, "region"), self.transfers.of(system, "zone"))
+        transfers = (self.transfers.of(system, "region"), self.transfers.of(system, "zone"))
         prices = self.knowledge.prices
         tariff = Tariff(
             prices, provider_of_system(system, prices), region_of_system(system), sellers=(None, "app-service")
         )
         billed_parts = list(billed_charges(system.spec, tariff, Known((1, 1))))
-        others = tuple(part for part in billed_parts if isinstance(part, Charge))
-        payers: list[ComponentCost | Tariff] = [
-            *(cost for cost in costs if any(charge.source for charge in cost.charges)),
-            *[tariff] * bool(others),
-        ]
+        system_charges = tuple(part for part in billed_parts if isinstance(part, Charge))
+        payers: list[ComponentCost | Tariff] = [cost for cost in costs if any(charge.source for charge in cost.charges)]
+        if system_charges:
+            payers.append(tariff)
         places = tuple(dict.fromkeys((payer.provider, payer.region) for payer in payers if payer.provider))
         unlisted_regions = dict.fromkeys(region for _, region in places if region and region not in regions())
         unpriced = [part for part in billed_parts if isinstance(part, Unpriced)]
         unpriced += (Unpriced(f"the {region} surcharge", "cost", is_part=True) for region in unlisted_regions)
-        loads = self._defaults.assumptions(lambda sender: sender.system is system and self.load.mean_at_least(sender))
-        return SystemCost(system, tuple(costs), moved, others, tuple(unpriced), places, tuple(loads))
+        load_assumptions = self._defaults.assumptions(
+            lambda sender: sender.system is system and self.load.mean_at_least(sender)
+        )
+        return SystemCost(
+            system, tuple(costs), transfers, system_charges, tuple(unpriced), places, tuple(load_assumptions)
+        )
 
     @cached_property
     def _defaults(self) -> AssumedLoad:
@@ -148,7 +153,7 @@ class Costs:
         """
         least: dict[Flow, float] = defaultdict(float)
         most: dict[Flow, float] = defaultdict(float)
-        without: dict[Flow, list[Component]] = {}
+        unpriced_by_flow: dict[Flow, list[Component]] = {}
         for charge, shares in self._charges_with_shares(cost):
             for flow, share in shares.items():
                 least[flow] += charge.least * share
@@ -159,10 +164,13 @@ class Costs:
                 if component_cost.unpriced or component_cost.dependent or component_cost.within
                 else ()
             ):
-                without.setdefault(flow, []).append(component_cost.component)
-        monthly_usd = most | {flow: least[flow] for flow in without}
+                unpriced_by_flow.setdefault(flow, []).append(component_cost.component)
+        # A flow with unpriced components only has a lower bound, so use the low end of its range.
+        monthly_usd = most | {flow: least[flow] for flow in unpriced_by_flow}
         flow_costs = (
-            FlowCost(flow, usd, _cost_per_million_requests(flow, usd), tuple(without.get(flow, ())), least[flow])
+            FlowCost(
+                flow, usd, _cost_per_million_requests(flow, usd), tuple(unpriced_by_flow.get(flow, ())), least[flow]
+            )
             for flow, usd in monthly_usd.items()
         )
         return tuple(sorted(flow_costs, key=lambda flow_cost: (-flow_cost.month, flow_cost.flow.name)))

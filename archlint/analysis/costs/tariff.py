@@ -54,11 +54,9 @@ class Tariff:
             () if self.technology is None else _provider_prices(self.prices, self.technology, self.provider)
         )
         is_plain = self.machine is not None and self.machine.technology is None
-        return (
-            (*technology_prices, *_plain_machine_extras(self.prices, self.provider))
-            if is_plain or self.technology is None
-            else technology_prices
-        )
+        if is_plain or self.technology is None:
+            return (*technology_prices, *_plain_machine_extras(self.prices, self.provider))
+        return technology_prices
 
     def of(self, *pays: str) -> list[Price]:
         """Return the prices that apply and pay for one of `pays`. A stated variant's price precedes a general one."""
@@ -85,9 +83,11 @@ class Tariff:
 
     def machine_named(self, name: str) -> Price | None:
         """Return the price of the named machine for the component's engine, or else for another engine."""
-        candidates: tuple[Price, ...] = next(
-            filter(None, (_machine_prices_named(self.prices, seller, name) for seller in self.sellers)), ()
-        )
+        candidates: tuple[Price, ...] = ()
+        for seller in self.sellers:
+            candidates = _machine_prices_named(self.prices, seller, name)
+            if candidates:
+                break
         fitting = (price for price in candidates if price.engine is None or word_of(price.engine) in self.words)
         best = max(fitting, key=self._engine_match_rank, default=candidates[0] if candidates else None)
         return None if best is None else self.here(best.under(self.words))
@@ -107,8 +107,13 @@ def tariff_of(component: Component, prices: PriceList) -> Tariff:
     software = running(component)
     settings = settings_of(component)
     product = stated(component.spec, "billing.product") or _PRODUCT_BY_KIND.get(stated(component.spec, "kind"))
-    slugs = (*filter(None, [product]), *(software.lineage if software else ()))
-    words = frozenset(map(word_of, (*_variant_words(settings), *slugs, *filter(None, [software and software.mode]))))
+    slugs: tuple[str, ...] = tuple(software.lineage) if software else ()
+    if product:
+        slugs = (product, *slugs)
+    selectors = [*_variant_words(settings), *slugs]
+    if software and software.mode:
+        selectors.append(software.mode)
+    words = frozenset(map(word_of, selectors))
     technology = next((slug for slug in slugs if prices.of(slug)), "ecs" if "fargate" in slugs else None)
     provider = billed_by(component, prices, technology)
     tariff = Tariff(prices, provider, region_of(component), technology, _sellers(slugs), words, settings)
@@ -121,7 +126,7 @@ def tariff_of(component: Component, prices: PriceList) -> Tariff:
 
 def _sellers(slugs: tuple[str, ...]) -> tuple[str | None, ...]:
     """Return the technologies whose price lists may have the machine, in order. None means plain machines."""
-    if "aurora" in slugs:  # its classes have the names of those of RDS, and cost about a fifth more
+    if "aurora" in slugs:  # Aurora's instance classes have RDS names but cost about a fifth more, so skip RDS prices
         return (*slugs[: slugs.index("aurora") + 1], None)
     return (*slugs, None, *(seller for slug in slugs[:2] for seller in _sold_as().get(slug, ())))
 
@@ -192,4 +197,5 @@ def billed_bytes(size: float) -> float:
 
     Providers write GB and mean GiB, so 100GiB and 100GB are both billed as 100 GB.
     """
-    return size * 1e9 / 2**30 if size % 2**20 == 0 and size % 10**6 else size
+    is_binary_size = size % 2**20 == 0 and size % 10**6 != 0
+    return size * 1e9 / 2**30 if is_binary_size else size

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 
 _MEMORY, _CPU = "memory.limit", "scheduling.requests.cpu"
-_SLOTS = "capacity.concurrency"
+_CONCURRENCY = "capacity.concurrency"
 _SIZE_FIELDS = {"reads": "response", "writes": "payload"}
 
 Amount = Known[float] | Unknown
@@ -63,32 +63,35 @@ def usage_charges(
 
 
 def _assumptions(component: Component, price: Price, words: Collection[str]) -> Iterator[str]:
-    """Yield in words what a charge at this price rests on, and the manifest does not state."""
+    """Yield a description of each undeclared value that a charge at this price assumes."""
     if price.is_assumed(words):
         yield price.assumes
     if price.unit_bytes and price.pays in _SIZE_FIELDS:
         field = _SIZE_FIELDS[price.pays]
         calls = (call for call in component.incoming_calls if f"{call.access}s" == price.pays)
-        counts = {_parts(stated(call.spec, field), price) if stated(call.spec, field) else None for call in calls}
+        counts = {
+            _billing_units(stated(call.spec, field), price) if stated(call.spec, field) else None for call in calls
+        }
+        # The smallest size is billed, which is only an assumption if the calls differ or don't all set one.
         if len(counts) != 1 or None in counts:
-            size = _parts(least_size(component, price.pays.removesuffix("s")), price) * price.unit_bytes
+            size = _billing_units(least_size(component, price.pays.removesuffix("s")), price) * price.unit_bytes
             yield f"{price.pays} of at most {size / 1024:g}KiB (`{field}` on each call)"
-    if price.pays == "busy_vcpu" and stated(component.spec, _SLOTS) is None:
-        yield f"one request at a time on each instance (`{_SLOTS}`)"
+    if price.pays == "busy_vcpu" and stated(component.spec, _CONCURRENCY) is None:
+        yield f"one request at a time on each instance (`{_CONCURRENCY}`)"
 
 
-def _parts(size: float | None, price: Price) -> int:
-    """Return as how many requests one of this size is billed."""
+def _billing_units(size: float | None, price: Price) -> int:
+    """Return the number of billing units that one request of this size uses."""
     return max(1, math.ceil(size / price.unit_bytes)) if size and price.unit_bytes else 1
 
 
 def _monthly_reads(component: Component, load: Load, price: Price) -> Amount:
-    return _per_month(load.mean_part(component, "reads"), _parts(least_size(component, "read"), price))
+    return _per_month(load.mean_part(component, "reads"), _billing_units(least_size(component, "read"), price))
 
 
 def _monthly_writes(component: Component, load: Load, price: Price) -> Amount:
     """Return the billed writes a month: in each region with a copy, and for each part of a large item."""
-    times = regions_of(component) * _parts(least_size(component, "write"), price)
+    times = regions_of(component) * _billing_units(least_size(component, "write"), price)
     if runs(component, "dynamodb"):  # each global index takes write units of its own, at least one
         keys = stated(component.spec, "indexes.keys") or ()
         times += regions_of(component) * (stated(component.spec, "indexes.global_secondary") or len(keys))
@@ -96,7 +99,7 @@ def _monthly_writes(component: Component, load: Load, price: Price) -> Amount:
 
 
 def _monthly_requests(component: Component, load: Load, price: Price) -> Amount:
-    times = _parts(least_size(component, "read"), price)
+    times = _billing_units(least_size(component, "read"), price)
     total = load.mean_of(component)
     if not isinstance(component, Datastore):
         return _per_month(total, times)
@@ -121,7 +124,7 @@ def _monthly_messages(component: Component, load: Load, price: Price) -> Amount:
             return rate
         size = min((publish.spec.size or 0.0 for publish in topic.publishers), default=topic.spec.message_size)
         # Sending and receiving carry the message; deleting does not.
-        further_parts = (_parts(size, price) - 1) * min(price.times, 2)
+        further_parts = (_billing_units(size, price) - 1) * min(price.times, 2)
         total += rate.value * (1 + further_parts / price.times)
     return _per_month(Known(total)) if topics else Unknown("topics")
 
@@ -134,10 +137,10 @@ def _busy_resource_seconds(field: str, component: Component, load: Load, price: 
     if isinstance(size, Unknown) or isinstance(time, Unknown) or isinstance(mean, Unknown):
         return Unknown(*(name for part in (size, time, mean) if isinstance(part, Unknown) for name in part.fields))
     busy_instances = mean.value * max(time.value, price.least_seconds)
-    slots = _stated_amount(component, _SLOTS)
+    concurrency = _stated_amount(component, _CONCURRENCY)
     # Requests that an instance serves concurrently share its time.
-    if isinstance(slots, Known) and slots.value > 1 and not runs(component, "lambda"):
-        busy_instances = max(min(busy_instances, 1.0), mean.value * time.value / slots.value)
+    if isinstance(concurrency, Known) and concurrency.value > 1 and not runs(component, "lambda"):
+        busy_instances = max(min(busy_instances, 1.0), mean.value * time.value / concurrency.value)
     return Known(busy_instances * MONTH * size.value, "derived")
 
 
@@ -169,7 +172,9 @@ def _stated_amount(component: Component, field: str) -> Amount:
 
 def _billed_memory(size: float) -> float:
     """Return the memory of a function as providers bill it: 512MB are half a GB."""
-    return size / 1.024 if size % 1e9 and size % 128e6 == 0 else billed_bytes(size)
+    is_multiple_of_128_mb = size % 128e6 == 0
+    is_whole_gb = size % 1e9 == 0
+    return size / 1.024 if is_multiple_of_128_mb and not is_whole_gb else billed_bytes(size)
 
 
 def _partition_count(component: Component, load: Load, price: Price) -> Amount:

@@ -31,8 +31,10 @@ class Interval:
 
 def products_of_others(values: Sequence[float]) -> list[float]:
     """Return, for each value, the product of all the other values. Zeros are allowed."""
+    # Entry i is the product of the values after i. The slice drops the total and restores the order.
     suffix_products = list(accumulate(reversed(values), mul, initial=1.0))[-2::-1] if values else []
-    return list(map(mul, accumulate(values, mul, initial=1.0), suffix_products))
+    prefix_products = accumulate(values, mul, initial=1.0)
+    return list(map(mul, prefix_products, suffix_products))
 
 
 class Exact:
@@ -110,6 +112,7 @@ class Bounded:
         parts = [group.interval(works) for group in self.groups]
         bounds = self._bounds_by_two_failures(works)
         low = max(math.prod([part.low for part in parts]), bounds.low)
+        # Groups that share no variable are independent, so their product is an upper bound. Take the weakest first.
         high, used = 1.0, 0
         for part, support in sorted(zip(parts, self.supports, strict=True), key=lambda pair: pair[0].high):
             if not used & support:
@@ -129,11 +132,10 @@ class Bounded:
         for members in self.levels:
             up = math.prod([works[position] for position in members])
             down = 1.0 - up
-            none_down, one_down, two_down = (
-                none_down * up,
-                one_down * up + none_down * down,
-                two_down * up + one_down * down,
-            )
+            # In this order, each line still reads the previous level's probabilities.
+            two_down = two_down * up + one_down * down
+            one_down = one_down * up + none_down * down
+            none_down = none_down * up
             odds.append(down / up if up > 0.0 else math.inf)
         if self.pairs is None or math.inf in odds:
             return Interval(none_down + one_down, 1.0)

@@ -33,7 +33,7 @@ MANY = 90
 """No diagram is tried for more variables than this."""
 
 _ALWAYS, _AT_BEST = 0b11, 0b01
-"""Two requests: for the first all variables work that can, for the second only those that always do."""
+"""Two-bit masks. The low bit means that a node works in the best case, and the high bit in the worst case."""
 
 
 class Effort:
@@ -50,14 +50,18 @@ class Effort:
         The mask for a larger share includes the mask for a smaller share.
         """
         steps = min(round(share * 2**DIGITS), 2**DIGITS - 1)
-        if self._last.get(variable, (None,))[0] != steps:
-            generator = random.Random(self._seeds.setdefault(variable, len(self._seeds)))
-            bits = 0
-            for digit in range(DIGITS):
-                random_bits = generator.getrandbits(SAMPLES)
-                bits = bits | random_bits if steps >> digit & 1 else bits & random_bits
-            self._last[variable] = steps, bits
-        return self._last[variable][1]
+        cached_steps, bits = self._last.get(variable, (None, 0))
+        if cached_steps == steps:
+            return bits
+        generator = random.Random(self._seeds.setdefault(variable, len(self._seeds)))
+        bits = 0
+        # OR with random bits turns a probability p into (1 + p) / 2, and AND into p / 2. Following the binary digits
+        # of `steps`, lowest first, therefore sets each bit with the probability `share`.
+        for digit in range(DIGITS):
+            random_bits = generator.getrandbits(SAMPLES)
+            bits = bits | random_bits if steps >> digit & 1 else bits & random_bits
+        self._last[variable] = steps, bits
+        return bits
 
 
 class Chances(Generic[N]):
@@ -119,7 +123,8 @@ class Chances(Generic[N]):
             for dependency in (
                 member for member in _all_alternatives(self._groups[node]) if member not in self._extremes
             ):
-                to_visit += () if dependency in graph else (dependency,)
+                if dependency not in graph:
+                    to_visit.append(dependency)
                 graph.add_edge(node, dependency)
         for cycle in strongly_connected_components(graph):
             self._order.append(cycle)
@@ -129,29 +134,34 @@ class Chances(Generic[N]):
     def _extreme_cases(self, node: N) -> int:
         """Return two bits: whether the node itself works for every request, and for at least some."""
         share = self._share(node)
-        return _ALWAYS if share is None or share >= 1 else _AT_BEST if share > 0 else 0
+        if share is None or share >= 1:
+            return _ALWAYS
+        return _AT_BEST if share > 0 else 0
 
     def _record_dependencies(self, cycle: Sequence[N]) -> None:
         """Record for each node of a cycle whether it is certain, or else its uncertain groups and variables."""
-        ends = self._extremes
+        extremes = self._extremes
         variables = 0
         for node in cycle:
-            if ends[node] != _AT_BEST:
-                self._works[node] = float(bool(ends[node]))
+            if extremes[node] != _AT_BEST:
+                self._works[node] = float(bool(extremes[node]))
                 self._uncertain_groups[node] = ()
                 continue
+            # Drop the groups that always work, and the alternatives that never do.
             groups = (group.alternatives for group in self._groups[node])
             needed = (
-                tuple(filter(ends.__getitem__, alternatives))
+                tuple(filter(extremes.__getitem__, alternatives))
                 for alternatives in groups
-                if _ALWAYS not in map(ends.get, alternatives)
+                if _ALWAYS not in map(extremes.get, alternatives)
             )
             self._uncertain_groups[node] = [Group(alternatives) for alternatives in dict.fromkeys(needed)]
-            parts = [self._variables.get(member, 0) for member in _all_alternatives(self._uncertain_groups[node])]
-            parts += [] if self._share(node) is None else [1 << len(self._order)]
-            for part in parts:
-                variables |= part
-            if len(cycle) == 1 and sum(parts) == variables and 0 not in parts:
+            masks = [self._variables.get(member, 0) for member in _all_alternatives(self._uncertain_groups[node])]
+            if self._share(node) is not None:
+                masks.append(1 << len(self._order))  # a new bit for the node's own variable
+            for mask in masks:
+                variables |= mask
+            # The sum of bit masks equals their union only if they share no variable.
+            if len(cycle) == 1 and sum(masks) == variables and 0 not in masks:
                 self._independent.add(node)
         self._variables.update(dict.fromkeys(cycle, variables))
 

@@ -30,6 +30,7 @@ class Diagram:
     def __init__(self, most: int) -> None:
         self._most = most
         self._most_steps = STEPS * most
+        # A node is (level, child if the variable fails, child if it works). The constants come after all variables.
         self._nodes: list[tuple[int, int, int]] = [(1 << 60, FALSE, FALSE), (1 << 60, TRUE, TRUE)]
         self._known: dict[tuple[int, int, int], int] = {}
         self._conjunctions: dict[int, int] = {}
@@ -72,6 +73,7 @@ class Diagram:
         return number
 
     def _conjunction(self, left: int, right: int) -> int:
+        """Return the AND of two functions, by splitting on their lowest variable (Bryant's apply algorithm)."""
         if left > right:
             left, right = right, left
         if left <= TRUE:  # the constants are the smallest numbers
@@ -99,6 +101,7 @@ class Diagram:
         return node
 
     def _disjunction(self, left: int, right: int) -> int:
+        """Return the OR of two functions, by splitting on their lowest variable (Bryant's apply algorithm)."""
         if left > right:
             left, right = right, left
         if left <= TRUE:
@@ -133,7 +136,8 @@ class Diagram:
             node = stack.pop()
             if node not in used:
                 used.add(node)
-                stack.extend(self._nodes[node][1:])
+                _, low, high = self._nodes[node]
+                stack += (low, high)
         order = sorted(used)  # what a node leads to has a smaller number
         positions = {node: position for position, node in enumerate(order)}
         rows = [
@@ -163,7 +167,7 @@ class Compiled:
         slopes: dict[int, float] = {}
         for position in range(len(self.rows) - 1, -1, -1):
             level, low, high = self.rows[position]
-            weight = weights[position + 2]
+            weight = weights[position + 2]  # the constants FALSE and TRUE have no row
             slopes[level] = slopes.get(level, 0.0) + weight * (values[high] - values[low])
             weights[low] += weight * (1.0 - works[level])
             weights[high] += weight * works[level]

@@ -63,9 +63,11 @@ class Graph(Generic[N]):
         keep_edge: Callable[[N, N], bool] | None = None,
     ) -> Graph[N]:
         """Return a copy with the nodes and edges that the predicates accept. An edge needs both its ends."""
-        copy = Graph(node for node in self if keep_node is None or keep_node(node))
+        copy: Graph[N] = Graph(self if keep_node is None else filter(keep_node, self))
         for source, target in self.edges():
-            if source in copy and target in copy and (keep_edge is None or keep_edge(source, target)):
+            if source not in copy or target not in copy:
+                continue
+            if keep_edge is None or keep_edge(source, target):
                 copy.add_edge(source, target)
         return copy
 

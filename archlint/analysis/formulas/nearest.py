@@ -31,40 +31,49 @@ class Nearest(Generic[N]):
         self._is_goal = is_goal
         self._kind = kind
         self._first_by_kind: dict[Hashable, N] = {}
-        self._found: dict[N, tuple[int, N] | None] = {}
+        self._nearest_goals: dict[N, tuple[int, N] | None] = {}
 
     def behind(self, start: N) -> N | None:
+        """Return the nearest goal after `start`, or None."""
         start = self._representative(start)
-        if start not in self._found:
+        if start not in self._nearest_goals:
             self._search(start)
-        found = self._found[start]
-        return None if found is None else found[1]
+        nearest = self._nearest_goals[start]
+        if nearest is None:
+            return None
+        _, goal = nearest
+        return goal
 
     def _representative(self, node: N) -> N:
         return self._first_by_kind.setdefault(self._kind(node), node)
 
     def _search(self, start: N) -> None:
         """Store the steps to the nearest goal, and that goal, for the start and all new nodes behind it."""
-        ways: dict[N, list[N]] = {}
-        found: dict[N, tuple[int, N] | None] = {}
+        successors: dict[N, list[N]] = {}
+        adjacent_goals: dict[N, tuple[int, N] | None] = {}
 
         def new_nodes_behind(node: N) -> list[N]:
             following = list(self._following(node))
             goal = next(filter(self._is_goal, following), None)
-            found[node] = None if goal is None else (1, goal)
+            adjacent_goals[node] = None if goal is None else (1, goal)
             passed = filter(self._passes, following) if goal is None else ()
-            ways[node] = list(dict.fromkeys(map(self._representative, passed)))
-            return [later for later in ways[node] if later not in self._found]
+            successors[node] = list(dict.fromkeys(map(self._representative, passed)))
+            return [successor for successor in successors[node] if successor not in self._nearest_goals]
 
         queue = deque(postorder([start], new_nodes_behind))
-        self._found.update(found)
-        earlier: dict[N, list[N]] = {}
+        self._nearest_goals.update(adjacent_goals)
+        predecessors: dict[N, list[N]] = {}
         for node in queue:
-            for later in ways[node]:
-                earlier.setdefault(later, []).append(node)
+            for successor in successors[node]:
+                predecessors.setdefault(successor, []).append(node)
         while queue:
             node = queue.popleft()
-            nearest = min(filter(None, map(self._found.get, ways[node])), key=lambda way: way[0], default=None)
-            if nearest is not None and self._found[node] != (nearest[0] + 1, nearest[1]):
-                self._found[node] = (nearest[0] + 1, nearest[1])
-                queue.extend(earlier.get(node, ()))
+            nearest = min(
+                filter(None, map(self._nearest_goals.get, successors[node])), key=lambda way: way[0], default=None
+            )
+            if nearest is None:
+                continue
+            distance, goal = nearest
+            if self._nearest_goals[node] != (distance + 1, goal):
+                self._nearest_goals[node] = (distance + 1, goal)
+                queue.extend(predecessors.get(node, ()))

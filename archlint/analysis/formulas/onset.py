@@ -19,6 +19,7 @@ BRIEF = 0.01
 """An overload, or a pause in one, does not count if it ends before the load has grown by this share."""
 
 _INSIDE = 1e-7
+"""The relative offset that keeps a sample off a step, where the use jumps."""
 
 
 def is_over(use: float) -> bool:
@@ -47,6 +48,7 @@ def _start_of_current_overload(use: Use, ends: Sequence[float]) -> float:
         if is_over(use(last)) and is_over(use(first)):
             continue
         start = crossing(use, first, last) if is_over(use(last)) else top
+        # A brief pause doesn't end the overload.
         earlier = start * (1 - BRIEF) * (1 - WIDTH)
         if earlier > first or not is_over(use(earlier)):
             return start
@@ -60,6 +62,7 @@ def _start_of_next_overload(use: Use, ends: Sequence[float]) -> float | None:
         last = top * (1 - _INSIDE)
         if first < last and is_over(use(last)):
             start = bottom if is_over(use(first)) else crossing(use, first, last)
+            # Ignore an overload that the next step ends almost at once.
             later = start * (1 + BRIEF) * (1 + WIDTH)
             if later < last or is_over(use(later)):
                 return start
@@ -81,9 +84,11 @@ def crossing(use: Use, low: float, high: float) -> float:
         ranges.append(width)
         value = use(guess)
         if abs(value - 1) <= TOLERANCE:  # the answer, unless a rate limit holds the use at 1
-            if not is_over(value := use(below := guess * (1 - WIDTH))):
+            just_below = guess * (1 - WIDTH)
+            value = use(just_below)
+            if not is_over(value):
                 return guess
-            guess = below
+            guess = just_below
         low, high = (low, guess) if is_over(value) else (guess, high)
         points.append((guess, value))
     guess = _secant(points)
@@ -92,8 +97,11 @@ def crossing(use: Use, low: float, high: float) -> float:
 
 def _secant(points: Sequence[tuple[float, float]]) -> float:
     """Return the multiple at which the line through the two points nearest to a use of 1 reaches 1, or nan."""
-    usable = sorted((point for point in points if 0 < point[1] < math.inf), key=lambda point: abs(point[1] - 1))
-    if len(usable) < 2 or usable[0][1] == usable[1][1]:
+    usable = [(multiple, use) for multiple, use in points if 0 < use < math.inf]
+    if len(usable) < 2:
         return math.nan
+    usable.sort(key=lambda point: abs(point[1] - 1))
     (x1, y1), (x2, y2) = usable[:2]
+    if y1 == y2:
+        return math.nan
     return x1 + (1 - y1) * (x2 - x1) / (y2 - y1)

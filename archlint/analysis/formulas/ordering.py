@@ -76,8 +76,8 @@ def _sorted_by_centres(
 
 def _span_and_centres(order: Sequence[int], sets: Sequence[Sequence[int]]) -> tuple[int, list[float]]:
     """Return the total distance between each set's first and last member, and each set's mean position."""
-    place = sorted(range(len(order)), key=order.__getitem__).__getitem__
-    places = [sorted(map(place, members)) for members in sets]
-    return sum([positions[-1] - positions[0] for positions in places]), [
-        sum(positions) / len(positions) for positions in places
-    ]
+    position_by_node = sorted(range(len(order)), key=order.__getitem__)  # the inverse permutation
+    positions_by_set = [sorted(map(position_by_node.__getitem__, members)) for members in sets]
+    total_span = sum([positions[-1] - positions[0] for positions in positions_by_set])
+    centres = [sum(positions) / len(positions) for positions in positions_by_set]
+    return total_span, centres

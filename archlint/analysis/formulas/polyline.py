@@ -26,7 +26,8 @@ class Polyline:
         slopes = [(y2 - y1) / (x2 - x1) for (x1, y1), (x2, y2) in pairwise(points)]
         corners = zip(points[1:-1], pairwise(slopes), strict=True)
         bends = {x: after - before for (x, _), (before, after) in corners if after != before}
-        return cls(points[0][1] - slopes[0] * points[0][0], slopes[0], bends)
+        first_x, first_y = points[0]
+        return cls(first_y - slopes[0] * first_x, slopes[0], bends)
 
     @classmethod
     def sum(cls, terms: Iterable[tuple[Polyline, float]]) -> Polyline:
@@ -51,8 +52,10 @@ class Polyline:
 
     def passes(self, level: float) -> float:
         """Return the x after which the line is above the level: -inf if it is above at 0, inf if it never is."""
-        if self.start > level or level == math.inf:
-            return -math.inf if self.start > level else math.inf
+        if self.start > level:
+            return -math.inf
+        if level == math.inf:
+            return math.inf
         xs, values, slopes = self._pieces
         piece = bisect_right(values, level) - 1
         return xs[piece] + (level - values[piece]) / slopes[piece] if slopes[piece] else math.inf
@@ -66,7 +69,8 @@ class Polyline:
             return Polyline(level)
         xs, _, slopes = self._pieces
         before = {x: change for x, change in self.bends.items() if x < end}
-        return Polyline(self.start, self.slope, {**before, end: -slopes[bisect_left(xs, end) - 1]})
+        last_slope = slopes[bisect_left(xs, end) - 1]
+        return Polyline(self.start, self.slope, {**before, end: -last_slope})
 
     @cached_property
     def _pieces(self) -> tuple[list[float], list[float], list[float]]:

@@ -109,7 +109,9 @@ def _connected_choices(choices: Sequence[Group[N]], groups: dict[N, list[Group[N
     def leader_of(node: N) -> N:
         """Return the node that represents this node's set (union-find)."""
         while leader.setdefault(node, node) != node:
-            leader[node] = node = leader[leader[node]]
+            grandparent = leader[leader[node]]
+            leader[node] = grandparent
+            node = grandparent
         return node
 
     def join(nodes: Sequence[N]) -> None:

@@ -42,6 +42,7 @@ def _binomial_tail(first: int, end: int, copies: int, availability: float) -> fl
     if copies <= EXACT_BINOMIALS:
         return math.fsum(math.comb(copies, k) * availability**k * failed ** (copies - k) for k in range(first, end))
     if copies > MOST_COPIES:
+        # Normal approximation, with a continuity correction.
         spread = math.sqrt(2.0 * copies * availability * failed)
         beyond = (end - 0.5 - copies * availability) if first == 0 else (copies * availability - first + 0.5)
         return math.erfc(-beyond / spread) / 2.0 if spread > 0 else float(beyond > 0)

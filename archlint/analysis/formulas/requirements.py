@@ -184,7 +184,7 @@ class Requirements(Generic[N]):
             masks[also_lost] = (1 << len(lost)) - 1
         for component in components:
             while sum([self._update_mask(node, masks) for node in component]) and len(component) > 1:
-                pass  # a circle: sweep again until nothing changes
+                pass  # a cycle: sweep again until nothing changes
         return [node for position, node in enumerate(lost) if masks[entry] >> position & 1]
 
     def _update_mask(self, node: N, masks: dict[N, int]) -> bool:
@@ -203,6 +203,7 @@ def more_than(count: int, masks: Sequence[int]) -> int:
     """Return the bits that are set in more than `count` of the masks."""
     if count == len(masks) - 1:
         return reduce(and_, masks)
+    # Entry k has the bits that are set in more than k of the masks so far.
     at_least = [0] * (count + 1)
     for mask in masks:
         for level in range(count, 0, -1):

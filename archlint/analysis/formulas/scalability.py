@@ -185,7 +185,10 @@ def _linear_estimate(points: Sequence[Point]) -> list[tuple[float, float]]:
     solved = _least_squares(rows)
     if solved is None or solved[0] <= 0:
         return []
-    return [(min(1.0, max(0.0, solved[1] / solved[0])), max(0.0, solved[2] / solved[0]))]
+    intercept, contention, coherence = solved
+    alpha = min(1.0, max(0.0, contention / intercept))
+    beta = max(0.0, coherence / intercept)
+    return [(alpha, beta)]
 
 
 def _gauss_newton(points: Sequence[Point], start: tuple[float, float], free: tuple[bool, bool]) -> tuple[float, float]:
@@ -193,11 +196,14 @@ def _gauss_newton(points: Sequence[Point], start: tuple[float, float], free: tup
 
     Only the coefficients that are `free` change. The others are held at 0, or alpha at 1.
     """
-    alpha = start[0] if free[0] or start[0] == 1 else 0.0
-    beta = start[1] if free[1] else 0.0
+    start_alpha, start_beta = start
+    is_alpha_free, is_beta_free = free
+    alpha = start_alpha if is_alpha_free or start_alpha == 1 else 0.0
+    beta = start_beta if is_beta_free else 0.0
     error = _squared_error(points, alpha, beta)
     for _ in range(_STEPS):
         step = _gauss_newton_step(points, alpha, beta, free)
+        # Halve the step until it lowers the error.
         scale, better = 1.0, None
         while step is not None and scale > 1e-10:
             trial = min(1.0, max(0.0, alpha + scale * step[0])), max(0.0, beta + scale * step[1])
@@ -208,8 +214,9 @@ def _gauss_newton(points: Sequence[Point], start: tuple[float, float], free: tup
             scale /= 2
         if better is None:
             break
-        gained = error - better[1]
+        previous_error = error
         (alpha, beta), error = better
+        gained = previous_error - error
         if gained <= _CONVERGED * error:
             break
     return alpha, beta
@@ -220,18 +227,24 @@ def _gauss_newton_step(
 ) -> tuple[float, float] | None:
     """Return the change of alpha and beta that minimises the error of the linearised law, or None."""
     rate = _best_rate(points, alpha, beta)
+    is_alpha_free, is_beta_free = free
     rows = []
     for n, x in points:
         shape = _relative_capacity(n, alpha, beta)
         slope = -rate * shape * shape
-        row = [shape, *(slope * factor for factor, is_free in (((n - 1) / n, free[0]), (n - 1, free[1])) if is_free)]
+        # The derivatives by the rate, and by each free coefficient.
+        row = [shape]
+        if is_alpha_free:
+            row.append(slope * ((n - 1) / n))
+        if is_beta_free:
+            row.append(slope * (n - 1))
         rows.append((tuple(row), x - rate * shape))
     solved = _least_squares(rows)
     if solved is None or not any(free):
         return None
     changes = iter(solved[1:])
-    alpha_change = next(changes) if free[0] else 0.0
-    beta_change = next(changes) if free[1] else 0.0
+    alpha_change = next(changes) if is_alpha_free else 0.0
+    beta_change = next(changes) if is_beta_free else 0.0
     return alpha_change, beta_change
 
 
@@ -247,6 +260,7 @@ def _least_squares(rows: Sequence[tuple[Sequence[float], float]]) -> list[float]
         + [math.fsum(row[i] * y for row, y in rows) / lengths[i]]
         for i in range(width)
     ]
+    # Gauss-Jordan elimination with partial pivoting.
     for i in range(width):
         pivot = max(range(i, width), key=lambda k: abs(matrix[k][i]))
         matrix[i], matrix[pivot] = matrix[pivot], matrix[i]

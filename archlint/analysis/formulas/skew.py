@@ -45,8 +45,9 @@ def harmonic(keys: float, exponent: float) -> float:
         return head
     first = float(HEAD)
     last = float(n)
-    thirds = s * (s + 1) * (s + 2) / 720 * (math.pow(first, -s - 3) - math.pow(last, -s - 3))
-    return head + _partial_harmonic_sum(first, last, s) - thirds
+    # The Euler-Maclaurin formula approximates the remaining ranks.
+    third_derivative_term = s * (s + 1) * (s + 2) / 720 * (math.pow(first, -s - 3) - math.pow(last, -s - 3))
+    return head + _partial_harmonic_sum(first, last, s) - third_derivative_term
 
 
 def _integral(low: float, high: float, s: float) -> float:

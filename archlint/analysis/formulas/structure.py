@@ -180,7 +180,8 @@ def all_stopped(each: Iterable[_Stopped[N]]) -> _Stopped[N]:
         shared = {key: combined[key] for key in combined.keys() & stopped.keys()}
         combined.update(stopped)
         for key, (least, most) in shared.items():
-            combined[key] = max(least, stopped[key][0]), min(1.0, most + stopped[key][1])
+            part_least, part_most = stopped[key]
+            combined[key] = max(least, part_least), min(1.0, most + part_most)
     return combined
 
 
@@ -191,10 +192,12 @@ def any_stopped(each: Sequence[_Stopped[N]], share: float) -> _Stopped[N]:
     """
     combined = each[0] if each else {}
     for alternative in each[1:]:
-        both = ((key, ends, alternative[key]) for key, ends in combined.items() if key in alternative)
-        combined = {
-            key: (max(0.0, first[0] + second[0] - 1.0), min(first[1], second[1])) for key, first, second in both
-        }
+        stopping_both: _Stopped[N] = {}
+        for loss, (least, most) in combined.items():
+            if loss in alternative:
+                other_least, other_most = alternative[loss]
+                stopping_both[loss] = max(0.0, least + other_least - 1.0), min(most, other_most)
+        combined = stopping_both
     return combined if share == 1 else {key: (least * share, most * share) for key, (least, most) in combined.items()}
 
 

@@ -115,10 +115,10 @@ def one_of(latencies: Sequence[Quantiles]) -> Quantiles:
     fastest = [(q, min(latency.least(q) for latency in latencies)) for q in stated]
     slowest = [(q, max(latency.stated_most(q) for latency in latencies)) for q in stated]
     return Quantiles(
-        tuple(point for point in fastest if point[1]),
+        tuple((q, seconds) for q, seconds in fastest if seconds),
         max((latency.longest for latency in latencies), default=math.inf),
         min((latency.mean for latency in latencies), default=0.0),
-        tuple(point for point in slowest if point[1] < math.inf),
+        tuple((q, seconds) for q, seconds in slowest if seconds < math.inf),
     )
 
 
@@ -134,7 +134,7 @@ class LatencyTerm:
     @property
     def rounds(self) -> int:
         """Return how many times in sequence a request waits for this part."""
-        return -(-self.count // (self.parallel or 1))
+        return -(-self.count // (self.parallel or 1))  # ceiling division
 
     def least(self, q: float) -> float:
         """Return a lower bound of the q-quantile of the time that all requests spend on this part.
@@ -157,7 +157,7 @@ class LatencyTerm:
         return max(slowest, *added) if added else slowest
 
     def stated_most(self, tail: float) -> float:
-        """Return the same upper bound as `most`, but infinity unless a stated quantile supports it.
+        """Return the time that at most the share `tail` of requests exceeds, or infinity without a declared quantile.
 
         A timeout can only shorten the bound.
         """

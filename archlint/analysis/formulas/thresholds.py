@@ -71,19 +71,19 @@ def at_most(value: float, unit: str = "") -> Threshold:
 
 @lru_cache(maxsize=1024)
 def round_up(value: float, unit: str = "") -> Threshold:
-    """Return the smallest figure that people write and that is not below `value`: 7m for 375s, 700GB for 669GB."""
-    figures = (figure for figure in _round_figures(value, unit) if not exceeds(value, figure))
-    return at_least(next(figures, value), unit)
+    """Return the smallest round number that isn't below `value`: 7m for 375s, 700GB for 669GB."""
+    candidates = (number for number in _round_numbers(value, unit) if not exceeds(value, number))
+    return at_least(next(candidates, value), unit)
 
 
 def round_down(value: float, unit: str = "") -> Threshold:
-    """Return the largest figure that people write and that is not above `value`: 150ms for 191ms."""
-    figures = (figure for figure in _round_figures(value, unit) if not exceeds(figure, value))
-    return at_most(max(figures, default=value), unit)
+    """Return the largest round number that isn't above `value`: 150ms for 191ms."""
+    candidates = (number for number in _round_numbers(value, unit) if not exceeds(number, value))
+    return at_most(max(candidates, default=value), unit)
 
 
-def _round_figures(value: float, unit: str) -> Sequence[float]:
-    """Return the figures that people write, ascending, among them the nearest on both sides of the value; or none."""
+def _round_numbers(value: float, unit: str) -> Sequence[float]:
+    """Return round numbers in ascending order, including those on both sides of the value, or none if out of range."""
     if unit == "s":
         return _ROUND_DURATIONS if _ROUND_DURATIONS[0] <= value <= _ROUND_DURATIONS[-1] else ()
     if value <= 0:
@@ -111,6 +111,7 @@ def _round_to_threshold(value: float, unit: str, towards: Callable[[float], int]
     number = value / factor
     places = max(0, DIGITS - 1 - math.floor(math.log10(number))) if unit and number > 0 else 0
     scaled = number * 10**places
+    # Keep floating-point noise from rounding an exact value to the next step.
     nudge = min(0.5, TOLERANCE * max(1.0, scaled))  # more would change a large whole number
     steps = towards(scaled - nudge if towards is math.ceil else scaled + nudge)
     rounded = steps / 10**places

@@ -54,6 +54,7 @@ def chance_kept(kinds: Sequence[Failing], window: float, budget: float) -> float
     if budget <= 0:
         return math.exp(-count)
     if count > MANY and (len(kinds) == 1 or max(kind.cost for kind in kinds) < budget / STEPS):
+        # With this many failures, their total time is about normally distributed.
         mean = window * math.fsum(kind.rate * kind.cost for kind in kinds)
         spread = math.sqrt(2 * window * math.fsum(kind.rate * kind.cost**2 for kind in kinds))
         return math.erfc((mean - budget) / spread / math.sqrt(2)) / 2
@@ -83,7 +84,7 @@ def _chance_with_one_kind(count: float, room: float) -> float:
     return min(1.0, total)
 
 
-@lru_cache(maxsize=256)  # flows that need the same ask the same
+@lru_cache(maxsize=256)  # flows with the same dependencies repeat the same arguments
 def _chance_with_many_kinds(kinds: tuple[Failing, ...], window: float, budget: float) -> float:
     """Return the probability that failures of several kinds fit into the budget, by Laplace inversion."""
     # Times are fractions of the budget here.

@@ -46,7 +46,7 @@ class CallChains:
                 yield trips
 
     def least_time(self, promiser: Element, quantile: str) -> float:
-        """Return the seconds that a flow or service certainly spends between regions at a promised quantile."""
+        """Return the minimum seconds that a flow or service spends between regions, at a quantile of its SLO."""
         return self._least_times.get((promiser.system, promiser.path, quantile), 0.0)
 
     @cached_property
@@ -55,7 +55,8 @@ class CallChains:
         times: dict[object, float] = {}
         for service in (component for component in self._rank if self._geography.spans_regions(component.system)):
             assert isinstance(service, Service)
-            for trips in filter(None, (trips_of(service, self._geography)[0], *self.trips_of(service))):
+            direct_trips, _ = trips_of(service, self._geography)
+            for trips in filter(None, (direct_trips, *self.trips_of(service))):
                 for request in requests_of(service, trips, self._geography):
                     key = request.by.system, request.by.path, request.name
                     times[key] = max(request.seconds, times.get(key, 0.0))
@@ -76,9 +77,11 @@ class CallChains:
         """Return the trips between regions that the calls cause from `origin`, each by its fastest target."""
         trips = []
         for call in (call for call in calls if call.follows_request):
-            time_per_call, rtt = min((end[:2] for end in self._answering_places(call, origin)), default=(0.0, 0.0))
+            options = [(total, rtt) for total, rtt, _, _ in self._answering_places(call, origin)]
+            time_per_call, rtt = min(options, default=(0.0, 0.0))
             if time_per_call and call.spec.per_request:
-                limit = timeout.value if isinstance(timeout := try_limit(call), Known) else math.inf
+                timeout = try_limit(call)
+                limit = timeout.value if isinstance(timeout, Known) else math.inf
                 time = sequential_time(call.spec.per_request, call.spec.parallel, min(time_per_call, limit))
                 trips.append(Trip(call, origin, rtt, min(time, LONGEST)))
         return trips

@@ -59,7 +59,7 @@ def sequential_time(calls: float, parallel: int, rtt: float) -> float:
 
 @dataclass(frozen=True, slots=True)
 class Objective:
-    """A p99 latency objective in seconds, and the flow or component that promises it."""
+    """A p99 latency target in seconds, and the flow or component that declares it."""
 
     seconds: float
     by: Flow | Component
@@ -146,8 +146,13 @@ class Geography:
     @cached_property
     def _regions_with_zone_prices(self) -> set[str | None]:
         """Return the regions that have a priced link inside them. None is for places in no known region."""
-        priced = (ends for ends, link in self._links.items() if link.price is not None)
-        return {regions.pop() for ends in priced if len(regions := set(map(self.region, ends))) == 1}
+        priced_regions: set[str | None] = set()
+        for ends, link in self._links.items():
+            if link.price is not None:
+                regions = set(map(self.region, ends))
+                if len(regions) == 1:
+                    priced_regions.update(regions)
+        return priced_regions
 
     def region(self, place: str | None) -> str | None:
         """Return the region of a zone, or a region itself, or None if no topology has the place."""
@@ -157,7 +162,9 @@ class Geography:
         """Return the round trip between two regions in seconds: 0 within one region, None if no link states it."""
         ends = frozenset((one, other))
         link = self._links.get(ends) or self._links_by_region.get(ends)
-        return 0.0 if one == other else None if link is None else link.rtt
+        if one == other:
+            return 0.0
+        return None if link is None else link.rtt
 
     @cached_property
     def _links_by_region(self) -> dict[frozenset[str], Any]:
@@ -170,7 +177,9 @@ class Geography:
         """Return the USD per GB between two regions or zones: 0 within one place, None if no link states it."""
         ends = frozenset((one, other))
         link = self._links.get(ends) or self._links_by_region.get(ends)
-        return 0.0 if one == other else None if link is None else link.price
+        if one == other:
+            return 0.0
+        return None if link is None else link.price
 
     @once
     def zones(self, component: Component) -> Shares:
@@ -207,8 +216,8 @@ class Geography:
         target = served_at(target)
         if not isinstance(target, Datastore) or stated(target.spec, "primary") is None:
             return None
-        reads = call.reads and reads_from(call, target) != "primary"
-        return None if reads else str(stated(target.spec, "primary"))
+        may_read_replica = call.reads and reads_from(call, target) != "primary"
+        return None if may_read_replica else str(stated(target.spec, "primary"))
 
     def answering(self, call: Call, target: Component) -> Shares:
         """Return the regions that can answer a call to the target, with their shares."""
@@ -231,8 +240,8 @@ class Geography:
             return None
         if not restriction_of(call):
             return self.objectives.get(call.caller)
-        promised = [(SloScope.objective(flow), flow) for flow in flows_making(call)]
-        candidates = [Objective(float(slo.latency_p99), flow) for slo, flow in promised if slo and slo.latency_p99]
+        flow_slos = [(SloScope.objective(flow), flow) for flow in flows_making(call)]
+        candidates = [Objective(float(slo.latency_p99), flow) for slo, flow in flow_slos if slo and slo.latency_p99]
         caller_p99 = stated(call.caller.spec, "slo.latency_p99")
         candidates += [Objective(float(caller_p99), call.caller)] if isinstance(caller_p99, float | int) else []
         return min(candidates, key=lambda objective: objective.seconds, default=None)
@@ -241,14 +250,14 @@ class Geography:
     def objectives(self) -> dict[Component, Objective]:
         """Return each component's strictest p99 objective: its own, or that of a flow which waits for it."""
         scope = SloScope(self.systems)
-        promised = {
+        p99_by_flow = {
             flow: seconds for flow in scope.flows if (seconds := given(scope.objective(flow)).latency_p99) is not None
         }
-        needed = scope.graph.needed_by(sorted(promised, key=promised.__getitem__), follows=_is_waited_for)
+        needed = scope.graph.needed_by(sorted(p99_by_flow, key=p99_by_flow.__getitem__), follows=_is_waited_for)
         strictest = {
-            component: Objective(promised[promiser], promiser)
-            for component, promiser in needed.items()
-            if isinstance(promiser, Flow)
+            component: Objective(p99_by_flow[entry], entry)
+            for component, entry in needed.items()
+            if isinstance(entry, Flow)
         }
         for system in self.systems.values():
             for component in system.components.values():

@@ -33,7 +33,7 @@ class Trip:
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """The trips of one kind of request, their total `seconds`, and the latency `limit` that `by` promises."""
+    """The trips of one kind of request, their total `seconds`, and the latency `limit` in the SLO of `by`."""
 
     trips: tuple[Trip, ...]
     seconds: float
@@ -92,7 +92,9 @@ def longest_round_trip(geography: Geography, call: Call) -> float:
     if is_included or not geography.spans_regions(call.system):
         return 0.0
     trip = _slowest_trip(call, geography)
-    return trip.rtt if isinstance(trip, Trip) else math.inf if trip == _NO_LINK else 0.0
+    if isinstance(trip, Trip):
+        return trip.rtt
+    return math.inf if trip == _NO_LINK else 0.0
 
 
 def requests_of(service: Service, trips: Iterable[Trip], geography: Geography) -> Iterator[Request]:

@@ -174,6 +174,7 @@ class Transfers:
         if not store.spec.growth or any(call.writes and call.spec.payload is not None for call in calls):
             return
         label = _replication_label(store)
+        # `growth` is already in bytes per second, so it counts as one transfer of that size per second.
         sizes = {"growth": store.spec.growth}
         yield from self._priced_transfers(
             store, "growth", label, self._crossings_to_copies(store, "region"), Known(1.0), sizes, ()
@@ -230,11 +231,8 @@ class Transfers:
         leader = leader if leader in places else next(iter(places), None)
         if leader is None:
             return []
-        copies = (
-            dict(places)
-            if store.spec.replication is not None and stated(store.spec, "replication.mode") != "none"
-            else {}
-        )
+        is_replicated = store.spec.replication is not None and stated(store.spec, "replication.mode") != "none"
+        copies = dict(places) if is_replicated else {}
         for edge in store.incoming:
             if edge.kind == "replica_of":
                 copies.update(self._shares_in_scope(edge.source, scope))

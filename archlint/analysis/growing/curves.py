@@ -26,15 +26,18 @@ class Curve:
     def through(cls, samples: Sequence[tuple[float, RunningSum]]) -> Curve:
         """Return the curve that joins the samples of (multiple, load) with straight lines."""
         unknown = (multiple for multiple, part in samples if not part.complete)
-        known_above = max(unknown, default=-math.inf) if samples[-1][1].complete else math.inf
+        _, last_load = samples[-1]
+        known_above = max(unknown, default=-math.inf) if last_load.complete else math.inf
         return cls(Polyline.through([(multiple, part.value) for multiple, part in samples]), known_above)
 
     @classmethod
     def sum(cls, terms: Iterable[tuple[Curve, float]]) -> Curve:
         """Return the sum of the curves, each times its factor. A factor of 0 also drops an unknown curve."""
         counted = [(curve, factor) for curve, factor in terms if factor]
-        if len(counted) == 1 and counted[0][1] == 1:
-            return counted[0][0]
+        if len(counted) == 1:
+            only_curve, only_factor = counted[0]
+            if only_factor == 1:
+                return only_curve
         known_above = max((curve.known_above for curve, _ in counted), default=-math.inf)
         return cls(Polyline.sum((curve.line, factor) for curve, factor in counted), known_above)
 

@@ -37,10 +37,8 @@ def sampled(solve: Callable[[float], Sample], bends: Iterable[float], top: float
     `bends` are the multiples at which the load that enters the cycle bends.
     """
     samples = [solve(FIRST)]
-    pending = [
-        solve(multiple)
-        for multiple in (top, *sorted((multiple for multiple in bends if FIRST < multiple < top), reverse=True))
-    ]
+    inner_bends = sorted((multiple for multiple in bends if FIRST < multiple < top), reverse=True)
+    pending = [solve(multiple) for multiple in (top, *inner_bends)]  # a stack, with the smallest multiple on top
     while pending:
         left = samples[-1]
         right = pending[-1]
@@ -57,6 +55,7 @@ def _samples_between(solve: Callable[[float], Sample], left: Sample, right: Samp
     high = right.multiple
     if all((before > 0) == (after > 0) for before, after in zip(left.excess, right.excess, strict=True)):
         return [solve(math.sqrt(low * high))]
+    # Measure the slope next to the left sample, and extrapolate to where the first limit is reached.
     near = solve(low + max((high - low) / 1000, low * WIDTH))
     pairs = zip(left.excess, near.excess, strict=True)
     distances = (before / (before - after) for before, after in pairs if before < after <= 0)

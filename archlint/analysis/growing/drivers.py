@@ -40,18 +40,20 @@ def drivers_of(element: Element) -> Iterator[Driver]:
 
 def replica_steps(component: Component | None, growing: GrowingAnalyses) -> list[float]:
     """Return the multiples at which autoscaling starts another replica, or at which their number becomes known."""
-    size, rate = (None, None) if component is None else (scale(component), rate_of_one(component))
-    if component is None or not isinstance(size, Known) or not isinstance(rate, Known):
+    if component is None:
+        return []
+    size = scale(component)
+    rate = rate_of_one(component)
+    if not isinstance(size, Known) or not isinstance(rate, Known):
         return []
     target_rate = rate.value * (size.value.target or 0.0)
     requests = growing.at_peak.handled(component).part("total")
     steps = [requests.known_above]
     count = size.value.least
-    while (
-        target_rate
-        and count < size.value.most
-        and (multiple := requests.line.passes(count * target_rate)) < growing.top
-    ):
+    while target_rate and count < size.value.most:
+        multiple = requests.line.passes(count * target_rate)
+        if not multiple < growing.top:
+            break
         steps.append(multiple)
         count = max(count + 1, int(count * APART))
     return sorted(multiple for multiple in steps if 0 < multiple < growing.top)

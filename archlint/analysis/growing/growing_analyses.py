@@ -28,7 +28,7 @@ class GrowingAnalyses:
 
     def __init__(self, today: Analyses, dial: LoadMultiplier, top: float) -> None:
         self.today = today
-        self._dial = dial
+        self._multiplier = dial
         self.top = top
         self._steady = {name: getattr(today, name) for name in STEADY}
         # Several checks ask for the same multiple.
@@ -40,19 +40,19 @@ class GrowingAnalyses:
 
         They are valid only inside the block, because all multiples share the elements.
         """
-        with self._dial.at(multiple):
+        with self._multiplier.at(multiple):
             yield self.today if multiple == 1 else self._under(_GrownLoad(self, multiple))
 
     @contextmanager
     def known_part_at(self, multiple: float) -> Iterator[Analyses]:
         """Give the analyses at this multiple, like `at`, but treat the known part of each load as the whole load."""
-        with self._dial.at(multiple):
+        with self._multiplier.at(multiple):
             yield self._under(_KnownGrownLoad(self, multiple))
 
     @contextmanager
     def demanded_at(self, multiple: float) -> Iterator[Analyses | None]:
         """Give the analyses at this multiple without the protections that fall short there; None if all hold."""
-        with self._dial.at(multiple):
+        with self._multiplier.at(multiple):
             demanded = self._demanded_load_at(multiple)
             yield None if demanded is None else self._under(demanded)
 
@@ -63,10 +63,10 @@ class GrowingAnalyses:
 
     @cached_property
     def behind_hidden(self) -> set[Component]:
-        """Return the components with partitions whose load a protection hides, today or at the top."""
+        """Return the partitioned components whose load a protection hides, today or at the highest multiple."""
         components: set[Component] = set()
         for multiple in (1.0, self.top):
-            with self._dial.at(multiple):
+            with self._multiplier.at(multiple):
                 if (demanded := self._demanded_load_at(multiple)) is not None:
                     components.update(filter(has_partitions, demanded.behind_hidden()))
         return components
@@ -91,13 +91,13 @@ class GrowingAnalyses:
     def at_peak(self) -> LoadCurves:
         """Return the curves of each component's peak load."""
         traffic = self.today.load.new_traffic(on_average=False)
-        return LoadCurves(traffic, handled, states_peak, self._dial, self.top)
+        return LoadCurves(traffic, handled, states_peak, self._multiplier, self.top)
 
     @cached_property
     def on_average(self) -> LoadCurves:
         """Return the curves of each component's mean load."""
         traffic = self.today.load.new_traffic(on_average=True)
-        return LoadCurves(traffic, handled_on_average, states_mean, self._dial, self.top)
+        return LoadCurves(traffic, handled_on_average, states_mean, self._multiplier, self.top)
 
 
 class _GrownAnalyses(Analyses):

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 
 from archlint.analysis.formulas.polyline import Polyline
-from archlint.analysis.growing.curves import NO_LOAD, PARTS, UNKNOWN, Curve, Curves, Term
+from archlint.analysis.growing.curves import NO_LOAD, UNKNOWN, Curve, Curves, Term
 from archlint.analysis.growing.cycles import Sample, sampled
 from archlint.analysis.load.rate_limits import admitted
 from archlint.analysis.load.rates.propagation import (
@@ -31,7 +31,7 @@ class LoadCurves:
 
     def __init__(self, traffic: TrafficMap, handled: Handled, cut: Cut, dial: LoadMultiplier, top: float) -> None:
         self._rule = handled
-        self._dial = dial
+        self._multiplier = dial
         self._top = top
         with dial.at(1.0):
             self._traffic = traffic.collect()
@@ -48,7 +48,7 @@ class LoadCurves:
     def handled(self, component: Component) -> Curves:
         """Return the load that the component handles: as it states, and otherwise what arrives and is admitted.
 
-        A component that is asked for before it is solved states all of its load.
+        Only a component that declares all of its load is requested before it has been solved.
         """
         if component not in self._handled:
             self._handled[component] = self._compute_handled(component, self.arriving.get(component, NO_LOAD))
@@ -56,6 +56,7 @@ class LoadCurves:
 
     def _compute_handled(self, component: Component, arriving: Curves) -> Curves:
         """Return the load that the component handles, from its stated load and the load that arrives."""
+        # With no arriving load, the rule only has a source if the component declares its own load.
         if not self._rule(component, NOTHING).sources:
             return replace(arriving, total=arriving.total.capped(admitted(component)))
         stated_load = Curves.through([(multiple, self._stated_load_at(component, multiple)) for multiple in (1.0, 2.0)])
@@ -63,12 +64,12 @@ class LoadCurves:
             return stated_load
         reads, writes = (
             stated_load.part(name) if stated_load.part(name).known_above < math.inf else arriving.part(name)
-            for name in PARTS[1:]
+            for name in ("reads", "writes")
         )
         return Curves(Curve.sum([(reads, 1.0), (writes, 1.0)]), reads, writes, 1)
 
     def _stated_load_at(self, component: Component, multiple: float) -> Amount:
-        with self._dial.at(multiple):
+        with self._multiplier.at(multiple):
             return self._rule(component, NOTHING)
 
     def _solve_component(self, component: Component) -> None:
@@ -111,7 +112,7 @@ class LoadCurves:
             member: Traffic([(_rate_at(term, multiple), term.access) for term in terms], self._traffic[member].inflows)
             for member, terms in constants.items()
         }
-        with self._dial.at(multiple):
+        with self._multiplier.at(multiple):
             solved = solve_cycle(traffic, handled)
         limited = [(solved.arriving[member].total.value, admitted(member)) for member in traffic]
         inflows = (

@@ -77,7 +77,10 @@ class OpenCeiling:
 
 
 class OpenCeilings:
-    """With `zone_loss`, the share of requests that may publish is limited by the consumers that survive it."""
+    """Finds the limits that depend on one unset field.
+
+    With `zone_loss`, the share of requests that may publish is limited by the consumers that survive losing a zone.
+    """
 
     def __init__(self, analyses: Analyses, *, zone_loss: bool = False) -> None:
         self._zone_loss = zone_loss
@@ -87,7 +90,7 @@ class OpenCeilings:
         self._measures = analyses.measures.under(self._assumed)
 
     def of(self, component: Component) -> Iterator[OpenCeiling]:
-        """Yield the component's limits that one unstated figure decides.
+        """Yield the component's limits that can't be checked because one value isn't set.
 
         Dead letter queues and buckets without a load are left out.
         """
@@ -102,7 +105,14 @@ class OpenCeilings:
             return
         if isinstance(component, Datastore | Cache) and (writes := open_writes(component, self._measures)):
             yield OpenCeiling(
-                component, writes.at, writes.field, "writes", writes.most, writes.rate, writes.most, "requests"
+                component,
+                writes.at,
+                writes.field,
+                missing="writes",
+                threshold=writes.most,
+                load=writes.rate,
+                limit=writes.most,
+                what="requests",
             )
         if isinstance(component, Topic):
             yield from self._publish_share_ceiling(component)
@@ -124,14 +134,24 @@ class OpenCeilings:
             yield from _ceilings_of_key(component, field, ceilings if field == "partition_key" else index_ceilings)
 
     def _largest_value_ceiling(self, store: Datastore) -> Iterator[OpenCeiling]:
-        """Yield the size of the largest value of the key that would fill its partition or shard, if that is open."""
+        """Yield how much data under one key would fill its partition or shard, if `partition_key.largest` is unset."""
         most = most_under_one_key(store)
         if most is None or most <= 0 or not lacks_largest_value(store, self._load):
             return
         size = stated(store.spec, "size") or 0.0
         threshold = most * key_of(store).split.figure
         if not 0 < size <= threshold:
-            yield OpenCeiling(store, store, "partition_key.largest", "largest", threshold, size, most, "data", "B")
+            yield OpenCeiling(
+                store,
+                store,
+                "partition_key.largest",
+                missing="largest",
+                threshold=threshold,
+                load=size,
+                limit=most,
+                what="data",
+                unit="B",
+            )
 
     def _publish_share_ceiling(self, topic: Topic) -> Iterator[OpenCeiling]:
         """Yield the share of requests that may publish before the topic is full, if that share is not stated."""
@@ -148,11 +168,11 @@ class OpenCeilings:
                 topic,
                 publishes[0],
                 "share",
-                "share",
-                share,
-                rate,
-                max_rate,
-                "messages",
+                missing="share",
+                threshold=share,
+                load=rate,
+                limit=max_rate,
+                what="messages",
                 is_of_consumers=is_of_consumers,
             )
 
@@ -172,10 +192,10 @@ class OpenCeilings:
             comparison = self._measures.compare(component)
             if comparison is None:
                 continue
-            for figure in (*comparison.compared, *comparison.mildest):
-                limit = figure.bound.limit
-                if limit.measure in WITH_LOAD and limit.kind != "tested" and figure.exposure:
-                    yield total_rate / figure.exposure - (total_rate - rate)
+            for compared in (*comparison.compared, *comparison.mildest):
+                limit = compared.bound.limit
+                if limit.measure in WITH_LOAD and limit.kind != "tested" and compared.exposure:
+                    yield total_rate / compared.exposure - (total_rate - rate)
 
     def _consumer_ceiling(self, consume: Consume, topic: Topic) -> OpenCeiling | None:
         """Return the time per message, or the rate per instance, that the consumer needs to keep up.
@@ -190,12 +210,30 @@ class OpenCeilings:
             return None
         # Consumers that catch up after the peak do not have to handle all of it.
         rate = must_handle(consume, self._load) or self._load.at_least(topic)
-        slots = slots_of_consumer(consume)
+        concurrency = slots_of_consumer(consume)
         busiest = rate * busiest_share(consume, active)
-        if not slots or may_batch(consume):
-            return OpenCeiling(topic, consume, "per_instance", "rate", busiest, rate, active, "messages")
-        at_once = active * slots
-        return OpenCeiling(topic, consume, "per_instance", "time", slots / busiest, rate, at_once, "messages")
+        if not concurrency or may_batch(consume):
+            return OpenCeiling(
+                topic,
+                consume,
+                "per_instance",
+                missing="rate",
+                threshold=busiest,
+                load=rate,
+                limit=active,
+                what="messages",
+            )
+        at_once = active * concurrency
+        return OpenCeiling(
+            topic,
+            consume,
+            "per_instance",
+            missing="time",
+            threshold=concurrency / busiest,
+            load=rate,
+            limit=at_once,
+            what="messages",
+        )
 
     def _message_size_ceiling(self, topic: Topic) -> Iterator[OpenCeiling]:
         """Yield the message size that would fill the busiest partition, if no size is stated."""
@@ -211,7 +249,16 @@ class OpenCeilings:
         bounds = self._measures.limits_on(topic, "partition_write_throughput")
         limits = [bound.usable for bound in bounds if bound.limit.kind != "tested"]
         if limits:
-            yield OpenCeiling(topic, topic, "message_size", "size", min(limits) / rate, rate, min(limits), "messages")
+            yield OpenCeiling(
+                topic,
+                topic,
+                "message_size",
+                missing="size",
+                threshold=min(limits) / rate,
+                load=rate,
+                limit=min(limits),
+                what="messages",
+            )
 
     def _item_size_ceiling(self, store: Datastore) -> Iterator[OpenCeiling]:
         """Yield the smallest unstated item size that would use up the store's read or write units."""
@@ -220,28 +267,39 @@ class OpenCeilings:
             return
         ceilings = []
         # Items of an unstated size were counted as one unit each.
-        for figure in comparison.compared:
-            if figure.bound.limit.measure not in _UNIT_MEASURES:
+        for compared in comparison.compared:
+            if compared.bound.limit.measure not in _UNIT_MEASURES:
                 continue
-            access, field, unit = _UNIT_MEASURES[figure.bound.limit.measure]
+            access, field, unit = _UNIT_MEASURES[compared.bound.limit.measure]
             calls = [call for call in calls_to(store) if call.access == access]
-            is_size_missing = f"services.*.calls.{field}" in figure.measured.missing
+            is_size_missing = f"services.*.calls.{field}" in compared.measured.missing
             sizes = [stated(call.spec, field) for call in calls]
             # A small request may still change a large item, and is charged for all of it.
             is_item_open = all(sizes) and record_size(store) is None and access == "write"
             if not calls or not (is_item_open or (is_size_missing and not any(sizes))):
                 continue
             rate = self._load.access_at_least(store, f"{access}s")
-            limit = figure.bound.usable
+            limit = compared.bound.usable
             # If the key states no share, all items are assumed to be on one key.
-            is_any_key = "partition_key.hottest" in figure.measured.missing
-            units = rate if is_any_key else figure.measured.value
+            is_any_key = "partition_key.hottest" in compared.measured.missing
+            units = rate if is_any_key else compared.measured.value
             if is_item_open and not is_any_key:
                 units /= math.ceil(min(sizes) / unit)
             if 0 < units <= limit < math.inf:
                 label = f"{access}s, all on one key" if is_any_key else f"{access}s"
                 at, missing = (store, "entry_size") if is_item_open else (calls[0], field)
-                ceilings.append(OpenCeiling(store, at, missing, "size", limit // units * unit, rate, limit, label))
+                ceilings.append(
+                    OpenCeiling(
+                        store,
+                        at,
+                        missing,
+                        missing="size",
+                        threshold=limit // units * unit,
+                        load=rate,
+                        limit=limit,
+                        what=label,
+                    )
+                )
         yield from sorted(ceilings, key=lambda ceiling: ceiling.threshold)[:1]
 
     def _service_time_ceiling(self, service: Service) -> Iterator[OpenCeiling]:
@@ -250,10 +308,19 @@ class OpenCeilings:
         if replicas is None or isinstance(estimated_rate(service), Known) or usual_time(service):
             return
         default = default_slots(service)
-        slots = replicas * (slots_of(service) or (default.value if default else 0))
-        if slots and not self._load.only_consumes(service):
+        concurrency = replicas * (slots_of(service) or (default.value if default else 0))
+        if concurrency and not self._load.only_consumes(service):
             rate = self._load.at_least(service)
-            yield OpenCeiling(service, service, "capacity.service_time", "time", slots / rate, rate, slots, "requests")
+            yield OpenCeiling(
+                service,
+                service,
+                "capacity.service_time",
+                missing="time",
+                threshold=concurrency / rate,
+                load=rate,
+                limit=concurrency,
+                what="requests",
+            )
 
 
 def _ceilings_of_key(component: Component, key: str, ceilings: list[KeyCeiling]) -> Iterator[OpenCeiling]:
@@ -265,13 +332,13 @@ def _ceilings_of_key(component: Component, key: str, ceilings: list[KeyCeiling])
             component,
             component,
             field,
-            missing,
-            threshold,
-            ceiling.load,
-            ceiling.limit,
-            ceiling.what,
-            ceiling.unit,
-            ceiling.part,
+            missing=missing,
+            threshold=threshold,
+            load=ceiling.load,
+            limit=ceiling.limit,
+            what=ceiling.what,
+            unit=ceiling.unit,
+            part=ceiling.part,
         )
 
     stated_key = key_of(component, key)
@@ -281,7 +348,7 @@ def _ceilings_of_key(component: Component, key: str, ceilings: list[KeyCeiling])
     idle = [ceiling for ceiling in ceilings if not ceiling.load]
     if loaded:
         tightest = min(loaded, key=lambda ceiling: ceiling.share)
-        if tightest.share > 0:  # else even keys overload it, which is a finding
+        if tightest.share > 0:  # otherwise even a uniform spread overloads it, which a check reports
             reached = 1.0 if stated_key.share_of_writes is None else stated_key.share_of_writes
             yield as_open(tightest, "key", tightest.share * stated_key.split.figure / reached if reached else math.inf)
     elif idle:

@@ -16,7 +16,10 @@ from archlint.system.elements import Component, Element
 
 
 class OpenWrites(NamedTuple):
-    """Requests without an access arrive at a `rate`, of which at `most` may write. The `field` of `at` would say it."""
+    """Requests with no declared access arrive at `rate`, and at most `most` per second can be writes.
+
+    Setting `field` on the element `at` would say how many are.
+    """
 
     at: Element
     field: str

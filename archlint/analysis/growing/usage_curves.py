@@ -77,7 +77,7 @@ def _is_reduced_by_zone_loss(usage: Usage, growing: GrowingAnalyses) -> bool:
 
 
 def _has_steps(usage: Usage) -> bool:
-    """Return whether the resource grows with autoscaling, or is made of consumers. LAW130 has the whole rate."""
+    """Return whether the resource is a consumer group or grows with autoscaling. LAW130 covers the request rate."""
     return (usage.growth is not None and usage.resource != "rate") or bool(usage.consumes)
 
 

@@ -39,8 +39,7 @@ def stated_levels(store: Datastore, analyses: HasMeasures | None) -> dict[str, t
     """
     levels: dict[str, tuple[str, str]] = {}
     for access, keys in (("read", READ_KEYS), ("write", WRITE_KEYS)):
-        # Look up each key by its exact name, so that a read level isn't taken for a write level.
-        store_setting = next((setting for key in keys if (setting := named_setting(store, key))), None)
+        store_setting = named_setting(store, *keys)
         setting = store_setting or (None if analyses is None else _common_driver_level(store, access, analyses))
         if setting is None:
             continue

@@ -18,7 +18,9 @@ _FLAGS = bytes.maketrans(b"01", b"\0\1")
 def chosen(values: Sequence[T], bits: int) -> list[T]:
     """Return the values at the positions of the set bits, the lowest position first."""
     if bits.bit_count() * SPARSE > bits.bit_length():
-        return list(compress(values, f"{bits:b}".encode()[::-1].translate(_FLAGS)))
+        # One byte per bit, lowest first, so that `compress` does the loop.
+        selectors = f"{bits:b}".encode()[::-1].translate(_FLAGS)
+        return list(compress(values, selectors))
     selected = []
     while bits:
         position = bits.bit_length() - 1

@@ -41,7 +41,7 @@ class Numbered(Generic[N]):
 
     def settle(self, order: Sequence[int], update: Callable[[int], bool]) -> None:
         """Call `update` for each node in `order`, and in a graph with cycles repeat until nothing changes."""
-        # Sweeps alternate in direction, so that calls in both directions need few sweeps.
+        # Alternating directions needs few sweeps if edges run both ways. Unlike `any`, `sum` updates every node.
         while sum(map(update, order)) and self._has_cycle:
             order = order[::-1]
 

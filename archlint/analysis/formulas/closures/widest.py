@@ -50,30 +50,34 @@ class Closures(Generic[N]):
         `own` returns the edges of the nodes for which `edges` returns None.
         """
         waiting = {self._free: self._free_reach(starts)}
-        values = [-self._free]
-        seen = passed = 0
-        while values:
-            value = -heapq.heappop(values)
-            before = seen
+        negated_values = [-self._free]
+        seen_marks = expanded_forks = 0
+        while negated_values:
+            value = -heapq.heappop(negated_values)
+            before = seen_marks
             while value in waiting:
                 marks, forks = waiting.pop(value)
-                for fork in self._forks.named(forks & ~passed):
+                for fork in self._forks.named(forks & ~expanded_forks):
                     for weight, (next_marks, next_forks) in self._steps.get(fork) or self._steps_from(fork, own):
                         if (next_value := self._along(value, weight)) in waiting:
-                            queued = waiting[next_value]
-                            waiting[next_value] = queued[0] | next_marks, queued[1] | next_forks
+                            queued_marks, queued_forks = waiting[next_value]
+                            waiting[next_value] = queued_marks | next_marks, queued_forks | next_forks
                         else:
                             waiting[next_value] = next_marks, next_forks
-                            heapq.heappush(values, -next_value)
-                seen = seen | marks
-                passed = passed | forks
-            if seen != before:
-                yield value, seen & ~before
+                            heapq.heappush(negated_values, -next_value)
+                seen_marks = seen_marks | marks
+                expanded_forks = expanded_forks | forks
+            if seen_marks != before:
+                yield value, seen_marks & ~before
 
     def of(self, starts: Iterable[N], own: Callable[[N], Edges[N]] = lambda _: ()) -> int:
         """Return the marks of all nodes that the starts lead to, as one bit mask."""
-        marks, forks = self._free_reach(starts := tuple(starts))
-        return sum(marks for _, marks in self.levels(starts, own)) if forks else marks
+        starts = tuple(starts)
+        marks, forks = self._free_reach(starts)
+        if not forks:
+            return marks
+        # The levels share no bits, so their sum is their union.
+        return sum(level_marks for _, level_marks in self.levels(starts, own))
 
     def _steps_from(self, fork: N, edges_for_start: Callable[[N], Edges[N]]) -> list[tuple[float, _FreeReach]]:
         """Return what the fork's edges that are not free lead to, grouped by weight."""
@@ -114,6 +118,6 @@ class Closures(Generic[N]):
             self._weighted[node] = None
             return []
         edges = list(edges)
-        if weighted := [edge for edge in edges if edge[0] < self._free]:
+        if weighted := [(weight, target) for weight, target in edges if weight < self._free]:
             self._weighted[node] = weighted
         return [target for weight, target in edges if weight >= self._free]
