@@ -116,7 +116,8 @@ def _times_until_lost(topic: Topic, analyses: Analyses) -> Iterator[tuple[float,
     queue_capacity = queue_of(topic, analyses.load)
     if isinstance(queue_capacity, Known) and not refuses_when_full(topic, analyses.measures):
         yield queue_capacity.value.seconds, QUEUE_DROPS
-    if (retained_bytes := bytes_of_log(topic)) and (inflow := TopicInflow(analyses.load, topic).bytes):
+    retained_bytes = bytes_of_log(topic)
+    if retained_bytes and (inflow := TopicInflow(analyses.load, topic).bytes):
         yield retained_bytes / inflow, QUEUE_DROPS
     has_age_limit = topic.spec.retention is not None or topic.spec.max_age is not None
     if has_age_limit and (expiry := expiry_of(topic, analyses.measures)):

@@ -41,7 +41,9 @@ def dropping_field(publish: Publish) -> str | None:
         return None
     if publish.spec.acks == NONE:
         return "acks"
-    return "on_failure" if publish.spec.on_failure == "drop" and not _is_inside_publisher(publish) else None
+    if publish.spec.on_failure == "drop" and not _is_inside_publisher(publish):
+        return "on_failure"
+    return None
 
 
 def _is_inside_publisher(publish: Publish) -> bool:

@@ -62,7 +62,8 @@ def once(function: Callable[P, T]) -> Callable[P, T]:
         results = cache[function]
         result: T = results.get(arguments, _NOT_CACHED)
         if result is _NOT_CACHED:
-            result = results[arguments] = function(*arguments, **named)
+            result = function(*arguments, **named)
+            results[arguments] = result
         return result
 
     return remembered

@@ -37,12 +37,14 @@ def mode_in(settings: Mapping[str, object]) -> str | None:
         engine, _, _ = values["engine"].partition("-")  # without its edition
         return engine if engine in ("oracle", "sqlserver") else values["engine"]
     for name in ("enginetype", "databaseversion"):  # `RabbitMQ`, `POSTGRES_15`
-        if (engine := values.get(name, "").lower().partition("_")[0]).isalpha():
+        engine = values.get(name, "").lower().partition("_")[0]
+        if engine.isalpha():
             return engine
     if values.get("instancetype", "").startswith("express."):
         return "express"
     for name, modes in _MODE_BY_VALUE.items():
-        if (mode := modes.get(values.get(name, "").lower())) is not None:
+        mode = modes.get(values.get(name, "").lower())
+        if mode is not None:
             return mode
     return next((mode for name, mode in _MODE_BY_SWITCH.items() if values.get(name, "").lower() not in _OFF), None)
 

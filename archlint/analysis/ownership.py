@@ -53,7 +53,8 @@ class Ownership:
         For an external, the team of its first caller comes before the system's. A job that still has no team gets that
         of what it calls first. All commands use this answer.
         """
-        if (owner := self.team(component)) is not None:
+        owner = self.team(component)
+        if owner is not None:
             return owner
         callers = [edge.source for edge in component.incoming] if isinstance(component, External) else []
         candidates = [self.team(caller) for caller in callers]

@@ -126,14 +126,17 @@ class Spending:
 
         A domain is charged to its only component, typically a provider, if that one's availability includes the domain.
         """
-        if (payer := self._payers.get(part)) is None:
+        payer = self._payers.get(part)
+        if payer is None:
             sole_member = self._fates.of(part) if isinstance(part, Domain) else None
             if isinstance(sole_member, Component) and part in self._analyses.availability.parts.whole_domains(
                 sole_member
             ):
-                payer = self._payers[part] = self.payer(Own(sole_member))
+                payer = self.payer(Own(sole_member))
+                self._payers[part] = payer
             else:
-                payer = self._payers[part] = Payer(self._analyses, self._fates, part)
+                payer = Payer(self._analyses, self._fates, part)
+                self._payers[part] = payer
         return payer
 
     def paid(
@@ -250,7 +253,7 @@ def spenders(solved: FlowAvailability, paid: Sequence[Paid]) -> Iterator[Spender
     objective = None if solved.budget is None or solved.is_cut else solved.budget.availability
     is_missed = objective is not None and exceeds(1 - availability, 1 - objective)
     for payer, downtime, counted_share, gain in paid:
-        (shortest_repair, longest_repair) = payer.repair
+        shortest_repair, longest_repair = payer.repair
         works = payer.works
         needs = (
             _needed_availability(payer, availability, gain, objective) if is_missed and objective is not None else None

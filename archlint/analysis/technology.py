@@ -63,7 +63,8 @@ MODEL_TIMEOUT = 60.0
 
 def stays_open(call: Call) -> bool:
     """Return whether the call's protocol keeps its connection open after an answer, as a WebSocket or stream does."""
-    if not (protocol := (call.spec.protocol or "").lower()):
+    protocol = (call.spec.protocol or "").lower()
+    if not protocol:
         return False
     words = re.split(r"[^a-z0-9]+", protocol)
     return "server-sent" in protocol or any(
@@ -337,7 +338,9 @@ def release_of(component: Component) -> tuple[int, ...] | None:
     """Return the numbers of the stated version, such as (16,) for `postgresql@16`; None if there is none."""
     version = (technology_of(component) or "").partition("@")[2]
     numbers = version.lstrip("vV").split(".")
-    return tuple(map(int, numbers)) if version and all(number.isdigit() for number in numbers) else None
+    if version and all(number.isdigit() for number in numbers):
+        return tuple(map(int, numbers))
+    return None
 
 
 @cache

@@ -45,16 +45,17 @@ def _ceilings(measures: Measures, component: Component, work: Work) -> Iterator[
         return access, Limit(used, used_per_message, is_firm)
 
     comparison = measures.compare_rates(component)
-    for compared in () if comparison is None else comparison.compared:
-        measure = compared.bound.limit.measure or ""
-        if compared.is_enforced_rate and measure not in _NOT_OF_SENDERS:
-            # A call with larger items than the others counts as more than one request.
-            calls = (call for call in work.calls if call.target is component)
-            extra_requests = sum(
-                work.calls[call] * (relative_units(compared.subject, measure, call) - 1) for call in calls
-            )
-            is_firm = compared.bound.is_firm and compared.measured.certain and not compared.measured.assumes
-            yield limit(compared.access or "total", compared.exposure, extra_requests, is_firm=is_firm)
+    if comparison is not None:
+        for compared in comparison.compared:
+            measure = compared.bound.limit.measure or ""
+            if compared.is_enforced_rate and measure not in _NOT_OF_SENDERS:
+                # A call with larger items than the others counts as more than one request.
+                calls = (call for call in work.calls if call.target is component)
+                extra_requests = sum(
+                    work.calls[call] * (relative_units(compared.subject, measure, call) - 1) for call in calls
+                )
+                is_firm = compared.bound.is_firm and compared.measured.certain and not compared.measured.assumes
+                yield limit(compared.access or "total", compared.exposure, extra_requests, is_firm=is_firm)
     if isinstance(component, Datastore) and is_partitioned(component):
         for lane in lanes_of(component, measures.load)[0]:
             shard = lane.busiest(hot_key(component, of_writes=lane.is_of_writes), partitions_of(component))

@@ -116,7 +116,9 @@ class UncountedRisks:
         """Return the largest share of time in which one of the instances may be down; 1 if that is not known."""
         count = greatest(component)
         instance = self._analyses.outages.parts.figure_of_whole(Instance(component))
-        return count.value * (1 - instance.low) if isinstance(count, Known) and instance is not None else 1.0
+        if isinstance(count, Known) and instance is not None:
+            return count.value * (1 - instance.low)
+        return 1.0
 
     def _worst_downtime(self, lost: Element) -> float:
         """Return the largest share of time in which the element may be down; 1 if that is not known."""

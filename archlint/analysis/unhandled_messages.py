@@ -294,9 +294,11 @@ def _limits_of_waiting(
 ) -> Iterator[Deadline]:
     """Yield when waiting messages are too old, and when the topic is full."""
     removed: Fate = "dead letters" if keeps_expired(consume, topic, analyses.measures) else "dropped"
-    if (expiry := expiry_of(topic, analyses.measures)) is not None:
+    expiry = expiry_of(topic, analyses.measures)
+    if expiry is not None:
         yield Deadline(float(expiry.value), removed, "age", float(expiry.value))
-    if (length := length_of(topic)) is not None:
+    length = length_of(topic)
+    if length is not None:
         yield Deadline(length / rate if rate else None, _fate_when_full(analyses, topic, removed), "length", length)
     elif isinstance(size := topic.spec.max_size, float | int):
         total = size * (topic.spec.partitions or 1)

@@ -107,9 +107,9 @@ class SinglePoint:
         if isinstance(self.element, Instance):
             return self.element.of.label
         names = [domain.name for domain in (self.element, *self.others)]
-        return (
-            self.element.label if len(names) == 1 else f"the {self.element.kind} of the leader ({' or '.join(names)})"
-        )
+        if len(names) == 1:
+            return self.element.label
+        return f"the {self.element.kind} of the leader ({' or '.join(names)})"
 
     @property
     def quoted_label(self) -> str:
@@ -134,7 +134,9 @@ class SinglePoint:
         """
         if isinstance(self.element, Instance):
             return "instance"
-        return self.element.kind if self.element.kind in ("zone", "region") and self.cause != "rescuer" else "domain"
+        if self.element.kind in ("zone", "region") and self.cause != "rescuer":
+            return self.element.kind
+        return "domain"
 
     @property
     def worst(self) -> Hit:
@@ -184,7 +186,9 @@ class SinglePoint:
 
     def spent_of(self, hit: Hit) -> float:
         """Return the share of the hit flow's error budget that this loss uses; -1 without a budget or a rate."""
-        return hit.budget.spent(self.failure, hit.share) if hit.budget is not None and self.failure else -1.0
+        if hit.budget is not None and self.failure:
+            return hit.budget.spent(self.failure, hit.share)
+        return -1.0
 
 
 _DomainInSystem: TypeAlias = tuple[Domain, System]
@@ -476,7 +480,8 @@ class SingleFailures:
         for place in self._places:
             domain = place[0]
             first = place
-            if (point := self._domain_point(place)) is None:
+            point = self._domain_point(place)
+            if point is None:
                 continue
             if all(self._may_hold_leader(component, domain) for component in point.components):
                 first = first_leader_domain.setdefault((domain.kind, point.components), place)

@@ -102,16 +102,18 @@ class Topologies:
         placement = component.system, instances, _placement_key(component)
         shares = self._shares.get(placement)
         if shares is None:
-            shares = self._shares[placement] = self._compute_shares(component, instances)
+            shares = self._compute_shares(component, instances)
+            self._shares[placement] = shares
         return shares
 
     def _compute_shares(self, component: Component, instances: int | None) -> dict[Domain, Share]:
         shares = self._shares_from_zones(component, instances)
         stated_domains = stated(component.spec, "domains")
-        for kind, name_or_names in stated_domains.items() if isinstance(stated_domains, dict) else ():
-            names = list(name_or_names) if isinstance(name_or_names, list) else [name_or_names]
-            for name, share in _spread_evenly(names, instances).items():
-                shares.setdefault(Domain(kind, str(name)), share)
+        if isinstance(stated_domains, dict):
+            for kind, name_or_names in stated_domains.items():
+                names = list(name_or_names) if isinstance(name_or_names, list) else [name_or_names]
+                for name, share in _spread_evenly(names, instances).items():
+                    shares.setdefault(Domain(kind, str(name)), share)
         if isinstance(component, External) and component.spec.region:
             shares.setdefault(Domain("region", component.spec.region), Share(1, 1, instances, instances))
         provider = stated(component.spec, "provider")
@@ -192,14 +194,15 @@ def _members_by_zone(component: Component) -> dict[str, int | None]:
         return {}
     is_quorum = stated(component.spec, "replication.mode") in (None, "quorum")
     counts: dict[str, int | None] = {}
-    for member in members if isinstance(members, list) else ():
-        # In a quorum, only the members that vote matter.
-        if is_quorum and member.votes is False:
-            continue
-        place = member.zone or (member.region if component.system.manifest.topology else None)
-        if place is None:
-            return {}
-        counts[place] = (counts.get(place) or 0) + (1 if member.count is None else member.count)
+    if isinstance(members, list):
+        for member in members:
+            # In a quorum, only the members that vote matter.
+            if is_quorum and member.votes is False:
+                continue
+            place = member.zone or (member.region if component.system.manifest.topology else None)
+            if place is None:
+                return {}
+            counts[place] = (counts.get(place) or 0) + (1 if member.count is None else member.count)
     return counts
 
 
@@ -237,19 +240,20 @@ def _domains_of_places(system: System) -> dict[str, tuple[Domain, ...]]:
     topology = system.manifest.topology
     by_place: dict[str, tuple[Domain, ...]] = {}
     domains_of_zones: dict[str, tuple[Domain, ...]] = {}
-    for name, region in (topology.regions or {}).items() if topology is not None else ():
-        region_domains = [Domain("region", name)]
-        if region.provider:
-            region_domains.append(Domain("provider", region.provider))
-        region_domains.extend(_stated_domains(region.domains))
-        by_place[name] = tuple(dict.fromkeys(region_domains))
-        zones = region.zones if isinstance(region.zones, dict) else dict.fromkeys(region.zones or ())
-        for zone, spec in zones.items():
-            zone_domains = _stated_domains(getattr(spec, "domains", None))
-            domains = tuple(dict.fromkeys((Domain("zone", zone), *zone_domains, *region_domains)))
-            # If several regions use a zone name, such as 1, keep only the domains that they share.
-            earlier = domains_of_zones.get(zone, domains)
-            domains_of_zones[zone] = tuple(domain for domain in domains if domain in earlier)
+    if topology is not None:
+        for name, region in (topology.regions or {}).items():
+            region_domains = [Domain("region", name)]
+            if region.provider:
+                region_domains.append(Domain("provider", region.provider))
+            region_domains.extend(_stated_domains(region.domains))
+            by_place[name] = tuple(dict.fromkeys(region_domains))
+            zones = region.zones if isinstance(region.zones, dict) else dict.fromkeys(region.zones or ())
+            for zone, spec in zones.items():
+                zone_domains = _stated_domains(getattr(spec, "domains", None))
+                domains = tuple(dict.fromkeys((Domain("zone", zone), *zone_domains, *region_domains)))
+                # If several regions use a zone name, such as 1, keep only the domains that they share.
+                earlier = domains_of_zones.get(zone, domains)
+                domains_of_zones[zone] = tuple(domain for domain in domains if domain in earlier)
     return by_place | domains_of_zones
 
 
@@ -262,8 +266,11 @@ def _stated_domains(values: Any) -> list[Domain]:
 def _stated_availabilities(system: System) -> dict[Domain, float | None]:
     topology = system.manifest.topology
     availabilities: dict[Domain, float | None] = {}
-    for name, region in (topology.regions or {}).items() if topology is not None else ():
-        availabilities[Domain("region", name)] = region.availability
-        for zone, spec in region.zones.items() if isinstance(region.zones, dict) else ():
-            availabilities.setdefault(Domain("zone", zone), getattr(spec, "availability", None))
+    if topology is not None:
+        for name, region in (topology.regions or {}).items():
+            availabilities[Domain("region", name)] = region.availability
+            if not isinstance(region.zones, dict):
+                continue
+            for zone, spec in region.zones.items():
+                availabilities.setdefault(Domain("zone", zone), getattr(spec, "availability", None))
     return availabilities

@@ -137,7 +137,8 @@ class Failures:
         recovery = self._usual_recovery
         per_year = default_rate.failures_per_year.typical * _indispensable_instances(component)
         estimate = Failure(per_year, recovery, f"default of {default_rate.name}")
-        if (restart := restart_time(component)) is not None:
+        restart = restart_time(component)
+        if restart is not None:
             basis = f"stated restart, default rate of {default_rate.name}"
             estimate = Failure(per_year, restart, basis, shown=restart <= recovery, has_stated_recovery=True)
         availability = measured_availability(component)

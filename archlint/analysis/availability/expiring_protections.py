@@ -114,7 +114,9 @@ class ExpiringProtections:
         A domain that has a finding at another component is left out.
         """
         failures = self._without_reduced_answers
-        for point in () if failures is None else failures.points_at(component):
+        if failures is None:
+            return
+        for point in failures.points_at(component):
             domain = point.element
             if not isinstance(domain, Domain) or is_wide(domain):
                 continue
@@ -194,10 +196,11 @@ class ExpiringProtections:
             seconds, _, component = heapq.heappop(queue)
             if component is point.worst.entry:
                 return seconds
-            for edge in () if component in seen else component.incoming:
-                if later.losses.providers(edge):
-                    ends = (end for end in self._expiry_times.get(edge, ()) if end < recovery)
-                    heapq.heappush(queue, (max([seconds, *ends]), next(order), edge.source))
+            if component not in seen:
+                for edge in component.incoming:
+                    if later.losses.providers(edge):
+                        ends = (end for end in self._expiry_times.get(edge, ()) if end < recovery)
+                        heapq.heappush(queue, (max([seconds, *ends]), next(order), edge.source))
             seen.add(component)
         return 0.0  # the lost component is upstream of the entry
 
@@ -211,7 +214,8 @@ class ExpiringProtections:
 
         reach = reach_of(point.element) if isinstance(point.element, Domain) else 0
         outage = Outage(seconds, reach, point.quoted_label, stops)
-        if isinstance(shortfall := shortfall_of(cover_of_takeover(point.place), outage), Shortfall):
+        shortfall = shortfall_of(cover_of_takeover(point.place), outage)
+        if isinstance(shortfall, Shortfall):
             return shortfall
         for edge in _edges_above(*(lost for lost in point.components if lost in self._protected)):
             if edge not in self._covers or not failures.hits(edge.source):

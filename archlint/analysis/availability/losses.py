@@ -234,15 +234,17 @@ class Losses:
         """Yield one group of alternatives for each loss of an instance or domain that may stop the component."""
         # Someone else runs an external, so only its domains count, which it may share with its fallback.
         if not is_own(component):
-            for domain in self.shares(component) if isinstance(component, External) else ():
-                yield Group((domain,))
+            if isinstance(component, External):
+                for domain in self.shares(component):
+                    yield Group((domain,))
             return
         # A service that its provider spreads over zones only fails with a region or zone that holds all of it.
         if spreads_itself(component):
-            for domain, share in self.shares(component).items() if component.host is component else ():
-                if domain.kind in ("zone", "region") and share.whole:
-                    fate = fate_of_total_loss(component, reach_of(domain))
-                    yield from _groups_for_fate(component, domain, fate, domain.kind)
+            if component.host is component:
+                for domain, share in self.shares(component).items():
+                    if domain.kind in ("zone", "region") and share.whole:
+                        fate = fate_of_total_loss(component, reach_of(domain))
+                        yield from _groups_for_fate(component, domain, fate, domain.kind)
             if component.host is not component and isinstance(copies, Known) and behaves(component, "keeps-partitions"):
                 yield from self._zones_that_break_quorum(component, copies)
             return
@@ -255,13 +257,14 @@ class Losses:
     def _zones_that_break_quorum(self, topic: Component, copies: Known[Redundancy]) -> Iterator[Group[Node]]:
         """Yield a group for each zone whose loss leaves too few copies of a managed topic."""
         # A provider spreads the copies of a topic only over the zones that its customer chose.
-        for domain, share in self.shares(topic).items() if 1 < copies.value.needed < copies.value.copies else ():
-            if (
-                domain.kind == "zone"
-                and not share.whole
-                and fate_in(topic, copies, domain, share, self.topologies).lost
-            ):
-                yield Group((domain,))
+        if 1 < copies.value.needed < copies.value.copies:
+            for domain, share in self.shares(topic).items():
+                if (
+                    domain.kind == "zone"
+                    and not share.whole
+                    and fate_in(topic, copies, domain, share, self.topologies).lost
+                ):
+                    yield Group((domain,))
 
     def _domain_losses(self, component: Component, size: Known[Redundancy] | Unknown) -> Sequence[Group[Node]]:
         """Return the groups for the domains whose loss may stop the component, shared between equal components."""

@@ -188,7 +188,9 @@ class Needs:
 
     def _needs_with_ages(self, node: Node) -> Iterator[tuple[Node, float]]:
         """Yield each node that this node needs, with the `max_age` of the cached answer between them, or 0."""
-        for group in self.as_stated(node) if isinstance(node, COMPOSED) else ():
+        if not isinstance(node, COMPOSED):
+            return
+        for group in self.as_stated(node):
             for needed in group.alternatives:
                 yield (needed.of, needed.max_age) if isinstance(needed, CachedWithin) else (needed, 0.0)
 

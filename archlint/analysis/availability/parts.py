@@ -397,7 +397,9 @@ class Parts:
         if overall is not None and self._joint_availability(candidates).usual > overall.usual:
             return candidates
         providers = tuple(domain for domain in candidates if component in self._externals_by_provider.get(domain, ()))
-        return providers if overall is not None and self._joint_availability(providers).usual >= overall.usual else ()
+        if overall is not None and self._joint_availability(providers).usual >= overall.usual:
+            return providers
+        return ()
 
     @cached_property
     def measured_places(self) -> dict[Component, list[Domain]]:
@@ -530,9 +532,10 @@ class Parts:
             zone_ranges = [(zone_domains[zone], range(*span)) for zone, span in spans]
             round_robins = []
         stated_domains = stated(host.spec, "domains")
-        for kind, names in stated_domains.items() if isinstance(stated_domains, dict) else ():
-            if isinstance(names, list):
-                round_robins.append([(Domain(kind, str(name)),) for name in dict.fromkeys(names)])
+        if isinstance(stated_domains, dict):
+            for kind, names in stated_domains.items():
+                if isinstance(names, list):
+                    round_robins.append([(Domain(kind, str(name)),) for name in dict.fromkeys(names)])
         return zone_ranges, round_robins
 
     def _undecided_estimate(self, part: Undecided) -> Figure:

@@ -113,7 +113,9 @@ class DataPath:
             for component in system.components.values():
                 if is_critical(component):
                     entries.setdefault(component, None)
-            for component in () if system.flows else entries_of_draft(system):
+            if system.flows:
+                continue
+            for component in entries_of_draft(system):
                 entries.setdefault(component, None)
         return entries
 

@@ -124,7 +124,9 @@ def _fate_after_losing(component: Component, size: Redundancy, lost: int, reach:
     """Return the fate of a component that loses `lost` copies; `reach` is the size of the loss in REACH."""
     if size.copies - lost < size.needed:
         return fate_of_total_loss(component, reach)
-    return _fate_of_lost_leader(component, reach) if size.needs_promotion and lost else SURVIVES
+    if size.needs_promotion and lost:
+        return _fate_of_lost_leader(component, reach)
+    return SURVIVES
 
 
 def fate_of_total_loss(component: Component, reach: int) -> Fate:

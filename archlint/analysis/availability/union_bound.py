@@ -53,11 +53,9 @@ class UnionBounds:
 
     def _edges_for_all_flows(self, component: Component) -> Edges[Component] | None:
         """Return the edges to the component's first alternatives, or None if they differ between flows."""
-        return (
-            self._edges_to_first_alternatives(component, None, entered=False)
-            if self._losses.graph.are_for_all(component)
-            else None
-        )
+        if self._losses.graph.are_for_all(component):
+            return self._edges_to_first_alternatives(component, None, entered=False)
+        return None
 
     def _edges_to_first_alternatives(
         self, component: Component, flow: Flow | None, *, entered: bool
@@ -78,10 +76,11 @@ class UnionBounds:
         """Return the unavailability of a component without its dependencies."""
         model = self._parts.own(component)
         lost = 0.0 if model is None else 1.0 - model.works("doubtful", frozenset())
-        for group in self._losses.groups.get(component, ()) if self._estimates.alone(component) is None else ():
-            element = group.alternatives[0]
-            if isinstance(element, Undecided) or (isinstance(element, Instance) and self._has_leader(component)):
-                lost += 1.0 - self._availability_of_part(element)
+        if self._estimates.alone(component) is None:
+            for group in self._losses.groups.get(component, ()):
+                element = group.alternatives[0]
+                if isinstance(element, Undecided) or (isinstance(element, Instance) and self._has_leader(component)):
+                    lost += 1.0 - self._availability_of_part(element)
         if component in self._losses.read_groups:
             lost += 1.0 - self._availability_of_part(Leader(component))
         return lost

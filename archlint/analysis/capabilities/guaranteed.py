@@ -202,7 +202,8 @@ class _Settings:
         stating = {owner for owner, _ in self._stated_by(self._callers, key)}
         if not stating:
             return []
-        if isinstance(topic := self._component, Topic):
+        topic = self._component
+        if isinstance(topic, Topic):
             sides = [
                 {publish.publisher for publish in topic.publishers},
                 {consume.consumer for consume in topic.consumers},
@@ -220,7 +221,9 @@ class _Settings:
     def values(self, key: str) -> list[object]:
         """Return the values in force for a setting. None in the list means that a client has the default."""
         values: list[object] = [setting.value for _, setting in self._settings_in_force(key)]
-        return [*values, None] if self._clients_without(key) and not self._stated_by(self._servers, key) else values
+        if self._clients_without(key) and not self._stated_by(self._servers, key):
+            return [*values, None]
+        return values
 
     def answer(self, ruling: Ruling) -> Answer:
         """Turn a ruling into an answer with reasons and a remedy in words."""

@@ -208,9 +208,13 @@ def quorums_meet(store: Datastore, analyses: HasMeasures) -> bool | None:
         return None
     if isinstance(copies, Unknown):
         names = [name for name, _ in levels.values()]
-        return True if "ALL" in names or (len(names) == 2 and MAJORITIES.issuperset(names)) else None
+        if "ALL" in names or (len(names) == 2 and MAJORITIES.issuperset(names)):
+            return True
+        return None
     read, write = (level_of(store, access, levels, copies.value) for access in ("read", "write"))
-    return None if read is None or write is None else read.copies + write.copies > copies.value
+    if read is None or write is None:
+        return None
+    return read.copies + write.copies > copies.value
 
 
 def fallback_age(call: Call) -> tuple[float, str]:

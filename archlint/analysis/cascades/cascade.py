@@ -238,7 +238,9 @@ def _find_overloads(figures: OutageModel, state: Cascade, contention: Contention
 def _shared_capacity_of(topic: Topic, loss: Loss) -> Component:
     """Return the topic's broker, or the topic itself if only its own load can overload that broker."""
     broker = topic.broker
-    return broker if loss.domains or loss.gone(broker) or len(broker.topics) > 1 else topic
+    if loss.domains or loss.gone(broker) or len(broker.topics) > 1:
+        return broker
+    return topic
 
 
 def _has_grown(now: Amount, before: Amount | None) -> bool:

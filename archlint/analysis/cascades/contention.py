@@ -135,7 +135,7 @@ class Contention:
     def _connection_use(self, call: Call, delays: Delays) -> ConnectionUse:
         """Return the call's rate, and the connections that it keeps busy now and before the loss."""
         usual = self._load.of_call_at_least(call)
-        (rates, answered) = self._call_rates(call.caller)
+        rates, answered = self._call_rates(call.caller)
         busy = math.fsum(rate * hold_time(route) for route, rate in answered.items() if carrier(route) is call)
         before = usual.value * hold_time((call, call.targets[0])) if isinstance(usual, Known) else 0.0
         held_for_others = math.fsum(
@@ -271,7 +271,9 @@ class Contention:
         While a cache is down, all its reads go to the store, and they include the misses that this call stands for.
         """
         beyond = beyond_misses(call)
-        return beyond if beyond < 1 and any(map(self._answers.is_down, _caches_before(call))) else 1.0
+        if beyond < 1 and any(map(self._answers.is_down, _caches_before(call))):
+            return beyond
+        return 1.0
 
     def _mean_waits(self, hanging: Hanging) -> dict[Call, float]:
         """Return the mean wait in seconds of each call that waits. If flows differ, they are weighted by rate."""

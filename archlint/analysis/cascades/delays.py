@@ -114,7 +114,8 @@ class Delays:
         if self._answers.is_down(component):
             return
         for edge in self._graph.out_of(component, self.flow, entered=component is self._entry):
-            if (call := self._graph.awaited_on(edge)) is None or not holds_a_slot(call):
+            call = self._graph.awaited_on(edge)
+            if call is None or not holds_a_slot(call):
                 continue
             may_wait = any(hop in self._answers.callers for hop in (*edge.targets, *call.through))
             is_queued = call in self._hanging.pools or call in self._hanging.servers

@@ -64,7 +64,7 @@ class Timely:
 
     def _add_entry(self, entry: Entry, deepest: Mapping[Component, Expired | None]) -> None:
         """Record the entry's waits, its late answers, and where its answers expire first."""
-        (start, flow) = start_of(entry)
+        start, flow = start_of(entry)
         answers = self._end.answers
         delays = self.delays.for_flow(flow)
         self.of_entry[entry] = delays
@@ -76,7 +76,8 @@ class Timely:
         expired_for_users = _late_answers(delays, answers, None, start)
         if expired_for_users is not None:
             self._late[entry] = expired_for_users.share
-        if (first := deepest.get(start) or expired_for_users) is not None:
+        first = deepest.get(start) or expired_for_users
+        if first is not None:
             self.first[entry] = first
 
 
@@ -109,7 +110,8 @@ def _late_answers(delays: Delays, answers: FailureRates, call: Call | None, targ
     Without a call, the users of the entry are the ones who wait.
     """
     limit = _user_deadline(target, delays.flow) if call is None else _caller_deadline(call)
-    if (target_limit := request_limit(target)) < (limit or math.inf):
+    target_limit = request_limit(target)
+    if target_limit < (limit or math.inf):
         limit = target_limit
     # Without a limit, only an infinite wait is too late.
     longest = sys.float_info.max / 2 if limit is None else limit

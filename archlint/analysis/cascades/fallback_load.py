@@ -106,7 +106,8 @@ def _estimated_use(component: Component, load: Amount) -> Use | None:
 def _redirected_calls(component: Component, load: Load) -> Iterator[tuple[Component, Call, float]]:
     """Yield each component whose loss redirects a call to this one, with the call and its added rate."""
     for edge in component.incoming:
-        if (call := edge.call) is None or is_off_peak(call):
+        call = edge.call
+        if call is None or is_off_peak(call):
             continue
         rate = load.of_call(call)
         if not isinstance(rate, Known):

@@ -173,7 +173,8 @@ def stated_common_cause(figures: OutageModel, elements: Sequence[Element]) -> fl
     )
     causes = []
     for component in components:
-        if (cause := stated(component.spec, "common_cause")) is None:
+        cause = stated(component.spec, "common_cause")
+        if cause is None:
             return None
         causes.append(float(cause))
     return max(causes, default=None)
@@ -185,7 +186,8 @@ def time_lost(figures: OutageModel, element: Element) -> Ends | None:
         figure = figures.parts.figure_of_domain(element)
         return None if figure is None else Ends(1 - figure.usual, 1 - figure.usual)
     part = figures.parts.of(Own(element))
-    if (figure := figures.parts.figure_of_whole(Own(element))) is not None:
+    figure = figures.parts.figure_of_whole(Own(element))
+    if figure is not None:
         return None if figure.basis == "unknown" else Ends(1 - figure.usual, 1 - figure.usual)
     if not isinstance(part, Copies):
         return None

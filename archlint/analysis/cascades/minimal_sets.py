@@ -187,7 +187,9 @@ def _add_further_stops(
 ) -> None:
     """Add the stops for this `part` of the time of a loss, except for entries that the loss stops anyway."""
     known = {stop.entry for stop in stops_by_set.get(elements, ())}
-    for stop in (stop for stop in stops if stop.entry not in known):
+    for stop in stops:
+        if stop.entry in known:
+            continue
         uncovered = None if part is None or stop.uncovered is None else part * stop.uncovered
         stops_by_set[elements].append(replace(stop, uncovered=uncovered, until_failover=part != 1))
 
@@ -297,7 +299,8 @@ class MinimalSets:
             since = exposed_at.get(elements[0], age)
             if len(elements) > 1:
                 since = max(since, exposed_at.get(elements[1], age))
-            if (stop := self._cached_impact_after(elements, impact, since)) is not None:
+            stop = self._cached_impact_after(elements, impact, since)
+            if stop is not None:
                 merged[elements] = stop if early_impact is None else _combine_impacts(_full_impact(early_impact), stop)
         return merged
 
@@ -339,7 +342,8 @@ def _exact_impacts(
 ) -> Iterator[tuple[_LossSet, _Impact]]:
     """Yield each set that fails some requests of the entry, with the range of the share that fails."""
     for elements, widest in sets.items():
-        if (ends := failing_between(figures, entry, elements)).high > 0:
+        ends = failing_between(figures, entry, elements)
+        if ends.high > 0:
             yield elements, (ends.high, ends.low if ends.low < ends.high else None, 1.0)
         elif len(elements) == 1 and isinstance(elements[0], Component) and failover_targets(elements[0]):
             yield elements, widest  # requests fail until the failover has ended
@@ -352,15 +356,15 @@ def _full_impact(impact: _Impact) -> _FullImpact:
 
 def _impact_after(times: LostTimes, elements: _LossSet, impact: _Impact, since: float) -> _FullImpact | None:
     """Return the impact of a set that counts only after `since` seconds; None if it almost never lasts so long."""
-    (share, least, _) = _full_impact(impact)
+    share, least, _ = _full_impact(impact)
     uncovered = times.longer_than(elements, since)
     return (share, least, uncovered) if uncovered is None or uncovered > RARE else None
 
 
 def _combine_impacts(first: _FullImpact, later: _FullImpact) -> _FullImpact:
     """Return one impact for a loss that fails some requests early in an outage, and more of them later."""
-    (early, _, early_uncovered) = first
-    (share, least, uncovered) = later
+    early, _, early_uncovered = first
+    share, least, uncovered = later
     if early_uncovered is None or uncovered is None:
         return first
     return share, least, (early * early_uncovered + (share - early) * uncovered) / share
@@ -404,7 +408,7 @@ def failing_between(
     if not 0 < independent < 1:
         return Ends(independent, independent)
     answers = figures.without[loss_of(elements)]
-    (start, flow) = start_of(entry)
+    start, flow = start_of(entry)
     stopped: _Stopped = dict(shared or {})
 
     @cache
@@ -433,9 +437,9 @@ def failing_between(
         if shared is not None and node not in answers.differing and all(map(shared.__contains__, dependencies)):
             shared[node] = stopped[node]  # never caches a cycle, which each entry cuts at a different point
     least, most = stopped[start].get(None, (independent, independent))
-    return (
-        Ends(independent, independent) if most - least < RARE else Ends(min(least, independent), max(most, independent))
-    )
+    if most - least < RARE:
+        return Ends(independent, independent)
+    return Ends(min(least, independent), max(most, independent))
 
 
 def _add_cascades(

@@ -92,7 +92,8 @@ class SlowPaths:
 
     def _shared_targets(self, component: Component) -> list[Component]:
         """Return and cache the targets of a component's calls, by the waits that all flows share, the longest first."""
-        targets = self._for_all[component] = _longest_first(self._shared, component)
+        targets = _longest_first(self._shared, component)
+        self._for_all[component] = targets
         return targets
 
 

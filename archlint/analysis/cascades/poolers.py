@@ -121,7 +121,9 @@ def short_of_connections(
             continue
         needed = connections_held(connections, instances, counts_idle=limit.counts_idle)
         size = limit.size * nodes
-        for call in connections if exceeds(needed, size) else ():
+        if not exceeds(needed, size):
+            continue
+        for call in connections:
             if limit.wait or strained or connects_on_demand(call):
                 gives_up = min(call.timeout or math.inf, request_limit_on(call))
                 # If the caller gives up before the server does, every queued call times out.

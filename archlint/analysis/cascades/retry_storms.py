@@ -100,11 +100,10 @@ def _overload_inputs(target: Component, amplification: Amplification) -> tuple[D
             store_load,
             load,
         )
-    capacity, wait = (
-        _capacity_and_wait_of_service(target)
-        if isinstance(target, Service)
-        else _capacity_and_wait_of_store(server, amplification)
-    )
+    if isinstance(target, Service):
+        capacity, wait = _capacity_and_wait_of_service(target)
+    else:
+        capacity, wait = _capacity_and_wait_of_store(server, amplification)
     return load, tries, capacity, wait, amplification.shortest_timeout(target)
 
 

@@ -99,7 +99,9 @@ class ShiftedTraffic(TrafficMap):
     def constant_rate(self, item: Call | Publish) -> Known[float] | Unknown | None:
         """Return the rate of a call or publish that does not follow its owner's load; 0 if the owner is down."""
         rate = super().constant_rate(item)
-        return Known(0.0, "derived") if rate is not None and self._is_down(item.owner) else rate
+        if rate is not None and self._is_down(item.owner):
+            return Known(0.0, "derived")
+        return rate
 
     def _add_call(self, call: Call, traffic: dict[Component, Traffic]) -> None:
         if self._calls is None or call in self._calls:
@@ -112,7 +114,8 @@ class ShiftedTraffic(TrafficMap):
         """
         if call in self._reached:
             return self._reached[call]
-        servers = self._reached[call] = []
+        servers = []
+        self._reached[call] = servers
         for target, weight in self.asked(call):
             replicas = (
                 self.answering(call, target) if target in call.targets or call.caller.kind == "client" else [target]
@@ -169,7 +172,9 @@ class ShiftedTraffic(TrafficMap):
         """Return, in a list, the working store that the caller asks when its optional cache fails."""
         store = store_behind_optional_cache(call)
         # A declared fallback to the store is counted with the other fallbacks.
-        return [] if store is None or store in call.fallbacks or self._is_down(store) else [store]
+        if store is None or store in call.fallbacks or self._is_down(store):
+            return []
+        return [store]
 
     def _server_for(self, target: Component) -> tuple[Component, ...]:
         """Return the target if it is up, or else its working substitute or the store behind a cache, or nothing."""

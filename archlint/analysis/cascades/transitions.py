@@ -28,21 +28,22 @@ def failing_over(figures: OutageModel, end: Cascade) -> Iterator[Component]:
     """
     losses = figures.losses
     loss = end.loss
-    for store in end.answers.touched if loss.domains or loss.instances else ():
-        size = losses.redundancy(store)
-        can_fail_over = isinstance(size, Known) and (
-            size.value.leader or (size.value.copies > 1 and has_standby(store))
-        )
-        # Losing all active instances also triggers a failover, to the standbys.
-        if standbys(store) and isinstance(count := figures.capacity.most_at_peak(store), Known):
-            can_fail_over = can_fail_over or dict(loss.instances).get(store, 0) >= count.value
-        if not can_fail_over or end.answers.is_down(store) or spreads_itself(store):
-            continue
-        lost_domains = (domain for domain in losses.shares(store) if domain in loss.domains)
-        if store in dict(loss.instances) or any(
-            primary_stands_in(store, domain, losses.topologies) for domain in lost_domains
-        ):
-            yield store
+    if loss.domains or loss.instances:
+        for store in end.answers.touched:
+            size = losses.redundancy(store)
+            can_fail_over = isinstance(size, Known) and (
+                size.value.leader or (size.value.copies > 1 and has_standby(store))
+            )
+            # Losing all active instances also triggers a failover, to the standbys.
+            if standbys(store) and isinstance(count := figures.capacity.most_at_peak(store), Known):
+                can_fail_over = can_fail_over or dict(loss.instances).get(store, 0) >= count.value
+            if not can_fail_over or end.answers.is_down(store) or spreads_itself(store):
+                continue
+            lost_domains = (domain for domain in losses.shares(store) if domain in loss.domains)
+            if store in dict(loss.instances) or any(
+                primary_stands_in(store, domain, losses.topologies) for domain in lost_domains
+            ):
+                yield store
 
 
 def cached_for(figures: OutageModel, end: Cascade) -> Iterator[tuple[Dependency, float]]:
@@ -76,7 +77,9 @@ def shortages_in(figures: OutageModel, end: Cascade, latencies: Latencies, load:
     for service in dict.fromkeys(services):
         usual = load.at_least(service)
         multiple = 1.0 + end.added.get(service, 0.0) / usual if usual else 1.0
-        for usage in (usage for usage in usages(service, load, latencies) if usage.resource != "rate"):
+        for usage in usages(service, load, latencies):
+            if usage.resource == "rate":
+                continue
             healthy, after = before_and_after(usage, load, scenario)
             if not after.consumes:
                 after = replace(after, peak=after.peak * multiple)

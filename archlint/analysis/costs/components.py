@@ -34,15 +34,15 @@ def cost_of(component: Component, prices: PriceList, load: Load) -> ComponentCos
     billed = stated(component.spec, "cost")
     if billed is not None:
         return ComponentCost(component, (Charge("as billed", float(billed), float(billed)),))
-    if (server := server_of(component)) is not None:
+    server = server_of(component)
+    if server is not None:
         return ComponentCost(component, within=server)
     tariff = tariff_of(component, prices)
     host = _paid_host(component, tariff)
-    parts = (
-        _all_charges(component, tariff, load)
-        if host is None
-        else _charges_apart_from_host(component, host, tariff, load)
-    )
+    if host is None:
+        parts = _all_charges(component, tariff, load)
+    else:
+        parts = _charges_apart_from_host(component, host, tariff, load)
     return _cost_from_parts(component, parts, tariff, host)
 
 

@@ -60,7 +60,8 @@ class _SingleFlowTraffic(AssumedTraffic):
             elif item.topic is not None:
                 self._add(item, added[item.topic], 1, WRITE)
         for store in list(added):
-            if (server := server_of(store)) is not None and stated(store.spec, "load") is None:
+            server = server_of(store)
+            if server is not None and stated(store.spec, "load") is None:
                 added[server].constant.extend(added[store].constant)
         return added
 

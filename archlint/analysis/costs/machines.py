@@ -109,7 +109,8 @@ def size_of(component: Component) -> tuple[float, float] | None:
 
     If only one is stated, the other is 0.
     """
-    if (name := named_machine(component)) is not None:
+    name = named_machine(component)
+    if name is not None:
         custom = re.fullmatch(_CUSTOM_MACHINE, name)
         return (int(custom[1]), int(custom[2]) * 2**20) if custom else None
     cpu = stated(component.spec, "scheduling.requests.cpu")

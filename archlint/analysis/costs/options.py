@@ -79,11 +79,10 @@ def unpriced_options(component: Component, tariff: Tariff) -> Iterator[Unpriced]
     counted_keys = {word_of(name) for price in tariff.listed for name in (*price.by, *price.by_most)
                if price.applies(tariff.words)}  # fmt: skip
     for key, value in price_settings.items():
-        is_priced = (
-            word_of(str(value)) in priced_words
-            if word_of(key) in VARIANTS
-            else word_of(key) in counted_keys or not value
-        )
+        if word_of(key) in VARIANTS:
+            is_priced = word_of(str(value)) in priced_words
+        else:
+            is_priced = word_of(key) in counted_keys or not value
         if not is_priced:
             yield Unpriced(f"{key} {value}", "cost", is_part=True)
     if mode in MODES and mode not in priced_words and software is not None:

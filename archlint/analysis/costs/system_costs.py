@@ -159,12 +159,9 @@ class Costs:
                 least[flow] += charge.least * share
                 most[flow] += charge.most * share
         for component_cost in cost.components:
-            for flow in (
-                self._shares.of(component_cost.component)
-                if component_cost.unpriced or component_cost.dependent or component_cost.within
-                else ()
-            ):
-                unpriced_by_flow.setdefault(flow, []).append(component_cost.component)
+            if component_cost.unpriced or component_cost.dependent or component_cost.within:
+                for flow in self._shares.of(component_cost.component):
+                    unpriced_by_flow.setdefault(flow, []).append(component_cost.component)
         # A flow with unpriced components only has a lower bound, so use the low end of its range.
         monthly_usd = most | {flow: least[flow] for flow in unpriced_by_flow}
         flow_costs = (

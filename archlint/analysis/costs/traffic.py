@@ -15,11 +15,9 @@ def moved_through(component: Component, load: Load) -> Known[float] | Unknown:
     """
     if isinstance(component, Datastore) or (isinstance(component, Cache) and does(component, "keeps-in-memory")):
         return _written_bytes_per_second(component, load)
-    return (
-        _published_bytes_per_second(component, load)
-        if isinstance(component, Broker)
-        else _passing_bytes_per_second(component, load)
-    )
+    if isinstance(component, Broker):
+        return _published_bytes_per_second(component, load)
+    return _passing_bytes_per_second(component, load)
 
 
 def delivered(component: Component, load: Load) -> Known[float] | Unknown:

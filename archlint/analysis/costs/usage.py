@@ -174,7 +174,9 @@ def _billed_memory(size: float) -> float:
     """Return the memory of a function as providers bill it: 512MB are half a GB."""
     is_multiple_of_128_mb = size % 128e6 == 0
     is_whole_gb = size % 1e9 == 0
-    return size / 1.024 if is_multiple_of_128_mb and not is_whole_gb else billed_bytes(size)
+    if is_multiple_of_128_mb and not is_whole_gb:
+        return size / 1.024
+    return billed_bytes(size)
 
 
 def _partition_count(component: Component, load: Load, price: Price) -> Amount:

@@ -198,7 +198,9 @@ def _overlapping_deploys(call: Call) -> Iterator[Timer]:
 
 def _unreported_redelivery(call: Call, analyses: Analyses) -> RepeatedWork | None:
     """Return the redelivery that repeats the call, unless a guard stops it or another finding covers it."""
-    return None if is_exposed(call) or is_guarded(call) or resent_requests(call) else redelivery_behind(call, analyses)
+    if is_exposed(call) or is_guarded(call) or resent_requests(call):
+        return None
+    return redelivery_behind(call, analyses)
 
 
 def _is_known_write(call: Call) -> bool:

@@ -43,7 +43,9 @@ _STATED = {"harmful": Harm.HARMFUL, "harmless": Harm.HARMLESS}
 def harm_of_call(call: Call) -> Harm:
     """Return the harm that the call states, else the worst at its targets and fallbacks, and behind them."""
     harm = harm_at_targets(call)
-    return Harm.HARMFUL if harm is not Harm.HARMFUL and _HARMFUL_WRITES.first_behind(call) else harm
+    if harm is not Harm.HARMFUL and _HARMFUL_WRITES.first_behind(call):
+        return Harm.HARMFUL
+    return harm
 
 
 def causes_harmful_unsafe_write(call: Call) -> bool:

@@ -124,7 +124,9 @@ def _windows_of_publish(publish: Publish, analyses: Analyses) -> Iterator[Repeat
     yield from (_window_of_resends(request.flow) for request in resent_requests(publish))
     yield from _windows_of_restarts([publisher])
     yield from (RepeatWindow(analyses.retries.least_key_horizon(call)) for call in publisher.incoming_calls)
-    for consume in consumes_causing(publish) if may_follow_a_message(publish) else ():
+    if not may_follow_a_message(publish):
+        return
+    for consume in consumes_causing(publish):
         yield _own_window(consume, analyses)
 
 

@@ -158,7 +158,9 @@ def _field_requesting_redelivery(consume: Consume) -> str:
     if spec.max_deliveries not in (None, 1):
         return f"`max_deliveries: {spec.max_deliveries}`"
     is_kept_until_commit = consume.topic is not None and redelivers_by_default(consume.topic)
-    return "`commit: after-work`" if spec.commit == "after-work" and is_kept_until_commit else ""
+    if spec.commit == "after-work" and is_kept_until_commit:
+        return "`commit: after-work`"
+    return ""
 
 
 def _impossible_delivery(topic: Topic) -> Shortfall | None:

@@ -34,13 +34,16 @@ def is_scheduled_call(call: Call) -> bool:
 
 def _publishing_job(call: Call) -> Job | None:
     """Return a job whose second run publishes messages that make a consumer repeat the call."""
-    for consume in consumes_causing(call) if call.caller.consumes else ():
-        for publish in consume.topic.publishers if consume.topic else ():
-            # A publish that is declared as a call has its own finding.
-            if not isinstance(publish.publisher, Job) or publish.call is not None:
+    if call.caller.consumes:
+        for consume in consumes_causing(call):
+            if not consume.topic:
                 continue
-            if not is_sent_once(publish) and not skips_resent_messages(consume):
-                return publish.publisher
+            for publish in consume.topic.publishers:
+                # A publish that is declared as a call has its own finding.
+                if not isinstance(publish.publisher, Job) or publish.call is not None:
+                    continue
+                if not is_sent_once(publish) and not skips_resent_messages(consume):
+                    return publish.publisher
     return None
 
 

@@ -108,7 +108,9 @@ def _missed_cause(protection: Protection, call: Call, cause: CallCause) -> Short
         return None
     if _may_reach_other_provider(call, cause):
         # Without a key, the write just sets a value. Doing that at two providers is assumed to be harmless.
-        return OTHER_PROVIDER.shortfall() if has_key(call) or harm_of_call(call) is Harm.HARMFUL else None
+        if has_key(call) or harm_of_call(call) is Harm.HARMFUL:
+            return OTHER_PROVIDER.shortfall()
+        return None
     if isinstance(cause, Fallback) and cause.resend is not None:
         other = key_of(cause.resend) or ""
         return OTHER_KEY.shortfall(consumer=cause.provider.label, other=other, key=key_of(call) or "")

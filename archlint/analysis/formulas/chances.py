@@ -98,11 +98,10 @@ class Chances(Generic[N]):
             self._explore(node)
             for factor in postorder([node], self._factors):
                 if factor not in self._works:
-                    self._works[factor] = (
-                        self._probability_as_product(factor)
-                        if factor in self._independent
-                        else self._probability_by_diagram(factor)
-                    )
+                    if factor in self._independent:
+                        self._works[factor] = self._probability_as_product(factor)
+                    else:
+                        self._works[factor] = self._probability_by_diagram(factor)
         return self._works[node]
 
     def failing_groups(self, node: N) -> list[Group[N]]:
@@ -118,11 +117,12 @@ class Chances(Generic[N]):
     def _explore(self, start: N) -> None:
         """Read the new nodes below `start`: which are certain, and which variables the others depend on."""
         graph: Graph[N] = Graph(() if start in self._groups else (start,))
-        for node in (to_visit := list(graph)):
+        to_visit = list(graph)
+        for node in to_visit:
             self._groups[node] = self._groups_of(node)
-            for dependency in (
-                member for member in _all_alternatives(self._groups[node]) if member not in self._extremes
-            ):
+            for dependency in _all_alternatives(self._groups[node]):
+                if dependency in self._extremes:
+                    continue
                 if dependency not in graph:
                     to_visit.append(dependency)
                 graph.add_edge(node, dependency)

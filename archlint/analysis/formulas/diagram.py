@@ -68,7 +68,8 @@ class Diagram:
         if number is None:
             if len(self._nodes) >= self._most:
                 raise OverBudget
-            number = self._known[key] = len(self._nodes)
+            number = len(self._nodes)
+            self._known[key] = number
             self._nodes.append(key)
         return number
 
@@ -83,8 +84,8 @@ class Diagram:
         key = left << 32 | right
         node = self._conjunctions.get(key)
         if node is None:
-            (level, low, high) = self._nodes[left]
-            (other_level, other_low, other_high) = self._nodes[right]
+            level, low, high = self._nodes[left]
+            other_level, other_low, other_high = self._nodes[right]
             if level == other_level:
                 low = self._conjunction(low, other_low)
                 high = self._conjunction(high, other_high)
@@ -95,7 +96,8 @@ class Diagram:
                 level = other_level
                 low = self._conjunction(left, other_low)
                 high = self._conjunction(left, other_high)
-            node = self._conjunctions[key] = self._node(level, low, high)
+            node = self._node(level, low, high)
+            self._conjunctions[key] = node
             if len(self._conjunctions) > self._most_steps:
                 raise OverBudget
         return node
@@ -111,8 +113,8 @@ class Diagram:
         key = left << 32 | right
         node = self._disjunctions.get(key)
         if node is None:
-            (level, low, high) = self._nodes[left]
-            (other_level, other_low, other_high) = self._nodes[right]
+            level, low, high = self._nodes[left]
+            other_level, other_low, other_high = self._nodes[right]
             if level == other_level:
                 low = self._disjunction(low, other_low)
                 high = self._disjunction(high, other_high)
@@ -123,7 +125,8 @@ class Diagram:
                 level = other_level
                 low = self._disjunction(left, other_low)
                 high = self._disjunction(left, other_high)
-            node = self._disjunctions[key] = self._node(level, low, high)
+            node = self._node(level, low, high)
+            self._disjunctions[key] = node
             if len(self._disjunctions) > self._most_steps:
                 raise OverBudget
         return node

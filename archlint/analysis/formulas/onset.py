@@ -89,7 +89,10 @@ def crossing(use: Use, low: float, high: float) -> float:
             if not is_over(value):
                 return guess
             guess = just_below
-        low, high = (low, guess) if is_over(value) else (guess, high)
+        if is_over(value):
+            high = guess
+        else:
+            low = guess
         points.append((guess, value))
     guess = _secant(points)
     return guess if low < guess < high and abs(use(guess) - 1) <= TOLERANCE else high

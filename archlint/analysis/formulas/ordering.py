@@ -36,7 +36,8 @@ def _best_order(count: int, sets: Sequence[Sequence[int]]) -> list[int]:
     for number, members in enumerate(sets):
         for node in members:
             sets_of_node[node].append(number)
-    order = best = list(range(count))
+    order = list(range(count))
+    best = order
     best_span, centres = _span_and_centres(order, sets)
     stale_rounds = 0
     for _ in range(ROUNDS):
@@ -44,7 +45,7 @@ def _best_order(count: int, sets: Sequence[Sequence[int]]) -> list[int]:
         order = _sorted_by_centres(order, centres, sets_of_node)
         if order == before:
             break
-        (span, centres) = _span_and_centres(order, sets)
+        span, centres = _span_and_centres(order, sets)
         stale_rounds = stale_rounds + 1
         if span < best_span:
             best, best_span, stale_rounds = order, span, 0

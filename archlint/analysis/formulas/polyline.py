@@ -78,7 +78,8 @@ class Polyline:
         xs = [0.0]
         values = [self.start]
         slopes = [self.slope]
-        slope = steepest = self.slope
+        slope = self.slope
+        steepest = slope
         for x in sorted(self.bends):
             values.append(values[-1] + slopes[-1] * (x - xs[-1]))
             xs.append(x)

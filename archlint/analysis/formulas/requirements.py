@@ -189,7 +189,8 @@ class Requirements(Generic[N]):
 
     def _update_mask(self, node: N, masks: dict[N, int]) -> bool:
         """Add to the node's mask the losses that stop one of its groups, and return whether the mask changed."""
-        before = mask = masks.get(node, 0)
+        before = masks.get(node, 0)
+        mask = before
         for group in self._groups[node]:
             if len(group.alternatives) == 1:
                 mask |= masks.get(group.alternatives[0], 0)

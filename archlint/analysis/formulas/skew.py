@@ -111,7 +111,10 @@ def _solve_rising(rising: Callable[[float], float], target: float) -> float:
         middle = (low + high) / 2
         if middle in (low, high) or high - low <= 1e-12 * high:
             break
-        low, high = (middle, high) if rising(middle) < target else (low, middle)
+        if rising(middle) < target:
+            low = middle
+        else:
+            high = middle
     return high
 
 
@@ -160,7 +163,10 @@ def fullest_share(keys: float, partitions: int) -> float:
     while low < high:
         middle = (low + high) // 2
         crowded = partitions * at_least_of(middle + 1, count, 1 / partitions) > 0.5
-        low, high = (middle + 1, high) if crowded else (low, middle)
+        if crowded:
+            low = middle + 1
+        else:
+            high = middle
     return low / count
 
 
@@ -181,11 +187,9 @@ def reads_for_ttl_hit_ratio(wanted: float, keys: float, exponent: float) -> floa
 
     This is the inverse of ttl_hit_ratio.
     """
-    return (
-        math.inf
-        if wanted >= 1
-        else _solve_rising(lambda reads: ttl_hit_ratio(reads, keys, exponent), _checked_quantity(wanted))
-    )
+    if wanted >= 1:
+        return math.inf
+    return _solve_rising(lambda reads: ttl_hit_ratio(reads, keys, exponent), _checked_quantity(wanted))
 
 
 def _checked_quantity(value: float) -> float:

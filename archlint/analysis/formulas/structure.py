@@ -93,15 +93,18 @@ class StructureFunction(Generic[N]):
 
     def probability(self, works: Sequence[float]) -> Interval:
         """Return the probability that the entry works, as bounds that are equal if the result is exact."""
-        low = high = math.prod(map(works.__getitem__, self.required))
-        for part in self._block_probabilities(works) if high else ():
-            low = low * part.low
-            high = high * part.high
+        low = math.prod(map(works.__getitem__, self.required))
+        high = low
+        if high:
+            for part in self._block_probabilities(works):
+                low = low * part.low
+                high = high * part.high
         return Interval(low, high)
 
     def _block_probabilities(self, works: Sequence[float]) -> list[Interval]:
         key = tuple(works) if self.blocks else ()
-        if (intervals := self._solved_for.get(key)) is None:
+        intervals = self._solved_for.get(key)
+        if intervals is None:
             intervals = [block.interval(works) for block in self.blocks]
             if len(self._solved_for) < KEPT:
                 self._solved_for[key] = intervals

@@ -50,7 +50,9 @@ def quantile_from_mean(mean: float, longest: float, q: float) -> float:
     At most a share 1 - q of all times lies above the quantile, and none above `longest`, so the mean is no more
     than q x quantile + (1 - q) x longest.
     """
-    return 0.0 if longest == math.inf or q <= 0 else max(0.0, (mean - (1 - q) * longest) / q)
+    if longest == math.inf or q <= 0:
+        return 0.0
+    return max(0.0, (mean - (1 - q) * longest) / q)
 
 
 @dataclass(frozen=True, slots=True)
@@ -178,7 +180,10 @@ def _slow_rounds(rounds: int, slow: float, q: float) -> int:
     low, high = 0, rounds
     while low < high:
         middle = (low + high + 1) // 2
-        low, high = (middle, high) if at_least_of(middle, rounds, slow) >= 1 - q - ROUNDING else (low, middle - 1)
+        if at_least_of(middle, rounds, slow) >= 1 - q - ROUNDING:
+            low = middle
+        else:
+            high = middle - 1
     return low
 
 

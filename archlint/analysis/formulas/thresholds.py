@@ -139,7 +139,10 @@ def fewest(enough: Callable[[int], bool], start: int, most: int = 10**6) -> int 
             return None
     while high - low > 1:
         middle = (low + high) // 2
-        low, high = (low, middle) if enough(middle) else (middle, high)
+        if enough(middle):
+            high = middle
+        else:
+            low = middle
     return high
 
 
@@ -159,5 +162,8 @@ def nearest_start(holds: Callable[[float], bool], step: float = 1.02) -> float:
     low, high = sorted((multiple, multiple * step))
     while high - low > 1e-8 * high:
         middle = (low + high) / 2
-        low, high = (low, middle) if holds(middle) else (middle, high)
+        if holds(middle):
+            high = middle
+        else:
+            low = middle
     return float(f"{high:.7g}")

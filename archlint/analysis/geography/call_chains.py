@@ -36,7 +36,8 @@ class CallChains:
         for service in order:
             calls = [call for call in service.calls if is_always_made(call)]
             for region in geography.regions(service):
-                self._certain_trips[service, region] = trips = self._trips(calls, region)
+                trips = self._trips(calls, region)
+                self._certain_trips[service, region] = trips
                 self._seconds[service, region] = total_time(trips)
 
     def trips_of(self, service: Service) -> Iterator[list[Trip]]:
@@ -53,7 +54,9 @@ class CallChains:
     def _least_times(self) -> dict[object, float]:
         """Return the certain seconds between regions, by the system, path and quantile of each latency objective."""
         times: dict[object, float] = {}
-        for service in (component for component in self._rank if self._geography.spans_regions(component.system)):
+        for service in self._rank:
+            if not self._geography.spans_regions(service.system):
+                continue
             assert isinstance(service, Service)
             direct_trips, _ = trips_of(service, self._geography)
             for trips in filter(None, (direct_trips, *self.trips_of(service))):
@@ -76,7 +79,9 @@ class CallChains:
     def _trips(self, calls: Iterable[Call], origin: str) -> list[Trip]:
         """Return the trips between regions that the calls cause from `origin`, each by its fastest target."""
         trips = []
-        for call in (call for call in calls if call.follows_request):
+        for call in calls:
+            if not call.follows_request:
+                continue
             options = [(total, rtt) for total, rtt, _, _ in self._answering_places(call, origin)]
             time_per_call, rtt = min(options, default=(0.0, 0.0))
             if time_per_call and call.spec.per_request:

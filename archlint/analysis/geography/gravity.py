@@ -92,7 +92,9 @@ class Geography:
         links: dict[frozenset[str], Any] = {}
         for system in self.systems.values():
             topology = system.manifest.topology
-            for link in (topology.links or ()) if topology is not None else ():
+            if topology is None:
+                continue
+            for link in topology.links or ():
                 links.setdefault(frozenset(link.between), link)
         return links
 
@@ -229,7 +231,9 @@ class Geography:
         times = [self.rtt(origin, place) for place in places]
         if 0.0 in times:
             return 0.0
-        return None if not times or None in times else min(time for time in times if time is not None)
+        if not times or None in times:
+            return None
+        return min(time for time in times if time is not None)
 
     def objective_of(self, call: Call) -> Objective | None:
         """Return the strictest p99 objective of the requests that make the call, or None if they have none.
@@ -243,7 +247,8 @@ class Geography:
         flow_slos = [(SloScope.objective(flow), flow) for flow in flows_making(call)]
         candidates = [Objective(float(slo.latency_p99), flow) for slo, flow in flow_slos if slo and slo.latency_p99]
         caller_p99 = stated(call.caller.spec, "slo.latency_p99")
-        candidates += [Objective(float(caller_p99), call.caller)] if isinstance(caller_p99, float | int) else []
+        if isinstance(caller_p99, float | int):
+            candidates += [Objective(float(caller_p99), call.caller)]
         return min(candidates, key=lambda objective: objective.seconds, default=None)
 
     @cached_property
@@ -343,8 +348,9 @@ def commit_time(geography: Geography, leader: str, held: Mapping[str, int], quor
             return None
         times.append((time, count))
     reached, longest = 0, 0.0
-    for time, count in sorted(times) if quorum > 0 else ():
-        if reached < quorum and count:
-            reached = reached + count
-            longest = time
+    if quorum > 0:
+        for time, count in sorted(times):
+            if reached < quorum and count:
+                reached = reached + count
+                longest = time
     return longest

@@ -99,7 +99,9 @@ def replicated_by(transfer: Transfer) -> Component | None:
         element = served_at(element.target)
     elif isinstance(element, Publish):
         element = element.topic
-    return element if isinstance(element, Component) and transfer.what == _replication_label(element) else None
+    if isinstance(element, Component) and transfer.what == _replication_label(element):
+        return element
+    return None
 
 
 def _replication_label(component: Component) -> str:
@@ -162,7 +164,9 @@ class Transfers:
                 yield from self._topic_replication_transfers(publish, publish.topic, scope)
         for consume in system.consumes:
             yield from self._consume_transfers(consume, scope)
-        for store in system.datastores.values() if scope == "region" else ():
+        if scope != "region":
+            return
+        for store in system.datastores.values():
             yield from self._growth_transfers(store)
 
     def _growth_transfers(self, store: Datastore) -> Iterator[Transfer | Unknown]:
@@ -390,7 +394,8 @@ class Transfers:
         periodic = periodic_rate(call)
         if periodic is not None:
             return periodic
-        if (flow_rate := self._mean_traffic.constant_rate(call)) is not None:
+        flow_rate = self._mean_traffic.constant_rate(call)
+        if flow_rate is not None:
             if isinstance(flow_rate, Known):
                 return flow_rate
             if not call.operation:
@@ -418,7 +423,9 @@ def _scaled_rate(mean: Known[float] | Unknown, factor: float) -> Known[float] | 
 
 def _message_size(publish: Publish) -> float | None:
     size: float | None = publish.spec.size
-    return publish.topic.spec.message_size if size is None and publish.topic is not None else size
+    if size is None and publish.topic is not None:
+        return publish.topic.spec.message_size
+    return size
 
 
 def _billed_for_replication(store: Component) -> tuple[Component, ...]:
@@ -426,4 +433,6 @@ def _billed_for_replication(store: Component) -> tuple[Component, ...]:
 
     A managed store includes replication in its price.
     """
-    return (store,) if known_technology(store) is not None and not is_managed(store) else ()
+    if known_technology(store) is not None and not is_managed(store):
+        return (store,)
+    return ()

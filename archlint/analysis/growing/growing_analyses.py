@@ -67,7 +67,8 @@ class GrowingAnalyses:
         components: set[Component] = set()
         for multiple in (1.0, self.top):
             with self._multiplier.at(multiple):
-                if (demanded := self._demanded_load_at(multiple)) is not None:
+                demanded = self._demanded_load_at(multiple)
+                if demanded is not None:
                     components.update(filter(has_partitions, demanded.behind_hidden()))
         return components
 

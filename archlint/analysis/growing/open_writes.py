@@ -55,6 +55,7 @@ def _write_limits(store: Component, rate: float, measures: Measures) -> Iterator
     for measure in ("write_rate", "write_units"):
         bounds = measures.limits_on(store, measure)
         yield from (bound.usable - writes for bound in bounds if bound.limit.kind != "tested")
-    if (key := hot_key(store)) is not None and key.share:
+    key = hot_key(store)
+    if key is not None and key.share:
         lanes = (lane for lane in lanes_of_keys(store, measures) if lane.is_of_writes and lane.unit == "/s")
         yield from (lane.limit / key.share - lane.load for lane in lanes)

@@ -60,7 +60,8 @@ def copies_needed_with(store: Component, settings: Settings) -> AwaitedCopies | 
         return AwaitedCopies(int(concern), "w")
     if concern == "majority":
         return _majority_despite_arbiters(store, "w: majority")
-    if (replicas := word_in(settings, "min-replicas-to-write", "min-slaves-to-write")).isdecimal():
+    replicas = word_in(settings, "min-replicas-to-write", "min-slaves-to-write")
+    if replicas.isdecimal():
         return AwaitedCopies(1 + int(replicas), "min-replicas-to-write")
     return _awaited_by_semi_sync(store, settings) or _awaited_by_postgresql(settings)
 

@@ -65,7 +65,9 @@ def _common_driver_level(store: Datastore, access: str, analyses: HasMeasures) -
         for call in calls
     ]
     values = {_level_name(setting) for setting in settings if setting is not None}
-    return settings[0] if settings and None not in settings and len(values) == 1 else None
+    if settings and None not in settings and len(values) == 1:
+        return settings[0]
+    return None
 
 
 def level_of(store: Datastore, access: str, words: dict[str, tuple[str, str]], factor: int) -> Level | None:

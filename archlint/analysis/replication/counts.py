@@ -90,7 +90,8 @@ def _copies_and_field(store: Component, nodes: Known[int] | Unknown, shards: int
         return Known(1), "replication.mode"
     if isinstance(factor, int):
         return Known(factor), "replication.factor"
-    if isinstance(members := stated(store.spec, "replication.members"), list):
+    members = stated(store.spec, "replication.members")
+    if isinstance(members, list):
         return Known(count_of(members) + unlisted_members(store), "derived"), "replication.members"
     if isinstance(nodes, Unknown):
         is_replicated = mode is not None or behaves(store, "lets-each-node-vote")

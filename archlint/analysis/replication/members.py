@@ -99,7 +99,9 @@ def replication_mode(store: Component) -> str | None:
         return "async" if _setting_word(store, "synchronous_commit") in ("off", "false", "local") else "semi-sync"
     lags = stated(store.spec, "replication.lag_p99") and not stated(store.spec, "replication.write_quorum")
     has_copies = (stated(store.spec, "nodes") or 0) > 1 or stated(store.spec, "replication") is not None
-    return "async" if lags or (has_copies and behaves(store, "replicates-asynchronously")) else None
+    if lags or (has_copies and behaves(store, "replicates-asynchronously")):
+        return "async"
+    return None
 
 
 def is_quorum_queue(topic: Topic) -> bool:

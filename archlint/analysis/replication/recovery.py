@@ -40,7 +40,8 @@ def failover_time(component: Component) -> RecoveryTime | None:
     Without `failover.time`, a manual failover takes as long as people need to respond.
     """
     automatic = stated(component.spec, "failover.automatic")
-    if (time := _stated_seconds(component.spec, "failover.time")) is not None:
+    time = _stated_seconds(component.spec, "failover.time")
+    if time is not None:
         return RecoveryTime(time, "failover", "failover.time", automatic is False)
     response = response_time(component.system) if automatic is False else None
     return None if response is None else RecoveryTime(response, "failover", "operations.response", manual=True)
@@ -81,7 +82,8 @@ def promised_time(component: Component, lost: str) -> RecoveryTime | None:
     if lost in SMALL_LOSSES:
         fields.append("rto")
     for field in fields:
-        if (time := _stated_seconds(component.spec, field)) is not None:
+        time = _stated_seconds(component.spec, field)
+        if time is not None:
             return RecoveryTime(time, "rto", field)
     return None
 
@@ -92,7 +94,8 @@ def _stated_times(component: Component, lost: str, *, with_rto: bool = True) -> 
     times = [] if rto is None else [rto]
     if lost not in ("instance", "host"):
         return times
-    if (repair := repair_of(component)) is not None:
+    repair = repair_of(component)
+    if repair is not None:
         times.append(RecoveryTime(repair, "repair", "own.repair"))
     has_one_copy = isinstance(component, Datastore | Broker) and replication_of(component).most_copies == 1
     if has_one_copy and not times and (restore := restore_time(component)) is not None:

@@ -156,7 +156,8 @@ def _redundancy_without_quorum(store: Component, nodes: int, factor: int) -> Kno
     if topology is Topology.INDEPENDENT:
         return _known_redundancy(factor, 1)
     if topology is Topology.LEADERLESS:
-        if isinstance(copies := replication_of(store).copies, Unknown):
+        copies = replication_of(store).copies
+        if isinstance(copies, Unknown):
             return copies
         if behaves(store, "has-consistency-levels") and replication_mode(store) is None:
             return Unknown("replication.write_quorum")
@@ -223,7 +224,9 @@ def shortfall_of_nodes(store: Component) -> Shortfall | None:
     if assumed_voters(store) == 2 and not votes_only_on_failover(store):
         return TWO_CONTROLLERS.shortfall()
     awaited = copies_that_writes_need(store)
-    return WAITS_FOR_ALL.shortfall(setting=awaited.setting) if awaited and _copies_without_a_spare(store) else None
+    if awaited and _copies_without_a_spare(store):
+        return WAITS_FOR_ALL.shortfall(setting=awaited.setting)
+    return None
 
 
 def _quorum_redundancy(store: Component, nodes: int, factor: int, mode: str | None) -> Redundancy | None:

@@ -165,7 +165,8 @@ class RequestGraph:
         use an alternative instead.
         """
         causes = {component: component for component in components}
-        for needed in (to_visit := list(causes)):
+        to_visit = list(causes)
+        for needed in to_visit:
             for edge in _edges_leading_to(needed):
                 if edge.source not in causes and needed in self._needed(edge, False, with_alternatives):
                     causes[edge.source] = causes[needed]
@@ -180,7 +181,8 @@ class RequestGraph:
         A component goes down if any of its requests has no alternative left.
         """
         stopped = set(components)
-        for lost in (to_visit := list(stopped)):
+        to_visit = list(stopped)
+        for lost in to_visit:
             for edge in _edges_needing(lost):
                 if edge.source not in stopped and self._is_cut(edge, stopped) and follows(edge):
                     stopped.add(edge.source)
@@ -225,7 +227,8 @@ class RequestGraph:
 
     def awaited_on(self, edge: Dependency) -> Call | None:
         """Return the edge's call or, for a publish that a request waits for, its implied call (always the same)."""
-        if not isinstance(publish := edge.item, Publish):
+        publish = edge.item
+        if not isinstance(publish, Publish):
             return edge.call
         if publish not in self._to_brokers:
             self._to_brokers[publish] = to_broker(publish, unstated=True)

@@ -56,7 +56,9 @@ class Link(NamedTuple):
         """Return which requests of the source the link passes on: "reads", "writes", or the "total"."""
         if self.kind == "miss":
             return "reads"
-        return "writes" if self.kind != "shadow" and isinstance(self.source, Datastore | Cache) else "total"
+        if self.kind != "shadow" and isinstance(self.source, Datastore | Cache):
+            return "writes"
+        return "total"
 
     @property
     def access(self) -> str | None:

@@ -89,7 +89,8 @@ class Objectives:
         limits = self._strictest.get(component)
         if limits is None:
             own_limits = tuple(limits_of(component, stated(component.spec, "slo")))
-            limits = self._strictest[component] = own_limits or _strictest_limits(component.entered_by)
+            limits = own_limits or _strictest_limits(component.entered_by)
+            self._strictest[component] = limits
         return limits
 
     def latency_on(self, component: Component) -> tuple[LatencyLimit, ...]:
@@ -103,7 +104,9 @@ class Objectives:
         starts: list[tuple[LatencyLimit, Component]] = []
         for service in services:
             starts += [(limit, service) for limit in self.latency_at(service)]
-            for call in service.calls if service.entered_by else ():
+            if not service.entered_by:
+                continue
+            for call in service.calls:
                 if restriction_of(call) and call.target and call.is_hard and _is_always_made(call):
                     starts += [(limit, call.target) for limit in self.latency_limits(call) if limit.share == 1]
         limits: dict[Component, dict[float, LatencyLimit]] = {}

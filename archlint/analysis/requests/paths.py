@@ -114,7 +114,9 @@ def only_provider(edge: Dependency, *, with_timers: bool = False) -> Component |
 
 def store_for_misses(cache: Component) -> Component | None:
     """Return the store that a cache can't work without, or None if it is no cache or serves stale entries."""
-    return cache.backed_by if isinstance(cache, Cache) and cache.spec.on_error != "serve-stale" else None
+    if isinstance(cache, Cache) and cache.spec.on_error != "serve-stale":
+        return cache.backed_by
+    return None
 
 
 def full_alternatives(edge: Dependency) -> tuple[Component, ...]:
@@ -163,7 +165,9 @@ def answers_fully(step: StandInSpec) -> bool:
 def _with_its_bypass(edge: Dependency, target: Component) -> Iterable[Component]:
     """Return the target and, for a cache that requests can bypass, also its store."""
     bypass = cover_of_bypass(edge, target)
-    return (target,) if bypass is None or falls_short(bypass, AT_ONCE) else (target, *bypass.needs)
+    if bypass is None or falls_short(bypass, AT_ONCE):
+        return (target,)
+    return (target, *bypass.needs)
 
 
 def is_on_path(edge: Dependency, flow: Flow | None, *, entered: bool) -> bool:
@@ -181,7 +185,8 @@ def with_callers(
 ) -> dict[Component, None]:
     """Return the components, and all that lead to one of them over edges that `counts` accepts, nearest first."""
     reached = dict.fromkeys(components)
-    for component in (to_visit := list(reached)):
+    to_visit = list(reached)
+    for component in to_visit:
         for edge in component.incoming:
             if edge.source not in reached and counts(edge):
                 reached[edge.source] = None

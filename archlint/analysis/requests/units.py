@@ -285,14 +285,16 @@ class Units:
                 )
                 for fallback in filter(None, getattr(link.item, "fallbacks", ())):
                     steps.append(Step(unit, _end_of(link, fallback), "fallback", link.item, link, origins))
-        for edge in unit.component.outgoing if unit.via != "timer" else ():
-            if edge.kind == "failover_to":
-                steps += (Step(unit, Unit(standby), "fallback", edge.item, None) for standby in edge.targets)
-            elif edge.phase == "runtime" and edge.kind not in ("call", "publish", "consume", "dead_letter"):
-                origins = self._origins_taking(edge.item, unit) if isinstance(edge.item, Send) else ANY_ORIGIN
-                for target in edge.targets if origins else ():
-                    via = "host" if edge.kind == "runs_on" or isinstance(target, Datastore) else None
-                    steps.append(Step(unit, Unit(target, via), "need", edge.item, None, origins))
+        if unit.via != "timer":
+            for edge in unit.component.outgoing:
+                if edge.kind == "failover_to":
+                    steps += (Step(unit, Unit(standby), "fallback", edge.item, None) for standby in edge.targets)
+                elif edge.phase == "runtime" and edge.kind not in ("call", "publish", "consume", "dead_letter"):
+                    origins = self._origins_taking(edge.item, unit) if isinstance(edge.item, Send) else ANY_ORIGIN
+                    if origins:
+                        for target in edge.targets:
+                            via = "host" if edge.kind == "runs_on" or isinstance(target, Datastore) else None
+                            steps.append(Step(unit, Unit(target, via), "need", edge.item, None, origins))
         return steps
 
     def _origins_taking(self, item: Element | None, unit: Unit, part: str = "total") -> int:
@@ -433,7 +435,9 @@ def restriction_of(item: Element) -> tuple[str, ...]:
 
 def request_makes(send: Send, flow: Flow, *, entered: bool | None = None) -> bool | None:
     """Return whether a request of the flow that gets to the owner makes the send. None means maybe."""
-    return makes(send, flow, entered=entered) if send.made_for and causes_of(send).names else True
+    if send.made_for and causes_of(send).names:
+        return makes(send, flow, entered=entered)
+    return True
 
 
 def may_make(item: Element, flow: Flow | None, consume: Consume | None) -> bool:

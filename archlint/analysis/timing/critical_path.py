@@ -59,7 +59,9 @@ class Path:
             return part.stated_most((1 - q) / part.count)
 
         def transit_time(step: Step) -> float:
-            return step.transit.at(q) if with_transit and share_quantile(q, step.part.share) else 0.0
+            if with_transit and share_quantile(q, step.part.share):
+                return step.transit.at(q)
+            return 0.0
 
         negligible_share = (1 - q) / self._largest_fan_out
         cache_key = "stated", q, with_transit, negligible_share
@@ -423,4 +425,6 @@ def _known_request_names(flow: Flow | None, *, entered: bool) -> tuple[str, ...]
     """Return the names that are known of a request: its flow and, at the entry, its operation."""
     if flow is None:
         return ()
-    return (flow.name, flow.spec.operation) if entered and flow.spec.operation is not None else (flow.name,)
+    if entered and flow.spec.operation is not None:
+        return (flow.name, flow.spec.operation)
+    return (flow.name,)

@@ -106,7 +106,9 @@ class Latencies:
     def _transit(self, call: Call) -> Transit:
         """Return what the call spends on its way: the round trip between regions, and the proxies."""
         seconds = self._between_regions(call)
-        return Transit(seconds, self.of_proxies(call.through)) if seconds or call.through else DIRECT
+        if seconds or call.through:
+            return Transit(seconds, self.of_proxies(call.through))
+        return DIRECT
 
     def of_proxies(self, networks: Iterable[Component]) -> tuple[Quantiles, ...]:
         """Return the stated latency of each of the networks."""

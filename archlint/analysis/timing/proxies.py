@@ -67,7 +67,9 @@ def longest_wait(network: Component) -> float:
     timeout = stated(network.spec, "timeout")
     if isinstance(timeout, int | float):
         return float(timeout) or math.inf
-    return _technology_timeout(network) if isinstance(network, Network) or is_proxy(network) else math.inf
+    if isinstance(network, Network) or is_proxy(network):
+        return _technology_timeout(network)
+    return math.inf
 
 
 def _technology_timeout(network: Component) -> float:

@@ -169,8 +169,9 @@ class Retries:
                 if key is None:
                     continue
                 graph.add_edge(call, call if restriction_of(call) else (call.caller, key))
-                for outer in self._calls_passing_key(call) if restriction_of(call) else ():
-                    graph.add_edge(call, _CallOnly(outer))
+                if restriction_of(call):
+                    for outer in self._calls_passing_key(call):
+                        graph.add_edge(call, _CallOnly(outer))
                 for target in call.targets:
                     graph.add_edge((target, key), call)
         return [

@@ -102,7 +102,9 @@ def is_retried(call: Call) -> bool:
 def layers_below(call: Call) -> Sequence[RetryLayerSpec]:
     """Return the lower retry layers that repeat each try of the caller, within its timeout."""
     policy = present(call.spec.retries)
-    return [layer for layer in policy.layers if layer.attempts > 1] if policy is not None and policy.layers else ()
+    if policy is not None and policy.layers:
+        return [layer for layer in policy.layers if layer.attempts > 1]
+    return ()
 
 
 def retried_on(call: Call) -> Sequence[str]:

@@ -50,7 +50,8 @@ class Numbered(Generic[N]):
 
         def update(number: int) -> bool:
             """Add the successors' masks to the node's mask, and return whether it changed."""
-            before = mask = masks[number]
+            before = masks[number]
+            mask = before
             for successor in self.following[number]:
                 mask |= masks[successor]
             masks[number] = mask

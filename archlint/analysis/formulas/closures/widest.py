@@ -59,7 +59,8 @@ class Closures(Generic[N]):
                 marks, forks = waiting.pop(value)
                 for fork in self._forks.named(forks & ~expanded_forks):
                     for weight, (next_marks, next_forks) in self._steps.get(fork) or self._steps_from(fork, own):
-                        if (next_value := self._along(value, weight)) in waiting:
+                        next_value = self._along(value, weight)
+                        if next_value in waiting:
                             queued_marks, queued_forks = waiting[next_value]
                             waiting[next_value] = queued_marks | next_marks, queued_forks | next_forks
                         else:
