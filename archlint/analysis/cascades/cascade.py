@@ -98,32 +98,32 @@ def cascade(figures: OutageModel, loss: Loss, *, follow: bool = True, unstated: 
 
     Without `follow`, only what needs the lost parts fails, whatever load the survivors get.
     """
-    refused = refused_at_first(figures, loss)
-    state = Cascade(loss, refused, answers_after(figures, loss, refused), unstated=unstated)
+    rejected = refused_at_first(figures, loss)
+    state = Cascade(loss, rejected, answers_after(figures, loss, rejected), unstated=unstated)
     if not follow:
         return state
     for _ in range(ROUNDS):
         if not _next_round(figures, state):
             break
-        state.answers = answers_after(figures, loss, refused, pools=state.full_pools)
+        state.answers = answers_after(figures, loss, rejected, pools=state.full_pools)
     if state.overloaded and len(state.failed) > 1:
-        state.overloaded = with_last_loads(figures, loss, state.answers, refused, state.overloaded)
+        state.overloaded = with_last_loads(figures, loss, state.answers, rejected, state.overloaded)
     return state
 
 
-def _next_round(figures: OutageModel, state: Cascade) -> bool:
+def _next_round(model: OutageModel, state: Cascade) -> bool:
     """Add the components and pools that fail in this round to the state, and return whether any did."""
-    contention, overloads = _after_shedding(figures, state)
-    changed = _keep_fullest(state.full_servers, contention.connections(hanging_in(figures, state)))
-    state.occupancies = contention.occupancies(hanging_in(figures, state))
+    contention, overloads = _after_shedding(model, state)
+    changed = _keep_fullest(state.full_servers, contention.connections(hanging_in(model, state)))
+    state.occupancies = contention.occupancies(hanging_in(model, state))
     state.added = contention.added
     service_pools = (pool for occupancy in state.occupancies.values() for pool in occupancy.pools)
     changed |= _keep_fullest(state.full_pools, (*state.full_servers.values(), *service_pools))
     failing: tuple[Overloaded | OutOfSlots | Ejected, ...] = (
         *overloads,
         *_out_of_workers(state.occupancies.items()),
-        *_out_of_workers(contention.networks(hanging_in(figures, state)).items()),
-        *_find_ejections(figures, state),
+        *_out_of_workers(contention.networks(hanging_in(model, state)).items()),
+        *_find_ejections(model, state),
     )
     for failure in failing:
         if failure.refused > state.refused.get(failure.component, 0.0) + SETTLED:
@@ -138,12 +138,12 @@ def _next_round(figures: OutageModel, state: Cascade) -> bool:
     return changed
 
 
-def _after_shedding(figures: OutageModel, state: Cascade) -> tuple[Contention, list[Overloaded]]:
+def _after_shedding(model: OutageModel, state: Cascade) -> tuple[Contention, list[Overloaded]]:
     """Return this round's load and overloads. Rejected requests never reach a component's dependencies."""
     previously_rejected: dict[Component, float] = {}
     for _ in range(SHEDDERS_IN_A_ROW):
-        contention = Contention(figures, state.loss, state.answers, state.refused | previously_rejected)
-        overloads = list(_find_overloads(figures, state, contention))
+        contention = Contention(model, state.loss, state.answers, state.refused | previously_rejected)
+        overloads = list(_find_overloads(model, state, contention))
         rejected = {
             overload.component: overload.refused
             for overload in overloads
@@ -153,8 +153,8 @@ def _after_shedding(figures: OutageModel, state: Cascade) -> tuple[Contention, l
             return contention, overloads
         previously_rejected = rejected
     # In a call cycle, shedding lowers a component's own load, so the shares may not settle. Assume the worst.
-    contention = Contention(figures, state.loss, state.answers, state.refused)
-    return contention, list(_find_overloads(figures, state, contention))
+    contention = Contention(model, state.loss, state.answers, state.refused)
+    return contention, list(_find_overloads(model, state, contention))
 
 
 def _keep_fullest(fullest: dict[Call, FullPool], pools: Iterable[FullPool]) -> bool:
@@ -205,18 +205,18 @@ def uses_in(figures: OutageModel, state: Cascade) -> dict[Component, Use]:
     return {component: use for component, use in uses.items() if use is not None}
 
 
-def _serves_requests(figures: OutageModel, state: Cascade, component: Component) -> bool:
+def _serves_requests(model: OutageModel, state: Cascade, component: Component) -> bool:
     """Return whether the component is up and serves requests, rather than only messages that can wait."""
-    load = figures.capacity.load
+    load = model.capacity.load
     if component not in load.solution.handled or state.answers.is_down(component):
         return False
     return not (isinstance(component, Service) and load.only_consumes(component))
 
 
-def _find_overloads(figures: OutageModel, state: Cascade, contention: Contention) -> Iterator[Overloaded]:
+def _find_overloads(model: OutageModel, state: Cascade, contention: Contention) -> Iterator[Overloaded]:
     """Yield the components that the loss pushes over their capacity, or further over it."""
     loss = state.loss
-    load = figures.capacity.load
+    load = model.capacity.load
     healthy = load.solution
     affected = [
         _shared_capacity_of(component, loss) if isinstance(component, Topic) else component
@@ -224,15 +224,15 @@ def _find_overloads(figures: OutageModel, state: Cascade, contention: Contention
         if loss.domains or loss.gone(component) or _has_grown(arriving, healthy.arriving.get(component))
     ]
     for component in dict.fromkeys(affected):
-        if not _serves_requests(figures, state, component):
+        if not _serves_requests(model, state, component):
             continue
-        use = use_after(figures, loss, component, contention.offered)
+        use = use_after(model, loss, component, contention.offered)
         if use is None or not exceeds(use.load, use.capacity):
             continue
         before = use_at_peak(component, load) or Use(0.0, math.inf)  # it was idle
         if exceeds(use.load, use.capacity * before.share):
-            refused = 1.0 - use.capacity / use.load if serves_under_overload(component) else 1.0
-            yield Overloaded(component, before.load, use, refused, contention.gets_retries(component))
+            rejected = 1.0 - use.capacity / use.load if serves_under_overload(component) else 1.0
+            yield Overloaded(component, before.load, use, rejected, contention.gets_retries(component))
 
 
 def _shared_capacity_of(topic: Topic, loss: Loss) -> Component:
@@ -263,17 +263,17 @@ def _out_of_workers(occupancies: Iterable[tuple[Component, Occupancy]]) -> Itera
             )
 
 
-def _find_ejections(figures: OutageModel, state: Cascade) -> Iterator[Ejected]:
+def _find_ejections(model: OutageModel, state: Cascade) -> Iterator[Ejected]:
     """Yield the services whose balancers eject healthy instances because requests wait for the slow part."""
     if not state.loss.slow:
         return
     ejectable = [caller for caller in state.answers.callers if ejecting(caller)]
     if not ejectable:
         return
-    delays = delays_in(figures, state)
+    delays = delays_in(model, state)
     for service in ejectable:
-        if count := instances_left(figures, state.loss, service, strained=False):
-            yield from ejected(service, count, delays, figures.capacity.load)
+        if count := instances_left(model, state.loss, service, strained=False):
+            yield from ejected(service, count, delays, model.capacity.load)
 
 
 def has_capacity(component: Component) -> bool:
@@ -308,11 +308,11 @@ def strained(figures: OutageModel, end: Cascade) -> list[Component]:
     return [component for component in candidates if component not in failed and not answers.is_down(component)]
 
 
-def _loses_capacity(figures: OutageModel, loss: Loss, component: Component) -> bool:
+def _loses_capacity(model: OutageModel, loss: Loss, component: Component) -> bool:
     if isinstance(component, Service):
         return True
-    after = use_after(figures, loss, component, lambda _: _PROBE_LOAD)
-    before = use_after(figures, Loss(), component, lambda _: _PROBE_LOAD)
+    after = use_after(model, loss, component, lambda _: _PROBE_LOAD)
+    before = use_after(model, Loss(), component, lambda _: _PROBE_LOAD)
     return after != before
 
 

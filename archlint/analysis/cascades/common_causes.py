@@ -25,7 +25,7 @@ class CommonCauses:
     """The extra unavailability from common-cause failures, for the flows of a run."""
 
     def __init__(self, figures: OutageModel) -> None:
-        self._figures = figures
+        self._model = figures
         self._choices: dict[Component, dict[Dependency, tuple[Component, ...]]] = {}
         for component in figures.losses.components:
             for edge in component.outgoing:
@@ -51,15 +51,15 @@ class CommonCauses:
         self, availability: FlowAvailability, counted: Iterable[Component], needed: Mapping[Element, float]
     ) -> dict[object, float]:
         """Return the extra failing share for each component's instances, and for each kind of failure domain."""
-        figures = self._figures
+        model = self._model
         added = dict[object, float]()
         # Components with the same replicas in the same domains share one result.
         by_placement: dict[tuple[int, int], list[tuple[str | None, float]]] = {}
         for component in filter(needed.__contains__, counted):
-            placed = id(figures.parts.own(component)), id(figures.losses.shares(component))
+            placed = id(model.parts.own(component)), id(model.losses.shares(component))
             if placed not in by_placement:
                 by_placement[placed] = list(
-                    _extra_downtime_of_copies(figures, component, needed, availability.common_causes)
+                    _extra_downtime_of_copies(model, component, needed, availability.common_causes)
                 )
             for kind, extra in by_placement[placed]:
                 key = kind or component
@@ -70,22 +70,22 @@ class CommonCauses:
         self, flow: Flow, counted: Mapping[Component, None], needed: Mapping[Element, float]
     ) -> dict[object, float]:
         """Return the extra failing share for each group of alternative targets on the flow's path."""
-        figures = self._figures
+        model = self._model
         added = dict[object, float]()
         for component in filter(needed.__contains__, self._choices):
             for edge, group in self._choices[component].items():
                 if not all(member in counted and member not in needed for member in group):
                     continue
                 if is_on_path(edge, flow, entered=component is flow.entry):
-                    cause = stated_common_cause(figures, group)
-                    extra = _extra_downtime_of_group(figures, group, USUAL_COMMON_CAUSE if cause is None else cause)
+                    cause = stated_common_cause(model, group)
+                    extra = _extra_downtime_of_group(model, group, USUAL_COMMON_CAUSE if cause is None else cause)
                     key = frozenset(group)
                     added[key] = max(added.get(key, 0.0), needed[component] * share_of(edge, None) * extra)
         return added
 
 
 def _extra_downtime_of_copies(
-    figures: OutageModel,
+    model: OutageModel,
     component: Component,
     needed: Mapping[Element, float],
     causes: Mapping[frozenset[Domain], float],
@@ -95,23 +95,23 @@ def _extra_downtime_of_copies(
     Domains are keyed by kind, because one cause hits the zones of all components. The stated `causes` are already part
     of the availability.
     """
-    replicas = figures.parts.own(component)
-    downtime = time_lost(figures, component)
+    replicas = model.parts.own(component)
+    downtime = time_lost(model, component)
     if not isinstance(replicas, Copies) or downtime is None:
         return
     yield None, downtime.high - downtime.low
-    spread = [domain for domain in figures.losses.shares(component) if domain in replicas.domains]
+    spread = [domain for domain in model.losses.shares(component) if domain in replicas.domains]
     for kind in dict.fromkeys(domain.kind for domain in spread):
         group: tuple[Domain, ...] = tuple(domain for domain in spread if domain.kind == kind)
         already_failing = max(needed.get(domain, 0.0) for domain in group)
         if len(group) > 1:
             stated_cause = max((cause for domains, cause in causes.items() if domains.issuperset(group)), default=0.0)
-            worst_case = _extra_downtime_of_group(figures, group, 1 - replicas.common.low)
-            declared = _extra_downtime_of_group(figures, group, stated_cause)
+            worst_case = _extra_downtime_of_group(model, group, 1 - replicas.common.low)
+            declared = _extra_downtime_of_group(model, group, stated_cause)
             yield kind, (1 - already_failing) * (worst_case - declared)
 
 
-def _extra_downtime_of_group(figures: OutageModel, group: tuple[Element, ...], cause: float) -> float:
+def _extra_downtime_of_group(model: OutageModel, group: tuple[Element, ...], cause: float) -> float:
     """Return how much the common-cause share `cause` adds to the time in which the whole group is down."""
-    times = [ends.high for member in group if (ends := time_lost(figures, member)) is not None]
+    times = [ends.high for member in group if (ends := time_lost(model, member)) is not None]
     return max(0.0, all_lost(times, cause) - all_lost(times, 0.0)) if len(times) == len(group) else 0.0

@@ -61,14 +61,14 @@ class Contention:
     def __init__(
         self, figures: OutageModel, loss: Loss, answers: FailureRates, refused: Mapping[Component, float]
     ) -> None:
-        self._figures = figures
+        self._model = figures
         self._loss = loss
         self._answers = answers
         self._load = figures.capacity.load
-        tries = figures.amplification.relayed if loss.slow else figures.amplification.of_errors
-        self._traffic = ShiftedTraffic(self._load.systems, answers, tries, refused)
+        attempts = figures.amplification.relayed if loss.slow else figures.amplification.of_errors
+        self._traffic = ShiftedTraffic(self._load.systems, answers, attempts, refused)
         self._call_rates_cache: dict[Caller, tuple[dict[Call, float], dict[Route, float]]] = {}
-        self.now = shifted(self._load, answers, tries, refused)
+        self.now = shifted(self._load, answers, attempts, refused)
         self._refused = refused
 
     def offered(self, component: Component) -> Amount:
@@ -79,8 +79,8 @@ class Contention:
         """Return whether retries of failed requests add to the component's load."""
         if self.added.get(component, 0.0) <= 0:
             return False
-        first_tries = self._without_retries.arriving[component]
-        return exceeds(self.now.arriving[component].total.value, first_tries.total.value)
+        first_attempts = self._without_retries.arriving[component]
+        return exceeds(self.now.arriving[component].total.value, first_attempts.total.value)
 
     @cached_property
     def _without_retries(self) -> Solution:
@@ -148,7 +148,7 @@ class Contention:
 
     def _waiting_requests(self, call: Call, rate: float, delays: Delays) -> float:
         """Return how many requests wait for the call at the same time; 0 if a circuit breaker ends the wait."""
-        if not rate or can_trip(call, self._figures.capacity) is not False:
+        if not rate or can_trip(call, self._model.capacity) is not False:
             return 0.0
         return requests_making(call, rate) * min(mean(delays.of_admitted(call)), request_limit_on(call))
 
@@ -200,7 +200,7 @@ class Contention:
         """Return the caller's number of instances after the loss, or None if that is unknown."""
         if isinstance(caller, Job):
             return caller.spec.replicas or 1
-        return instances_left(self._figures, self._loss, caller, strained=self._is_strained(caller))
+        return instances_left(self._model, self._loss, caller, strained=self._is_strained(caller))
 
     @cached_property
     def _demands(self) -> dict[Service, Demand]:
@@ -223,7 +223,7 @@ class Contention:
 
     def _is_strained(self, caller: Component) -> bool:
         """Return whether the caller gets more load, or has fewer instances, after the loss."""
-        return self.added.get(caller, 0.0) > 0 or loses_instances(self._figures, self._loss, caller)
+        return self.added.get(caller, 0.0) > 0 or loses_instances(self._model, self._loss, caller)
 
     def _request_rate(self, caller: Component) -> float:
         """Return the caller's requests a second after the loss."""
@@ -241,8 +241,8 @@ class Contention:
         answered: dict[Route, float] = {}
         for call, rate in rates.items():
             for target, times in self._traffic.asked(call):
-                tries = rate * times * (self._share_not_counted_by_cache(call) if target in call.targets else 1.0)
-                answered[call, target] = answered.get((call, target), 0.0) + tries
+                attempts = rate * times * (self._share_not_counted_by_cache(call) if target in call.targets else 1.0)
+                answered[call, target] = answered.get((call, target), 0.0) + attempts
         self._call_rates_cache[caller] = rates, answered
         return rates, answered
 
@@ -252,7 +252,7 @@ class Contention:
             publish = edge.item
             if not isinstance(publish, Publish):
                 continue
-            if call := self._figures.losses.graph.awaited_on(edge):
+            if call := self._model.losses.graph.awaited_on(edge):
                 messages_per_request = max(1.0, publish.spec.per_request or 1.0, publish.spec.batch or 1)
                 yield call, self._send_rate(publish, requests) / messages_per_request
 
@@ -277,12 +277,12 @@ class Contention:
 
     def _mean_waits(self, hanging: Hanging) -> dict[Call, float]:
         """Return the mean wait in seconds of each call that waits. If flows differ, they are weighted by rate."""
-        figures = self._figures
+        model = self._model
         delays = self._delays(hanging)
         waits = {call: mean(wait) for call, wait in delays.of_call.items()}
         if any(seconds and restriction_of(call) for call, seconds in waits.items()):
             weighted: dict[Call, list[tuple[float, float]]] = {}
-            for system in figures.losses.systems.values():
+            for system in model.losses.systems.values():
                 for flow in system.flows.values():
                     if flow.entry not in self._answers.callers:
                         continue
@@ -297,18 +297,18 @@ class Contention:
         return {call: seconds for call, seconds in waits.items() if seconds}
 
     def _delays(self, hanging: Hanging) -> Delays:
-        figures = self._figures
-        return Delays(self._answers, figures.losses.graph, figures.capacity, figures.retries, None, hanging=hanging)
+        model = self._model
+        return Delays(self._answers, model.losses.graph, model.capacity, model.retries, None, hanging=hanging)
 
     def _pooled_background_calls(self) -> Iterator[Call]:
         """Yield the calls that hold no slot of their caller, but do hold connections of their pool."""
         calls = (call for demand in self._demands.values() for call in demand.rates if call.spec.pool is not None)
-        return (call for call in calls if not holds_a_slot(call) and can_trip(call, self._figures.capacity) is False)
+        return (call for call in calls if not holds_a_slot(call) and can_trip(call, self._model.capacity) is False)
 
     def _calls_filling_bulkheads(self) -> Iterator[Call]:
         """Yield the calls that fill their bulkhead. Most of their requests are refused, but the others hold slots."""
         calls = (call for service in self._demands for call in service.calls if holds_a_slot(call))
-        return (call for call in calls if fills_its_bulkhead(call, self._figures.capacity))
+        return (call for call in calls if fills_its_bulkhead(call, self._model.capacity))
 
 
 def has_slots_or_pools(service: Service) -> bool:

@@ -38,7 +38,7 @@ class Timely:
     """The answers that reach the users of the entries while they still wait. All entries share the computation."""
 
     def __init__(self, figures: OutageModel, end: Cascade, entries: Iterable[Entry]) -> None:
-        self._figures = figures
+        self._model = figures
         self._end = end
         self.delays = delays_in(figures, end)
         shared = list(_expired_calls(self.delays, end.answers))
@@ -58,7 +58,7 @@ class Timely:
         if fully not in self._answers:
             end = self._end
             self._answers[fully] = answers_after(
-                self._figures, end.loss, end.refused, fully=fully, late=self._late, pools=end.full_pools
+                self._model, end.loss, end.refused, fully=fully, late=self._late, pools=end.full_pools
             )
         return self._answers[fully]
 

@@ -140,15 +140,15 @@ def _needed_by(call: Call) -> list[Component]:
     return components
 
 
-def _state_after_loss(figures: OutageModel, lost: Component) -> tuple[FailureRates, Solution]:
+def _state_after_loss(model: OutageModel, lost: Component) -> tuple[FailureRates, Solution]:
     """Return the failure rates and the loads right after the loss."""
     from archlint.analysis.cascades.cascade import Loss, cascade
     from archlint.analysis.cascades.shifted_load import shifted
     from archlint.analysis.formulas.chances import Effort
 
     # Each loss has its own budget, so that the order of the losses changes nothing.
-    end = cascade(replace(figures, effort=Effort()), Loss((lost,)), follow=False)
-    return end.answers, shifted(figures.capacity.load, end.answers, lambda _: 1.0, end.refused)
+    end = cascade(replace(model, effort=Effort()), Loss((lost,)), follow=False)
+    return end.answers, shifted(model.capacity.load, end.answers, lambda _: 1.0, end.refused)
 
 
 def _first_overloads(

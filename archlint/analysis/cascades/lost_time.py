@@ -40,7 +40,7 @@ class LostTimes:
 
     def __init__(self, figures: OutageModel, fates: SharedFate, leaders: Set[Component] = frozenset()) -> None:
         self._leaders = leaders
-        self._figures = figures
+        self._model = figures
         self._fates = fates
         self._alone: dict[Element, Ends | None] = {}
         self._longer: dict[tuple[Element, float], float | None] = {}
@@ -55,7 +55,7 @@ class LostTimes:
             return None
         if len(downtimes) == 1:
             return downtimes[0]
-        cause = stated_common_cause(self._figures, elements)
+        cause = stated_common_cause(self._model, elements)
         low = [ends.low for ends in downtimes]
         high = [ends.high for ends in downtimes]
         return Ends(all_lost(low, cause or 0.0), all_lost(high, USUAL_COMMON_CAUSE if cause is None else cause))
@@ -78,7 +78,7 @@ class LostTimes:
         time = failover_time(component)
         if time is None and stated(component.spec, "failover.automatic") is False:
             return None
-        seconds = given(self._figures.parts.repair(Leader(component))) if time is None else time.seconds
+        seconds = given(self._model.parts.repair(Leader(component))) if time is None else time.seconds
         # As in the availability of a flow, an outage of unknown length lasts as long as that of a zone.
         later = self._share_longer_than(element, seconds, assume_length=True)
         return None if later is None else 1.0 - later
@@ -89,7 +89,7 @@ class LostTimes:
         A component fails itself, and with the domains that contain nothing else. Each cause is weighted by its
         downtime.
         """
-        parts = self._figures.parts
+        parts = self._model.parts
         if isinstance(element, Domain) and parts.figure_of_domain(element) is None:
             return None
         domains = () if isinstance(element, Domain) else self._exclusive_domains(element)
@@ -98,7 +98,7 @@ class LostTimes:
             brief = parts.figure_of_whole(Brief(cause if isinstance(cause, Domain) else Own(cause), 0.0, seconds))
             if brief is None or (brief.missing and not assume_length):
                 return None
-            down = time_lost(self._figures, cause)
+            down = time_lost(self._model, cause)
             weighted.append((0.0 if down is None else down.low, 1.0 - brief.usual))
         total = math.fsum(down for down, _ in weighted)
         if not total:
@@ -108,11 +108,11 @@ class LostTimes:
 
     def _downtime_with_domains(self, element: Element) -> Ends | None:
         """Return the element's share of downtime, including that of the domains which contain nothing else."""
-        downtime = time_lost(self._figures, element)
+        downtime = time_lost(self._model, element)
         if downtime is None or isinstance(element, Domain):
             return downtime
-        domain_estimates = map(self._figures.parts.figure_of_domain, self._exclusive_domains(element))
-        up = math.prod(figure.usual for figure in domain_estimates if figure is not None)
+        domain_estimates = map(self._model.parts.figure_of_domain, self._exclusive_domains(element))
+        up = math.prod(estimate.usual for estimate in domain_estimates if estimate is not None)
         up *= self._leader_availability(element) * self._topic_availability(element)
         return Ends(1 - (1 - downtime.low) * up, 1 - (1 - downtime.high) * up)
 
@@ -120,7 +120,7 @@ class LostTimes:
         """Return the availability of the broker's topics that requests need. Topics are listed as the broker."""
         topics = broker.topics.values() if isinstance(broker, Broker) else ()
         needed = (topic for topic in topics if any(edge.fails_requests for edge in topic.incoming))
-        downtimes = (time_lost(self._figures, topic) for topic in needed)
+        downtimes = (time_lost(self._model, topic) for topic in needed)
         return math.prod(1.0 - down.low for down in downtimes if down is not None)
 
     def share_for_reads(self, store: Component) -> float:
@@ -132,8 +132,8 @@ class LostTimes:
 
     def _leader_availability(self, store: Component) -> float:
         """Return the availability of the store's leader, as far as `time_lost` doesn't include it."""
-        losses = self._figures.losses
-        parts = self._figures.parts
+        losses = self._model.losses
+        parts = self._model.parts
         serves_reads = store in losses.read_groups
         if parts.figure_of_whole(Own(store)) is not None or (serves_reads and store not in self._leaders):
             return 1.0
@@ -147,12 +147,12 @@ class LostTimes:
         component = elements[0]
         if len(elements) > 1 or isinstance(component, Domain):
             return ()
-        already_included = self._figures.parts.whole_domains(component)
+        already_included = self._model.parts.whole_domains(component)
         return tuple(domain for domain in self._exclusive_domains(component) if domain not in already_included)
 
     def _exclusive_domains(self, component: Component) -> list[Domain]:
         """Return the domains that contain only this component and have a known availability."""
-        parts = self._figures.parts
+        parts = self._model.parts
         exclusive = (domain for domain in parts.domains_beside(component) if self._fates.of(domain) is component)
         return [domain for domain in exclusive if parts.figure_of_domain(domain) is not None]
 
@@ -183,12 +183,12 @@ def stated_common_cause(figures: OutageModel, elements: Sequence[Element]) -> fl
 def time_lost(figures: OutageModel, element: Element) -> Ends | None:
     """Return the share of time in which the element itself is down, or None if that is unknown."""
     if isinstance(element, Domain):
-        figure = figures.parts.figure_of_domain(element)
-        return None if figure is None else Ends(1 - figure.usual, 1 - figure.usual)
+        estimate = figures.parts.figure_of_domain(element)
+        return None if estimate is None else Ends(1 - estimate.usual, 1 - estimate.usual)
     part = figures.parts.of(Own(element))
-    figure = figures.parts.figure_of_whole(Own(element))
-    if figure is not None:
-        return None if figure.basis == "unknown" else Ends(1 - figure.usual, 1 - figure.usual)
+    estimate = figures.parts.figure_of_whole(Own(element))
+    if estimate is not None:
+        return None if estimate.basis == "unknown" else Ends(1 - estimate.usual, 1 - estimate.usual)
     if not isinstance(part, Copies):
         return None
     needed = part.placement.needed

@@ -151,17 +151,17 @@ def _for_reader(stop: Stops, part: float) -> Stops:
     return replace(stop, uncovered=stop.uncovered and stop.uncovered * part, reads_replicas=True)
 
 
-def _add_failovers(figures: OutageModel, sets: MinimalSets, stops_by_set: dict[_LossSet, list[Stops]]) -> None:
+def _add_failovers(model: OutageModel, sets: MinimalSets, stops_by_set: dict[_LossSet, list[Stops]]) -> None:
     """Count each loss only until its failover ends, and add the domains whose loss needs a manual failover."""
-    for component in [component for component in figures.losses.components if (component,) in stops_by_set]:
+    for component in [component for component in model.losses.components if (component,) in stops_by_set]:
         stops = stops_by_set[(component,)]
         targets = failover_targets(component)
-        for domain in _places_of_manual_failover(figures, component):
+        for domain in _places_of_manual_failover(model, component):
             if sets.fates.of(domain) is domain:
-                is_whole = figures.losses.shares(component)[domain].whole
+                is_whole = model.losses.shares(component)[domain].whole
                 waiting = [stop for stop in stops if is_whole or not stop.reads_replicas]
                 _add_further_stops(stops_by_set, (domain,), waiting, sets.times.until_failover(domain, component))
-        if not targets or figures.parts.includes_failover(component):
+        if not targets or model.parts.includes_failover(component):
             continue
         del stops_by_set[(component,)]
         _add_further_stops(stops_by_set, (component,), stops, sets.times.until_failover(component, component))
@@ -171,13 +171,13 @@ def _add_failovers(figures: OutageModel, sets: MinimalSets, stops_by_set: dict[_
             _add_further_stops(stops_by_set, pair, [stop for stop in stops if stop.entry not in stopped_alone], 1.0)
 
 
-def _places_of_manual_failover(figures: OutageModel, component: Component) -> Iterator[Domain]:
+def _places_of_manual_failover(model: OutageModel, component: Component) -> Iterator[Domain]:
     """Yield the domains after whose loss the component is down until people have switched to a copy or a standby."""
     if stated(component.spec, "failover.automatic") is not False:
         return
-    for domain in figures.losses.shares(component):
-        end = cascade(figures, loss_of((domain,)), follow=False)
-        is_switched = component in failing_over(figures, end) and not fails_over_within_region(component, domain.kind)
+    for domain in model.losses.shares(component):
+        end = cascade(model, loss_of((domain,)), follow=False)
+        is_switched = component in failing_over(model, end) and not fails_over_within_region(component, domain.kind)
         if end.answers.is_down(component) or is_switched:
             yield domain
 
@@ -331,18 +331,18 @@ class MinimalSets:
     def _stopping_after(self, seconds: float) -> Stopping:
         """Return the solver for the moment `seconds` into an outage."""
         if seconds not in self._later:
-            figures = self._at_once.figures
-            later = replace(figures, losses=figures.losses.after(seconds), without={})
+            model = self._at_once.figures
+            later = replace(model, losses=model.losses.after(seconds), without={})
             self._later[seconds] = Stopping(later, self.fates)
         return self._later[seconds]
 
 
 def _exact_impacts(
-    figures: OutageModel, entry: Entry, sets: Mapping[_LossSet, _Impact]
+    model: OutageModel, entry: Entry, sets: Mapping[_LossSet, _Impact]
 ) -> Iterator[tuple[_LossSet, _Impact]]:
     """Yield each set that fails some requests of the entry, with the range of the share that fails."""
     for elements, widest in sets.items():
-        ends = failing_between(figures, entry, elements)
+        ends = failing_between(model, entry, elements)
         if ends.high > 0:
             yield elements, (ends.high, ends.low if ends.low < ends.high else None, 1.0)
         elif len(elements) == 1 and isinstance(elements[0], Component) and failover_targets(elements[0]):
@@ -443,7 +443,7 @@ def failing_between(
 
 
 def _add_cascades(
-    figures: OutageModel,
+    model: OutageModel,
     entries: Sequence[Flow | Component],
     fates: SharedFate,
     stops_by_set: dict[_LossSet, list[Stops]],
@@ -454,21 +454,21 @@ def _add_cascades(
 
     With `times`, the requests that fail once cached answers have expired count too.
     """
-    tried, rest = _split_by_budget(figures, fates, work)
+    tried, rest = _split_by_budget(model, fates, work)
     for element in tried:
-        end = cascade(figures, loss_of((element,)))
+        end = cascade(model, loss_of((element,)))
         if not end.failed:
             continue
         stops = {stop.entry: stop for stop in stops_by_set.get((element,), ())}
         paths = FailingPaths(end.answers)
         shares = ((entry, end.answers.failing(entry)) for entry in entries)
         worse = {
-            entry: Stops(entry, share, _overload_behind(figures, end, paths, entry))
+            entry: Stops(entry, share, _overload_behind(model, end, paths, entry))
             for entry, share in shares
             if share > _immediate_share(stops.get(entry)) + 1e-6
         }
         if worse and times is not None:
-            worse |= {stop.entry: stop for stop in _after_expiry(figures, end, element, worse.values(), times)}
+            worse |= {stop.entry: stop for stop in _after_expiry(model, end, element, worse.values(), times)}
         if worse:
             stops_by_set[(element,)] = list((stops | worse).values())
             _drop_pairs_with(stops_by_set, element, worse)
@@ -476,14 +476,14 @@ def _add_cascades(
 
 
 def _after_expiry(
-    figures: OutageModel, end: Cascade, element: Element, stops: Iterable[Stops], times: LostTimes
+    model: OutageModel, end: Cascade, element: Element, stops: Iterable[Stops], times: LostTimes
 ) -> Iterator[Stops]:
     """Yield the stops that grow when the cached answers in front of an overloaded component expire."""
-    age = max((age for _, age in cached_for(figures, end) if age < math.inf), default=0.0)
+    age = max((age for _, age in cached_for(model, end) if age < math.inf), default=0.0)
     partial_stops = [stop for stop in stops if stop.share < 1]
     if not age or not partial_stops:
         return
-    later = cascade(figures, replace(end.loss, age=age)).answers
+    later = cascade(model, replace(end.loss, age=age)).answers
     for stop in partial_stops:
         share = later.failing(stop.entry)
         if share > stop.share and (impact := _impact_after(times, (element,), share, age)):
@@ -491,7 +491,7 @@ def _after_expiry(
             yield replace(stop, share=share, uncovered=uncovered)
 
 
-def _overload_behind(figures: OutageModel, end: Cascade, paths: FailingPaths, entry: Entry) -> Component:
+def _overload_behind(model: OutageModel, end: Cascade, paths: FailingPaths, entry: Entry) -> Component:
     """Return the overloaded component that stops the entry. Retries only follow a failure, so they aren't its cause."""
     first, *others = end.failed
     if not others:
@@ -499,23 +499,23 @@ def _overload_behind(figures: OutageModel, end: Cascade, paths: FailingPaths, en
     overload = end.overloaded.get(paths.of(entry)[-1])
     if overload is not None and not overload.includes_retries:
         return overload.component
-    reached = {*reach([start_of(entry)], figures.losses.graph), *getattr(entry, "through", ())}
+    reached = {*reach([start_of(entry)], model.losses.graph), *getattr(entry, "through", ())}
     return next(filter(reached.__contains__, end.failed), first)
 
 
-def _split_by_budget(figures: OutageModel, fates: SharedFate, work: int) -> tuple[list[Element], list[Element]]:
+def _split_by_budget(model: OutageModel, fates: SharedFate, work: int) -> tuple[list[Element], list[Element]]:
     """Return the losses whose cascades fit the budget, and the others. Both are empty if nothing can overload."""
-    if not has_capacities(figures):
+    if not has_capacities(model):
         return [], []
     components = [
         component
-        for component in figures.losses.components
+        for component in model.losses.components
         if component.host is component and not isinstance(component, Outside)
     ]
     domains = dict.fromkeys(
         domain
         for component in components
-        for domain in figures.losses.shares(component)
+        for domain in model.losses.shares(component)
         if isinstance(fates.of(domain), Domain)
     )
     elements: list[Element] = [*domains, *sorted(components, key=lambda component: not _moves_load(component))]

@@ -128,22 +128,22 @@ def occupancy(demand: Demand) -> Occupancy:
         for call in dict.fromkeys((*demand.calls, *waiting))
         if waiting.get(call) or exceeds(busy.get(call, 0.0), healthy.get(call, 0.0))
     ]
-    held_slots = {
+    held_workers = {
         call: waiting.get(call, 0.0) + busy.get(call, 0.0) / max(1, call.spec.parallel) for call in slow_calls
     }
     pools = []
     for calls, pool in _full_pools(demand, waiting, slow_calls):
         pools.append(pool)
         # A full pool holds one worker per connection, plus those queued for one. Count them once, at its busiest call.
-        held_slots.update(dict.fromkeys(calls, 0.0))
-        held_slots[pool.call] = min(pool.size + pool.rate * pool.wait, _bulkhead_places(calls, demand.count))
-    held_slots = {call: slots for call, slots in held_slots.items() if call.follows_request}
+        held_workers.update(dict.fromkeys(calls, 0.0))
+        held_workers[pool.call] = min(pool.size + pool.rate * pool.wait, _bulkhead_places(calls, demand.count))
+    held_workers = {call: workers for call, workers in held_workers.items() if call.follows_request}
     # The healthy duration of these calls is part of the service time, so don't count it twice.
-    counted_twice = in_sequence({call: healthy.get(call, 0.0) / max(1, call.spec.parallel) for call in held_slots})
-    slots_per_instance = stated(demand.service.spec, "capacity.concurrency")
+    counted_twice = in_sequence({call: healthy.get(call, 0.0) / max(1, call.spec.parallel) for call in held_workers})
+    workers_per_instance = stated(demand.service.spec, "capacity.concurrency")
     return Occupancy(
-        None if slots_per_instance is None else float(slots_per_instance) * demand.count,
-        {call: slots for call, slots in held_slots.items() if slots},
+        None if workers_per_instance is None else float(workers_per_instance) * demand.count,
+        {call: workers for call, workers in held_workers.items() if workers},
         max(0.0, demand.requests * slot_time(demand.service) - counted_twice),
         tuple(pools),
     )
@@ -274,12 +274,12 @@ def _full_pools(
 
     A pool that is too small even without a failure isn't reported here.
     """
-    slots = stated(demand.service.spec, "capacity.concurrency") or math.inf
+    workers = stated(demand.service.spec, "capacity.concurrency") or math.inf
     for calls in _pools_with_a_size(demand.calls):
         per_instance = connections_of_one(calls[0], stated(calls[0].spec, "pool.size"))
         siblings = dict.fromkeys(sibling for call in calls for sibling in made_while_kept(call))
         held_for_others = math.fsum(waiting.get(sibling, 0.0) for sibling in siblings)
-        if per_instance >= slots:
+        if per_instance >= workers:
             continue  # every worker can have its own connection
         is_affected = demand.strained or held_for_others or any(call in slower for call in calls)
         if not is_affected:
@@ -296,8 +296,8 @@ def _full_pools(
             limit = stated(busiest.spec, "pool.acquire_timeout")
             wait = min(limit if isinstance(limit, float | int) else math.inf, request_limit_on(busiest))
             is_queue_unbounded = wait == _bulkhead_places(calls, demand.count) == math.inf
-            refused = 1.0 if is_queue_unbounded else 1.0 - size / needed
-            yield calls, FullPool(busiest, tuple(routes), math.fsum(routes.values()), needed, size, wait, refused)
+            rejected = 1.0 if is_queue_unbounded else 1.0 - size / needed
+            yield calls, FullPool(busiest, tuple(routes), math.fsum(routes.values()), needed, size, wait, rejected)
 
 
 @once

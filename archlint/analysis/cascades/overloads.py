@@ -47,8 +47,8 @@ def with_last_loads(
     collapsed = {part for part, overload in overloads.items() if overload.refused >= 1}
     rejecting = {**refused, **{part: 0.0 for part in collapsed if not isinstance(part, Cache)}}
 
-    def amounts_with(tries: Callable[[Call], float]) -> Amounts:
-        now = shifted(load, answers, tries, rejecting, lambda part: part not in collapsed and answers.is_down(part))
+    def amounts_with(attempts: Callable[[Call], float]) -> Amounts:
+        now = shifted(load, answers, attempts, rejecting, lambda part: part not in collapsed and answers.is_down(part))
         return lambda part: offered(load.solution, part, now.arriving[part])
 
     first_attempts = amounts_with(lambda _: 1.0)

@@ -127,6 +127,6 @@ def short_of_connections(
             if limit.wait or strained or connects_on_demand(call):
                 gives_up = min(call.timeout or math.inf, request_limit_on(call))
                 # If the caller gives up before the server does, every queued call times out.
-                refused = 1.0 - size / needed if limit.wait < gives_up else 1.0
+                rejected = 1.0 - size / needed if limit.wait < gives_up else 1.0
                 routes = tuple((call, target) for target in call.targets)
-                yield FullPool(call, routes, uses[call].rate, needed, size, min(limit.wait, gives_up), refused, server)
+                yield FullPool(call, routes, uses[call].rate, needed, size, min(limit.wait, gives_up), rejected, server)

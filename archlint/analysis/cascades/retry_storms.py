@@ -87,16 +87,16 @@ def _has_deadline_or_cancellation(storm: Storm, amplification: Amplification) ->
 def _overload_inputs(target: Component, amplification: Amplification) -> tuple[Derived[float], ...]:
     """Return the arguments of `Overload`: load, attempts per request, capacity, longest wait and timeout."""
     load = amplification.capacity.load.requests(target)
-    tries = amplification.tries_at(target)
+    attempts = amplification.tries_at(target)
     server = with_capacity(target)
     if server is not target:  # its other stores keep their usual load
         store_load = load
         load = amplification.capacity.load.requests(server)
-        tries = combine(
-            lambda store_tries, store_rate, server_rate: (
-                1 + (store_tries - 1) * store_rate / server_rate if server_rate else store_tries
+        attempts = combine(
+            lambda store_attempts, store_rate, server_rate: (
+                1 + (store_attempts - 1) * store_rate / server_rate if server_rate else store_attempts
             ),
-            tries,
+            attempts,
             store_load,
             load,
         )
@@ -104,7 +104,7 @@ def _overload_inputs(target: Component, amplification: Amplification) -> tuple[D
         capacity, wait = _capacity_and_wait_of_service(target)
     else:
         capacity, wait = _capacity_and_wait_of_store(server, amplification)
-    return load, tries, capacity, wait, amplification.shortest_timeout(target)
+    return load, attempts, capacity, wait, amplification.shortest_timeout(target)
 
 
 def _capacity_and_wait_of_service(service: Service) -> tuple[Derived[float], Derived[float]]:

@@ -89,11 +89,13 @@ class Balancer:
             ejected = min(lost, math.floor(self.ejection.max_share * instances + 1e-9))
             instances = instances - ejected
             lost = lost - ejected
-        tries = self.tries(instances) if notices and self.changes_instance and self.retries_on(failure, writes) else 1
-        if hangs and tries > 1 and deadline < math.inf:
-            tries = min(tries, math.ceil(deadline / self.timeout))
+        attempts = (
+            self.tries(instances) if notices and self.changes_instance and self.retries_on(failure, writes) else 1
+        )
+        if hangs and attempts > 1 and deadline < math.inf:
+            attempts = min(attempts, math.ceil(deadline / self.timeout))
         # A request fails if every attempt, each on a different instance, hits a lost one.
-        return math.prod(max(0, lost - tried) / (instances - tried) for tried in range(min(tries, lost + 1)))
+        return math.prod(max(0, lost - tried) / (instances - tried) for tried in range(min(attempts, lost + 1)))
 
     def ejected_share(
         self, instances: int, failing_rate: float, failure: Failure = "timeout", total_rate: float | None = None
@@ -110,8 +112,8 @@ class Balancer:
         wait = self.timeout if failure == "timeout" else 0.0
         if instances < 2 or wait == math.inf or not failing_rate:
             return 0.0  # no balancer ejects its only instance
-        tries = min(instances, self.tries(instances)) if self.retries_on(failure) else 1
-        failure_rate = failing_rate * tries
+        attempts = min(instances, self.tries(instances)) if self.retries_on(failure) else 1
+        failure_rate = failing_rate * attempts
         # The chance that another failure follows within the window or, without one, on the next request.
         if ejection.window is not None:
             repeat_chance = min(1.0, failure_rate / instances * ejection.window / max(1, ejection.failures - 1))
@@ -119,7 +121,7 @@ class Balancer:
             repeat_chance = min(1.0, failing_rate / (total_rate or failing_rate))
         ejection_rate = failure_rate / ejection.failures * repeat_chance ** (ejection.failures - 1)
         time_to_reach_all = max(
-            wait, min(tries * wait, math.sqrt(2 * instances * ejection.failures * wait / failing_rate))
+            wait, min(attempts * wait, math.sqrt(2 * instances * ejection.failures * wait / failing_rate))
         )
         time_out_of_service = ejection.time + wait
         return (
@@ -148,12 +150,12 @@ def tries_on_the_path(call: Call, failures: Container[str]) -> int:
     if balancer is None or (balancer.network is call.caller and call.spec.retries is not None):
         return 1
     is_stated = not assumed_of(balancer.network, "retries.attempts")
-    tries = balancer.tries(most_behind(call) or (int(ENDLESS) if is_stated else 1))
+    attempts = balancer.tries(most_behind(call) or (int(ENDLESS) if is_stated else 1))
     if "5xx" in failures and balancer.retries_on("5xx", call.writes):
-        return tries
+        return attempts
     if "timeout" not in failures or not balancer.retries_on("timeout", call.writes) or balancer.timeout == math.inf:
         return 1
-    return math.ceil(min(tries, time_waited_for(call) / balancer.timeout))
+    return math.ceil(min(attempts, time_waited_for(call) / balancer.timeout))
 
 
 def most_behind(call: Call) -> int | None:

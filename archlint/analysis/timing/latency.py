@@ -77,13 +77,13 @@ class Latencies:
         Return None if only a mean latency above the timeout shows that many do.
         """
         limit = try_limit(call)
-        tries = tries_of_slow(call)
+        attempts = tries_of_slow(call)
         latency = one_of([self.quantiles(target) for target in call.targets])
-        if not isinstance(limit, Known) or not isinstance(tries, Known):
+        if not isinstance(limit, Known) or not isinstance(attempts, Known):
             return 0.0
         if not latency.points and exceeds(latency.mean, limit.value):
             return None
-        return slow_share(math.pow(latency.exceeding(limit.value), tries.value), leaves(call))
+        return slow_share(math.pow(latency.exceeding(limit.value), attempts.value), leaves(call))
 
     def bounds(self, promiser: Flow | Component, q: float, promised: float) -> LatencyBounds:
         return LatencyBounds(self, promiser, q, promised)
